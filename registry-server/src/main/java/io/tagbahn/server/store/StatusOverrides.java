@@ -17,7 +17,6 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
@@ -132,7 +131,7 @@ public final class StatusOverrides {
                 ? new StatusOverride(InstanceStatus.UP, "", copy.override().version())
                 : copy.override();
         long absentMillis = Math.max(0, Math.min(ABSENT_MILLIS_MAX, copy.absentMillis()));
-        long seenNanos = now.nanos() - TimeUnit.MILLISECONDS.toNanos(absentMillis);
+        long seenNanos = now.nanos() - Duration.ofMillis(absentMillis).toNanos();
         int order = PRECEDENCE.compare(override, newest(id));
         if (order == 0) {
             seen(id, seenNanos);
@@ -177,7 +176,7 @@ public final class StatusOverrides {
     private long absentMillis(Entry entry, Now now) {
         return entry.isCleared() || isStored.test(entry.id())
                 ? 0
-                : TimeUnit.NANOSECONDS.toMillis(now.nanos() - entry.seenNanos());
+                : Duration.ofNanos(now.nanos() - entry.seenNanos()).toMillis();
     }
 
     /** Visits the overrides and tombstones in the order of their ids, until the visitor returns false. */
