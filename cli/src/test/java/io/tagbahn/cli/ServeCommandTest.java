@@ -241,10 +241,23 @@ final class ServeCommandTest {
             }
             await().atMost(Duration.ofMinutes(1))
                     .until(() -> node.err().contains("1 lease expired without a heartbeat: books/10.0.0.5:80\n"));
-            assertThat(node.err()).contains("serving HTTP on 127.0.0.1:");
+            assertThat(node.err()).contains("serving HTTP on 127.0.0.1:").doesNotContain("/127.0.0.1");
         } finally {
             node.stop().raise();
             served.join();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"http.listen", "dns.listen", "cluster.listen"})
+    void portInUseIsReportedWithItsSetting(String key) throws IOException {
+        try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            String address = "127.0.0.1:" + taken.getLocalPort();
+            Outcome outcome = serveAnywhere("--set", key + "=" + address);
+            assertThat(outcome.exitCode()).isEqualTo(3);
+            assertThat(outcome.err())
+                    .contains("tagbahn: " + key + ": cannot bind " + address, "--set " + key + "=HOST:PORT")
+                    .doesNotContain("--listen");
         }
     }
 

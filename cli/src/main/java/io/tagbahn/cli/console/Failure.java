@@ -18,7 +18,6 @@ import io.tagbahn.server.node.config.BindFailure;
 import io.tagbahn.server.node.config.NodeSettings;
 import io.tagbahn.text.Causes;
 import java.io.UncheckedIOException;
-import java.net.BindException;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.Optional;
@@ -146,13 +145,10 @@ public record Failure(int exitCode, String message, Optional<String> hint) {
                 message.toLowerCase(Locale.ROOT).contains(reason.toLowerCase(Locale.ROOT))
                         ? message
                         : message + ": " + reason,
-                error instanceof BindFailure || root instanceof BindException
-                        ? Optional.of(bindHint(error))
-                        : Optional.empty());
+                error instanceof BindFailure bind ? Optional.of(bindHint(bind.key())) : Optional.empty());
     }
 
-    private static String bindHint(UncheckedIOException error) {
-        String key = error instanceof BindFailure failure ? failure.key() : NodeSettings.LISTEN.key();
+    private static String bindHint(String key) {
         return "choose another address or port with "
                 + (key.equals(NodeSettings.LISTEN.key()) ? "--listen HOST:PORT" : "--set " + key + "=HOST:PORT");
     }

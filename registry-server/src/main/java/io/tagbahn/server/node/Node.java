@@ -3,6 +3,7 @@ package io.tagbahn.server.node;
 
 import io.tagbahn.model.HostPort;
 import io.tagbahn.model.NodeStatus;
+import io.tagbahn.net.Addresses;
 import io.tagbahn.net.EventLoops;
 import io.tagbahn.rpc.RpcServer;
 import io.tagbahn.rpc.RpcServerStats;
@@ -28,6 +29,9 @@ import io.tagbahn.server.edge.thrift.ThriftEdge;
 import io.tagbahn.server.edge.thrift.ThriftMeter;
 import io.tagbahn.server.health.HealthStats;
 import io.tagbahn.server.inference.InferenceEngine;
+import io.tagbahn.server.node.config.BindFailure;
+import io.tagbahn.server.node.config.DnsSettings;
+import io.tagbahn.server.node.config.NodeSettings;
 import io.tagbahn.server.node.disk.AuditFile;
 import io.tagbahn.server.node.disk.AuditRouter;
 import io.tagbahn.server.node.disk.DataDirectory;
@@ -173,16 +177,18 @@ public final class Node implements AutoCloseable {
             ThriftAdmission thriftAdmission = new ThriftAdmission(admission);
 
             ConnectionBudget connections = connections(config);
-            this.server = RpcServer.start(
-                    loops,
-                    config.listen().socketAddress(),
-                    ThriftMeter.metered(
-                            traced(publicMethods(config, thriftAdmission, sources)), meters, sources.ticker()),
-                    config.rpc().limits().toBuilder()
-                            .connectionsMax(connections.rpc())
-                            .build(),
-                    thriftAdmission,
-                    access.tls());
+            this.server = BindFailure.naming(
+                    NodeSettings.LISTEN,
+                    () -> RpcServer.start(
+                            loops,
+                            config.listen().socketAddress(),
+                            ThriftMeter.metered(
+                                    traced(publicMethods(config, thriftAdmission, sources)), meters, sources.ticker()),
+                            config.rpc().limits().toBuilder()
+                                    .connectionsMax(connections.rpc())
+                                    .build(),
+                            thriftAdmission,
+                            access.tls()));
             opened.add(() -> server.close(config.drain()));
             this.advertised = AdvertisedAddress.of(config, server.address().getPort());
             this.http = HttpPort.open(
@@ -206,7 +212,11 @@ public final class Node implements AutoCloseable {
                     .map(settings -> opened.add(dns(settings.withConnectionsMax(connections.dns()), sources)));
             access.start(id, audit);
             guard.phase(Phase.READY);
-            log.info("node {} is ready, listening on {}, advertised as {}", id, server.address(), advertised);
+            log.info(
+                    "node {} is ready, listening on {}, advertised as {}",
+                    id,
+                    Addresses.format(server.address()),
+                    advertised);
         } catch (RuntimeException e) {
             opened.close();
             throw e;
@@ -296,14 +306,16 @@ public final class Node implements AutoCloseable {
     }
 
     private DnsServer dns(DnsTerms settings, Sources sources) {
-        return DnsServer.start(
-                settings,
-                services,
-                admission,
-                advertised.host(),
-                sources.ticker(),
-                sources.clock(),
-                forked(sources.random()));
+        return BindFailure.naming(
+                DnsSettings.LISTEN,
+                () -> DnsServer.start(
+                        settings,
+                        services,
+                        admission,
+                        advertised.host(),
+                        sources.ticker(),
+                        sources.clock(),
+                        forked(sources.random())));
     }
 
     private static RandomGenerator forked(RandomGenerator random) {
