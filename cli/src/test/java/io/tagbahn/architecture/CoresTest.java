@@ -88,6 +88,16 @@ final class CoresTest {
             });
 
     @ArchTest
+    static final ArchRule ownershipMachineIsPure = noClasses()
+            .that()
+            .haveNameMatching(
+                    ".*\\.ownership\\.(Ownership(Machine|Event|Effect|State)|Coverage|RingHistory|LostMembers).*")
+            .should()
+            .dependOnClassesThat()
+            .resideInAnyPackage(
+                    "io.tagbahn.concurrent..", "java.util.concurrent..", "org.slf4j..", "..cluster.replica..", STORE);
+
+    @ArchTest
     static final ArchRule coresAreGivenTimeAndRandomness = noClasses()
             .that()
             .resideInAnyPackage(

@@ -118,23 +118,24 @@ final class Checker {
         }
     }
 
-    /** A listing must hold the entries of live instances. It also holds those of hidden ones, so only absence counts. */
+    /** A listing must hold the entries of live instances, and may hold those of hidden or expired ones. */
     private void checkListing(Result result, Result.Listing listing, long renewedBeforeNanos) {
         instancesByEntry.forEach((entry, candidates) -> {
             if (!entry.startsWith(listing.prefix())) {
                 return;
             }
+            boolean listed = listing.listed().contains(entry);
+            boolean possible = false;
             for (String instance : candidates) {
                 Expected expected = history(instance).expected(entry, result.interval(), renewedBeforeNanos);
                 if (expected == Expected.PRESENT || expected == Expected.SHOWN_AGAIN) {
-                    verify(
-                            result,
-                            entry,
-                            instance,
-                            Expected.PRESENT,
-                            listing.listed().contains(entry));
+                    verify(result, entry, instance, Expected.PRESENT, listed);
                     return;
                 }
+                possible |= expected != Expected.UNREGISTERED;
+            }
+            if (!possible) {
+                verify(result, entry, candidates.iterator().next(), Expected.UNREGISTERED, listed);
             }
         });
     }

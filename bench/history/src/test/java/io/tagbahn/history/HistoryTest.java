@@ -210,4 +210,12 @@ class HistoryTest {
         history.read("n1").listed("pay", List.of("pay"));
         assertThat(history.check().violations()).extracting(Violation::entry).containsExactly("payroll");
     }
+
+    @Test
+    void listingMustLackTheEntriesOfDeregisteredInstances() {
+        registered("pay");
+        history.deregister("n0", "a").acknowledged();
+        history.read("n1").listed("", List.of("pay"));
+        assertThat(violations()).containsExactly(Kind.RESURRECTED);
+    }
 }

@@ -7,6 +7,7 @@ import io.tagbahn.model.LeaseRef;
 import io.tagbahn.server.changes.ChangeLogs;
 import io.tagbahn.server.cluster.ownership.Coverage;
 import io.tagbahn.server.cluster.ownership.Ownership;
+import io.tagbahn.server.cluster.ownership.ScanScope;
 import io.tagbahn.server.cluster.read.RecordPage;
 import io.tagbahn.server.cluster.repair.CopyPages;
 import io.tagbahn.server.cluster.replica.LocalStore;
@@ -170,14 +171,11 @@ final class InProcessReplica implements Replica {
 
     @Override
     public CompletionStage<EntryList> entries(String prefix, Optional<String> after, int limit, long deadlineNanos) {
-        ReplicaStatus node = ownership.status();
-        ClusterView view = ownership.view();
-        boolean check = ownership.mayStoreUnowned();
+        ScanScope scope = ownership.scanScope();
         List<String> entries = new ArrayList<>();
         boolean[] more = new boolean[1];
         local.visitEntries(prefix, after, entry -> {
-            // Filter by all write rings: while views differ, the caller may use another ring than our current one.
-            if (check && !view.ownsForWrites(entry)) {
+            if (!scope.reportable().test(entry)) {
                 return true;
             }
             more[0] = entries.size() == limit;
@@ -186,7 +184,7 @@ final class InProcessReplica implements Replica {
             }
             return !more[0];
         });
-        return CompletableFuture.completedFuture(new EntryList(node, entries, more[0]));
+        return CompletableFuture.completedFuture(new EntryList(scope.status(), entries, more[0]));
     }
 
     @Override

@@ -7,10 +7,9 @@ import io.tagbahn.model.Overloaded;
 import io.tagbahn.model.Signal;
 import io.tagbahn.semantics.MatchResult;
 import io.tagbahn.semantics.TagIndex;
-import io.tagbahn.server.cluster.ownership.Coverage;
 import io.tagbahn.server.cluster.ownership.Ownership;
+import io.tagbahn.server.cluster.ownership.ScanScope;
 import io.tagbahn.server.cluster.replica.LocalStore;
-import io.tagbahn.server.cluster.view.ClusterView;
 import io.tagbahn.server.protocol.MatchRequest;
 import io.tagbahn.server.protocol.MatchResponse;
 import io.tagbahn.server.protocol.ReplicaStatus;
@@ -72,10 +71,8 @@ public final class LocalMatcher implements InferencePeer {
 
     private MatchResponse<InstanceView> matched(MatchRequest request) {
         // Read the coverage before the data. Otherwise data that state transfer adds in between would be missing.
-        Coverage coverage = ownership.coverage();
-        ReplicaStatus node = ownership.status();
-        ClusterView view = ownership.view();
-        boolean check = ownership.mayStoreUnowned();
+        ScanScope scope = ownership.scanScope();
+        ReplicaStatus node = scope.status();
         // No coordinator has a version with this suffix. It therefore retries, and then marks the result as degraded.
         String suffix = ontologiesCurrent.getAsBoolean() ? "" : "-outdated";
         TagIndex index = engine.index();
@@ -86,8 +83,7 @@ public final class LocalMatcher implements InferencePeer {
         List<MatchResponse.Found<InstanceView>> found = new ArrayList<>();
         long[] bytes = new long[1];
         MatchResult result = InferenceEngine.counting(index, request.query(), match -> {
-            // Filter by all write rings: while views differ, the caller may use another ring than our current one.
-            if (check && !view.ownsForWrites(match.tag())) {
+            if (!scope.reportable().test(match.tag())) {
                 return false;
             }
             List<InstanceView> peers = new ArrayList<>(1);
@@ -99,7 +95,7 @@ public final class LocalMatcher implements InferencePeer {
             if (bytes[0] > engine.responseBytesMax()) {
                 throw engine.tooLong();
             }
-            found.add(new MatchResponse.Found<>(match, peers, coverage.covers(match.tag())));
+            found.add(new MatchResponse.Found<>(match, peers, scope.coverage().covers(match.tag())));
             return true;
         });
         return new MatchResponse<>(node, version, found, result.diagnostics(), result.nearMisses());

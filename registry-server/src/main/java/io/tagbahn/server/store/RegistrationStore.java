@@ -397,11 +397,11 @@ public final class RegistrationStore {
         state.markAllUnconfirmed();
     }
 
-    /** Returns the unconfirmed instances of a bucket for which this node has only postings. */
+    /** Returns the unconfirmed instances of a bucket. */
     public List<InstanceSnapshot> unconfirmed(int bucket, Now now) {
         List<InstanceSnapshot> unconfirmed = new ArrayList<>();
         for (StoredInstance stored : state.sorted(bucket)) {
-            if (!stored.isHome() && !state.isConfirmed(stored)) {
+            if (!state.isConfirmed(stored)) {
                 unconfirmed.add(state.snapshot(stored, now));
             }
         }

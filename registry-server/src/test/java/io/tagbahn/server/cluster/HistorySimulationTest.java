@@ -4,8 +4,12 @@ package io.tagbahn.server.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tagbahn.history.Report;
+import io.tagbahn.server.cluster.SimulatedCluster.SimulatedNode;
 import java.time.Duration;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
@@ -13,6 +17,23 @@ import org.junit.jupiter.params.provider.ValueSource;
  * {@code -Dcluster.seed=S}.
  */
 class HistorySimulationTest {
+
+    private static final int SEEDS = 8;
+
+    static LongStream seeds() {
+        long first = Long.getLong("cluster.seed", 0);
+        return LongStream.rangeClosed(first + 1, first + Long.getLong("cluster.seeds", SEEDS));
+    }
+
+    @ParameterizedTest(name = "seed {0}")
+    @MethodSource("seeds")
+    void randomFaultsCauseNoViolation(long seed) {
+        Report report = HistoryScenario.random(seed);
+
+        assertThat(report.violations()).isEmpty();
+        assertThat(report.mustHold()).isGreaterThan(1_000);
+        assertThat(report.mustLack()).isGreaterThan(1_000);
+    }
 
     /** The last node to join sends no writes to the owners on earlier rings, who become owners again after the kill. */
     @ParameterizedTest(name = "seed {0}")
@@ -30,5 +51,24 @@ class HistorySimulationTest {
         Report report = scenario.finish();
         assertThat(report.violations()).isEmpty();
         assertThat(report.mustHold()).isGreaterThan(1_000);
+    }
+
+    @Test
+    void clearedOverridesSurviveTheReturnOfALongAbsentNode() {
+        HistoryScenario scenario = new HistoryScenario(1, 3);
+        scenario.start();
+        scenario.cluster.run(Duration.ofSeconds(10));
+        SimulatedNode absent = scenario.cluster.node("n1");
+        scenario.kill(absent);
+        scenario.workload.stopWriting();
+        scenario.cluster.run(Duration.ofSeconds(3));
+        assertThat(scenario.workload.clearOverrides()).isPositive();
+        scenario.cluster.run(HistoryScenario.TOMBSTONE.multipliedBy(2));
+
+        scenario.restart(absent);
+        scenario.awaitRecovery();
+        scenario.cluster.run(Duration.ofSeconds(15));
+
+        assertThat(scenario.finish().violations()).isEmpty();
     }
 }

@@ -22,6 +22,7 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -115,11 +116,15 @@ public final class Ownership {
     /** Returns the status that this node attaches to every response. */
     public ReplicaStatus status() {
         OwnershipState now = state;
+        return status(now, coverage(now));
+    }
+
+    private ReplicaStatus status(OwnershipState now, Coverage coverage) {
         return new ReplicaStatus(
                 now.view().hash(),
                 now.bootstrapped() && !droppedCopies.isLacking() && !isResuming(now),
                 local.isSelfPreserving(),
-                coverage(now).hashes(),
+                coverage.hashes(),
                 OptionalLong.of(now.view().layout()));
     }
 
@@ -148,10 +153,16 @@ public final class Ownership {
         return now.cutOff() || isResuming(now);
     }
 
-    /** Returns true if the store may contain entries that this node does not own. */
-    public boolean mayStoreUnowned() {
+    /** Returns the scope of a scan that begins now. Data that state transfer adds later may be missing from it. */
+    public ScanScope scanScope() {
         OwnershipState now = state;
-        return !now.storeUpToDate() || !now.view().isStable();
+        Coverage coverage = coverage(now);
+        boolean settled =
+                now.bootstrapped() && now.storeUpToDate() && now.view().isStable();
+        // Without any coverage the result is degraded anyway, and as much as possible is better than nothing.
+        Predicate<String> reportable =
+                settled ? entry -> true : coverage.rings().isEmpty() ? now.view()::ownsForWrites : coverage::covers;
+        return new ScanScope(status(now, coverage), coverage, reportable);
     }
 
     public DroppedCopies droppedCopies() {
@@ -244,12 +255,8 @@ public final class Ownership {
         private void carryOut(OwnershipEffect effect) {
             if (effect instanceof OwnershipEffect.UpdateStore update) {
                 updateStore(update.id(), update.view());
-            } else if (effect instanceof OwnershipEffect.MarkUnconfirmed mark) {
-                log.warn("{}; restarting state transfer", mark.reason());
-                local.write(ticker.getAsLong() + WALK_DEADLINE.toNanos(), (store, now) -> {
-                    store.markAllUnconfirmed();
-                    return null;
-                });
+            } else if (effect instanceof OwnershipEffect.MissedWrites missed) {
+                log.warn("{}; restarting state transfer", missed.reason());
             } else if (effect instanceof OwnershipEffect.StartTransfer start) {
                 transfer = transfers.start(start, this::post);
             } else if (effect instanceof OwnershipEffect.CancelTransfer && transfer != null) {

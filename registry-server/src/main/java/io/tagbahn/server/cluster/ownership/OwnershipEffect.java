@@ -11,8 +11,8 @@ sealed interface OwnershipEffect {
     /** Post the newly owned entries of local records, and drop the postings that this node no longer owns. */
     record UpdateStore(long id, ClusterView view) implements OwnershipEffect {}
 
-    /** Mark all local data as unconfirmed. */
-    record MarkUnconfirmed(String reason) implements OwnershipEffect {}
+    /** This node may have missed writes, and has given up its coverage. */
+    record MissedWrites(String reason) implements OwnershipEffect {}
 
     /** @param sweep whether to drop the data that is still unconfirmed at the end */
     record StartTransfer(long id, ClusterView view, boolean sweep) implements OwnershipEffect {}

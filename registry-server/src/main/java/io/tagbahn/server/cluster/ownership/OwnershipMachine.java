@@ -305,7 +305,7 @@ final class OwnershipMachine {
         trust = newTrust;
         coverage = Coverage.nothing(self);
         becomeIncomplete(nextRetransferNanos - nowNanos > 0 ? nextRetransferNanos : nowNanos);
-        effects.add(new OwnershipEffect.MarkUnconfirmed(reason));
+        effects.add(new OwnershipEffect.MissedWrites(reason));
     }
 
     private void finishTransfer(boolean sourceLostData, long nowNanos) {

@@ -3,15 +3,15 @@ package io.tagbahn.server.cluster.ownership;
 
 import io.tagbahn.concurrent.Futures;
 import io.tagbahn.concurrent.Scheduler;
+import io.tagbahn.model.InstanceId;
+import io.tagbahn.model.NotReady;
 import io.tagbahn.server.cluster.replica.LocalStore;
 import io.tagbahn.server.cluster.replica.Replica;
 import io.tagbahn.server.cluster.replica.Replicas;
 import io.tagbahn.server.cluster.view.ClusterView;
-import io.tagbahn.server.protocol.Change;
 import io.tagbahn.server.protocol.CopyPage;
 import io.tagbahn.server.protocol.ReplicaStatus;
 import io.tagbahn.server.protocol.ScanCursor;
-import io.tagbahn.server.store.InstanceSnapshot;
 import io.tagbahn.text.Plural;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -24,6 +24,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
@@ -37,8 +38,8 @@ import org.slf4j.LoggerFactory;
  * so it misses nothing during the copy. A write that began earlier has either reached the source by then, or is sent to
  * the owners on the new ring before it completes (see {@code WriteFanOut}).
  *
- * <p>If this node may have missed deletions, its existing data is unconfirmed. At the end it drops each instance that
- * no home confirmed, provided that a quorum of the instance's homes supplied complete data.
+ * <p>Last, it asks the homes about every local copy that the transfer has not confirmed. If this node may have missed
+ * deletions, it drops those that a quorum of their homes does not know.
  *
  * <p>A failed page is retried with jittered backoff until the transfer is cancelled. The node
  * receives a record from every node that has it, so up to three times.
@@ -57,7 +58,9 @@ public final class StateTransfer {
     private static final Duration RETRY_MIN = Duration.ofMillis(100);
     private static final Duration RETRY_MAX = Duration.ofSeconds(1);
     private static final int DOUBLINGS_MAX = 4;
-    private static final Duration SWEEP_DEADLINE = Duration.ofMinutes(1);
+    private static final Duration WALK_DEADLINE = Duration.ofMinutes(1);
+    /** Most instances that one request asks about. */
+    private static final int IDS_MAX = 500;
     /** How long to keep trying a member that only other nodes can reach. */
     private static final Duration UNREACHABLE_MAX = Duration.ofSeconds(30);
 
@@ -92,30 +95,29 @@ public final class StateTransfer {
         List<String> others = order.view().reachable().keySet().stream()
                 .filter(node -> !node.equals(order.view().self()))
                 .toList();
-        CompletableFuture<Void> begun = new CompletableFuture<>();
+        CompletableFuture<Void> timeToBegin = new CompletableFuture<>();
+        CompletionStage<Void> begun = timeToBegin;
         timer.after(
                 others.isEmpty() ? Duration.ZERO : BEGIN_AFTER.plus(BEGIN_AFTER_EACH.multipliedBy(others.size())),
-                () -> begun.complete(null));
-        CompletionStage<Void> unused = begun.thenCompose(done -> forEach(
+                () -> timeToBegin.complete(null));
+        begun.thenCompose(done -> run.retried(() -> run.unconfirmed.markAll(walkDeadlineNanos())))
+                .thenCompose(done -> forEach(
                         others, (other, agreed) -> run.awaitSameRings(other, RETRY_MIN, ticker.getAsLong(), agreed)))
                 .thenCompose(done -> {
                     listener.accept(new OwnershipEvent.RingsAgreed(order.id()));
-                    List<String> sources =
-                            others.stream().filter(run.sources::contains).toList();
-                    return forEach(sources, (source, copied) -> run.copy(source, ScanCursor.START, 0, copied));
+                    return run.copyAndVerify(
+                            others.stream().filter(run.sources::contains).toList());
                 })
-                .thenRun(() -> {
-                    Runnable finish = () -> {
-                        log.info(
-                                "state transfer finished; this node is known to {}",
-                                Plural.of(others.size(), "other node"));
-                        listener.accept(new OwnershipEvent.TransferFinished(order.id(), run.sourceLostData));
-                    };
-                    if (order.sweep()) {
-                        run.sweep(0, finish);
-                    } else {
-                        finish.run();
+                .thenCompose(done -> order.sweep() ? run.sweep() : CompletableFuture.completedFuture(null))
+                .whenComplete((done, error) -> {
+                    if (error != null) {
+                        log.error("state transfer failed", error);
+                        return;
                     }
+                    log.info(
+                            "state transfer finished; this node is known to {}",
+                            Plural.of(others.size(), "other node"));
+                    listener.accept(new OwnershipEvent.TransferFinished(order.id(), run.sourceLostData));
                 });
         return run;
     }
@@ -131,6 +133,10 @@ public final class StateTransfer {
         return Futures.all(all);
     }
 
+    private long walkDeadlineNanos() {
+        return ticker.getAsLong() + WALK_DEADLINE.toNanos();
+    }
+
     /** Returns a jittered delay, so that nodes waiting for the same source do not retry in step. */
     private Duration backoff(int failures) {
         long mostNanos = Math.min(RETRY_MAX.toNanos(), RETRY_MIN.toNanos() << Math.min(DOUBLINGS_MAX, failures));
@@ -140,6 +146,7 @@ public final class StateTransfer {
     /** One transfer for one view. Once it is cancelled, its steps stop and never report back. */
     final class Run {
         private final ClusterView view;
+        private final UnconfirmedCopies unconfirmed;
         /** The nodes that have data to copy. */
         private final Set<String> sources = ConcurrentHashMap.newKeySet();
         /** The sources whose own data may be incomplete for the ring. */
@@ -150,6 +157,7 @@ public final class StateTransfer {
 
         private Run(ClusterView view) {
             this.view = view;
+            this.unconfirmed = new UnconfirmedCopies(local, view);
         }
 
         void cancel() {
@@ -192,23 +200,62 @@ public final class StateTransfer {
                     }));
         }
 
-        private void copy(String source, ScanCursor cursor, int failures, Runnable copied) {
-            Runnable retry = () -> timer.after(backoff(failures), () -> copy(source, cursor, failures + 1, copied));
-            peer(source)
-                    .ifPresent(peer -> peer.copies(view.self(), cursor, deadlineNanos())
-                            .whenComplete((page, error) -> {
-                                if (cancelled || error != null || !hasSameRings(page.node())) {
-                                    retry.run();
-                                    return;
-                                }
-                                merge(source, page).whenComplete((done, failure) -> {
-                                    if (failure != null) {
-                                        retry.run();
-                                    } else {
-                                        page.next().ifPresentOrElse(next -> copy(source, next, 0, copied), copied);
-                                    }
-                                });
-                            }));
+        private CompletionStage<Void> copyAndVerify(List<String> from) {
+            return forEach(from, (source, copied) -> copy(source, ScanCursor.START, copied))
+                    .thenCompose(done -> retried(() -> unconfirmed.byHome(walkDeadlineNanos())))
+                    .thenCompose(byHome -> forEach(
+                            from, (home, verified) -> verify(home, byHome.getOrDefault(home, List.of()), verified)));
+        }
+
+        private void copy(String source, ScanCursor cursor, Runnable copied) {
+            fetch(source, peer -> peer.copies(view.self(), cursor, deadlineNanos()))
+                    .thenAccept(page -> page.next().ifPresentOrElse(next -> copy(source, next, copied), copied));
+        }
+
+        private void verify(String home, List<InstanceId> ids, Runnable verified) {
+            if (ids.isEmpty()) {
+                verified.run();
+                return;
+            }
+            List<InstanceId> batch = List.copyOf(ids.subList(0, Math.min(IDS_MAX, ids.size())));
+            fetch(home, peer -> peer.copiesOf(view.self(), batch, deadlineNanos()))
+                    .thenAccept(page -> {
+                        int covered = page.next()
+                                .flatMap(ScanCursor::after)
+                                .map(last -> batch.indexOf(last) + 1)
+                                .orElse(batch.size());
+                        verify(home, ids.subList(Math.max(1, covered), ids.size()), verified);
+                    });
+        }
+
+        /** Requests a page and merges it into the store. */
+        private CompletionStage<CopyPage> fetch(String source, Function<Replica, CompletionStage<CopyPage>> request) {
+            return retried(() -> peer(source)
+                    .map(request)
+                    .orElseGet(CompletableFuture::new)
+                    .thenCompose(page -> !cancelled && hasSameRings(page.node())
+                            ? merge(source, page).thenApply(done -> page)
+                            : CompletableFuture.failedFuture(
+                                    new NotReady("node " + source + " sees other rings", Optional.empty()))));
+        }
+
+        /** Repeats a step until it succeeds or the transfer is cancelled. */
+        private <T> CompletionStage<T> retried(Supplier<CompletionStage<T>> step) {
+            CompletableFuture<T> result = new CompletableFuture<>();
+            attempt(step, 0, result);
+            return result;
+        }
+
+        private <T> void attempt(Supplier<CompletionStage<T>> step, int failures, CompletableFuture<T> result) {
+            if (!cancelled) {
+                step.get().whenComplete((value, error) -> {
+                    if (error == null) {
+                        result.complete(value);
+                    } else {
+                        timer.after(backoff(failures), () -> attempt(step, failures + 1, result));
+                    }
+                });
+            }
         }
 
         private CompletionStage<?> merge(String source, CopyPage page) {
@@ -227,30 +274,10 @@ public final class StateTransfer {
                     deadlineNanos());
         }
 
-        /** Drops each unconfirmed instance that a quorum of its homes would have sent if it existed. */
-        private void sweep(int failures, Runnable swept) {
-            if (cancelled) {
-                return;
-            }
+        private CompletionStage<Void> sweep() {
             Set<String> complete = new HashSet<>(sources);
             complete.removeAll(incomplete);
-            local.walk(ticker.getAsLong() + SWEEP_DEADLINE.toNanos(), (store, bucket, now) -> {
-                        for (InstanceSnapshot stored : store.unconfirmed(bucket, now)) {
-                            List<String> homes = view.pendingHomes(stored.id());
-                            // A cancelled transfer says nothing about data that was marked unconfirmed since.
-                            if (!cancelled
-                                    && homes.stream().filter(complete::contains).count() > homes.size() / 2) {
-                                store.apply(new Change.Removal(stored.id(), stored.generation(), true), now);
-                            }
-                        }
-                    })
-                    .whenComplete((done, error) -> {
-                        if (error != null) {
-                            timer.after(backoff(failures), () -> sweep(failures + 1, swept));
-                        } else {
-                            swept.run();
-                        }
-                    });
+            return retried(() -> unconfirmed.sweep(complete, () -> !cancelled, walkDeadlineNanos()));
         }
 
         private long deadlineNanos() {

@@ -48,8 +48,17 @@ public final class CopyPages {
             String self, String requester, ReplicaStatus node, ClusterView view, ExpectedCopies shares, int bytesMax) {
 
         private Optional<Change> copy(InstanceSnapshot stored) {
-            boolean home = stored.home() && view.homes(stored.id()).contains(self);
-            return shares.copyFor(requester, stored, home, view::ownsForWrites);
+            return shares.copyFor(requester, stored, isHome(stored), view::ownsForWrites);
+        }
+
+        /** Unlike {@link #copy}, a home also says so if the requester should have nothing. */
+        private Optional<Change> copyOrNothing(InstanceSnapshot stored) {
+            return copy(stored)
+                    .or(() -> isHome(stored) ? Optional.of(shares.shareOf(requester, stored)) : Optional.empty());
+        }
+
+        private boolean isHome(InstanceSnapshot stored) {
+            return stored.home() && view.homes(stored.id()).contains(self);
         }
     }
 
@@ -123,7 +132,7 @@ public final class CopyPages {
         for (InstanceId id : ids) {
             Optional<InstanceSnapshot> stored = store.snapshot(id, now);
             Optional<Change> copy = stored.isPresent()
-                    ? request.copy(stored.get())
+                    ? request.copyOrNothing(stored.get())
                     : store.deregistered(id, now).map(Tombstone::removal);
             if (last.isPresent() && (isFull() || !take(copy, changes.isEmpty()))) {
                 return toPage(last.map(lastId -> new ScanCursor(Buckets.of(lastId), Optional.of(lastId))));

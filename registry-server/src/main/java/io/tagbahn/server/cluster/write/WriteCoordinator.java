@@ -119,6 +119,9 @@ public final class WriteCoordinator {
         if (view.isJoining(view.self())) {
             return CompletableFuture.failedFuture(joining());
         }
+        if (ownership.isCutOff()) {
+            return CompletableFuture.failedFuture(PauseGuard.refusal());
+        }
         if (command.generation().isPresent()) {
             return command.mode() == RegisterMode.ADD
                     ? additions.add(command, deadlineNanos)
@@ -143,6 +146,9 @@ public final class WriteCoordinator {
         }
         if (view.isJoining(view.self())) {
             return CompletableFuture.failedFuture(joining());
+        }
+        if (ownership.isCutOff()) {
+            return CompletableFuture.failedFuture(PauseGuard.refusal());
         }
         return deregister(view, lease, deadlineNanos).exceptionallyCompose(error -> {
             // The caller wants any generation removed, and the primary had missed the latest. Retry with that one.
