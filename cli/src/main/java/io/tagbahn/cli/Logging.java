@@ -26,6 +26,9 @@ final class Logging {
     // A strong reference: the JDK holds loggers weakly and would lose the level.
     private static final Logger ROOT = Logger.getLogger("");
 
+    // The JSON-LD processor logs each defect of a document. The upload's own warnings report them in plain words.
+    private static final Logger JSON_LD = Logger.getLogger("com.apicatalog");
+
     private Logging() {}
 
     /** The format of a log line. */
@@ -51,6 +54,7 @@ final class Logging {
         handler.setLevel(Level.ALL);
         ROOT.addHandler(handler);
         ROOT.setLevel(level);
+        JSON_LD.setLevel(Level.OFF);
     }
 
     private static final DateTimeFormatter TIME =

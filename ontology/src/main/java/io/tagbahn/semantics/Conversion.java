@@ -8,6 +8,7 @@ import java.util.Set;
 import java.util.function.UnaryOperator;
 import org.apache.jena.graph.Graph;
 import org.apache.jena.graph.Node;
+import org.apache.jena.graph.Triple;
 
 /**
  * Turns a user's file into a stored document. The file is kept if a {@linkplain Strictness#STRICT strict} parse gets
@@ -125,9 +126,21 @@ final class Conversion {
             return converted(lenient(format, text, UnaryOperator.identity()), format);
         }
         RdfDocument whole = lenient(format, JsonRepair.repaired(text, warnings), UnaryOperator.identity());
+        // The processor resolves a reference that it cannot parse, such as ":Card", to the base IRI itself.
+        if (whole.graph().stream().anyMatch(this::isAxiomAboutBase)) {
+            warnings.add(
+                    "axioms about the ontology",
+                    "an axiom has the ontology's own IRI as a term; check for an @id whose prefix is not declared");
+        }
         Optional<Result> kept = whole.hasDropped() || !graphNames.isEmpty() ? Optional.empty() : kept(utf8());
         return kept.filter(result -> agree(whole.graph(), result.parsed.graph()))
                 .orElseGet(() -> converted(whole, format));
+    }
+
+    private boolean isAxiomAboutBase(Triple triple) {
+        return (triple.getSubject().hasURI(base.value()) || triple.getObject().hasURI(base.value()))
+                && VocabularyLint.isUsedForMatching(triple.getPredicate())
+                && !triple.getPredicate().hasURI(Vocabulary.RDF + "type");
     }
 
     /** Compares the sizes, and the triples without blank nodes. */

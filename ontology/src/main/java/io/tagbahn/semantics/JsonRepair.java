@@ -14,6 +14,7 @@ import java.util.HashSet;
 import java.util.NoSuchElementException;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
 
 /**
  * Finds what the JSON-LD processor would drop in silence: text after the document, repeated keys, keys that no context
@@ -22,6 +23,10 @@ import java.util.TreeSet;
 final class JsonRepair {
 
     private static final int NO_CONTEXT = Integer.MAX_VALUE;
+
+    private static final Pattern KEYWORD_FORM = Pattern.compile("@[A-Za-z]++");
+    private static final Pattern KEYWORD = Pattern.compile("@(base|container|context|direction|graph|id|import|included"
+            + "|index|json|language|list|nest|none|prefix|propagate|protected|reverse|set|type|value|version|vocab)");
 
     private final Warnings warnings;
     /** The keys of each open object. */
@@ -32,6 +37,7 @@ final class JsonRepair {
     /** The depth of the object whose context is being read. */
     private int contextDepth = NO_CONTEXT;
 
+    private String lastKey = "";
     private boolean hasContext;
     private boolean hasPlainKey;
 
@@ -81,17 +87,38 @@ final class JsonRepair {
                 key(parser.getString(), parser.getLocation().getLineNumber());
                 out.writeKey(IriMask.mask(parser.getString()));
             }
-            case VALUE_STRING -> out.write(IriMask.mask(parser.getString()));
-            default -> out.write(parser.getValue());
+            case VALUE_STRING -> {
+                value(parser.getString());
+                out.write(IriMask.mask(parser.getString()));
+            }
+            default -> {
+                lastKey = "";
+                out.write(parser.getValue());
+            }
         }
     }
 
+    private void value(String value) {
+        if (lastKey.equals("@language") && !RdfTerms.isLanguageTag(value)) {
+            warnings.add(
+                    "malformed language tags",
+                    "ignored the text with the malformed language tag " + Warnings.quoted(value));
+        }
+        lastKey = "";
+    }
+
     private void key(String key, long line) {
+        lastKey = key;
         if (!open.element().add(key)) {
             warnings.add(
                     "repeated keys",
                     "line " + line + ": the key " + Warnings.quoted(key)
                             + " is repeated in one object, so only its last value is used; list the values in an array");
+        }
+        if (KEYWORD_FORM.matcher(key).matches() && !KEYWORD.matcher(key).matches()) {
+            warnings.add(
+                    "unknown keywords",
+                    "line " + line + ": ignored " + Warnings.quoted(key) + ", which is not a JSON-LD keyword");
         }
         if (open.size() > contextDepth) {
             defined.add(key);

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
-/** A supported RDF syntax for ontology documents. */
+/** An RDF syntax in which a registry stores ontologies. See {@link SourceFormat} for all that it reads. */
 public enum RdfFormat {
     TURTLE("text/turtle", List.of("ttl")),
     N_TRIPLES("application/n-triples", List.of("nt")),

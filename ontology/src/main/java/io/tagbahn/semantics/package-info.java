@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Semantic matching: parses ontologies with {@link OntologyParser}, compiles their axioms into a {@link Closure}, and
+ * Semantic matching: reads ontologies with {@link OntologyReader}, compiles their axioms into a {@link Closure}, and
  * finds the tags that match a query with a {@link TagIndex}.
  *
  * <p>Jena is used for parsing and for optional {@link Reasoning}; queries never call it. Tests compare tags, degrees,

@@ -216,6 +216,9 @@ class OntologyReaderTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             "rdfs:subClassOf": "p:Card"                                             | is a literal
+            "rdfs:subClassOf": {"@ID": "p:Card"}                                    | not a JSON-LD keyword
+            "rdfs:subClassOf": {"@id": ":Card"}                                     | prefix is not declared
+            "rdfs:label": {"@value": "Debit", "@language": "en_GB"}                 | malformed language tag
             "subClassOf": {"@id": "p:Card"}                                         | define it in the @context
             "skos:broader": {"@id": "p:Card"}                                       | declaration of its prefix
             "owl:sameAs": {"@id": "p:Card"}, "owl:sameAs": {"@id": "p:Payment"}     | is repeated
