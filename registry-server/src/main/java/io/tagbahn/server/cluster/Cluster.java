@@ -23,7 +23,6 @@ import io.tagbahn.server.cluster.repair.CopyTransfer;
 import io.tagbahn.server.cluster.repair.HintedHandoff;
 import io.tagbahn.server.cluster.repair.OverrideRepair;
 import io.tagbahn.server.cluster.replica.LocalStore;
-import io.tagbahn.server.cluster.replica.PauseGuard;
 import io.tagbahn.server.cluster.replica.PeerConnections;
 import io.tagbahn.server.cluster.replica.Replica;
 import io.tagbahn.server.cluster.replica.Replicas;
@@ -68,7 +67,6 @@ public final class Cluster implements AutoCloseable {
     private final WriteCoordinator coordinator;
     private final AntiEntropySchedule antiEntropy;
     private final HintedHandoff handoff;
-    private final PauseGuard pauses;
     private final OverrideRepair overrides;
     private final InstantSource hybridClock;
     private final Decommission decommission;
@@ -104,15 +102,14 @@ public final class Cluster implements AutoCloseable {
         this.ownership = new Ownership(self, membership, config, local, timer, ticker);
         ChangeLogServer logServer = new ChangeLogServer(changeLogs, ownership, timer, ticker);
         changeLogs.onWakeNeeded(logServer::wakeSoon);
-        this.pauses = new PauseGuard(config.peerTimeout(), timer, ticker);
         Supplier<Now> now = () -> new Now(ticker.getAsLong(), clock.millis());
         this.hybridClock = () -> Instant.ofEpochMilli(local.clock().millis(now.get()));
         this.peers = new Replicas(
-                new InProcessReplica(self, local, ownership, logServer, pauses, config.copyBytesMax()), connections);
+                new InProcessReplica(self, local, ownership, logServer, config.copyBytesMax()), connections);
         CopyTransfer transfer = new CopyTransfer(config.copyBytesMax());
         this.coordinator = new WriteCoordinator(
-                local, ownership, peers, hints, transfer, pauses, config.peerTimeout(), timer, ticker, hybridClock);
-        this.overrides = new OverrideRepair(ownership, local, peers, pauses, timer, now, random);
+                local, ownership, peers, hints, transfer, config.peerTimeout(), timer, ticker, hybridClock);
+        this.overrides = new OverrideRepair(ownership, local, peers, timer, now, random);
         this.antiEntropy = new AntiEntropySchedule(
                 new AntiEntropy(ownership, local, peers, transfer, ticker), config.repairInterval(), timer, random);
         this.handoff = new HintedHandoff(hints, ownership, peers, config, timer, ticker);
@@ -133,7 +130,6 @@ public final class Cluster implements AutoCloseable {
                 peers,
                 new StateTransfer(ownership::view, local, peers, timer, ticker, random),
                 () -> readiness.stream().allMatch(BooleanSupplier::getAsBoolean) && overrides.isReady());
-        pauses.start();
         overrides.start();
         handoff.start();
         antiEntropy.start();
@@ -253,7 +249,6 @@ public final class Cluster implements AutoCloseable {
     /** Stops at once. Without a prior {@link #leave}, the other nodes see a crash. */
     @Override
     public void close() {
-        pauses.close();
         overrides.close();
         handoff.close();
         coordinator.close();

@@ -11,7 +11,6 @@ import io.tagbahn.server.cluster.ownership.ScanScope;
 import io.tagbahn.server.cluster.read.RecordPage;
 import io.tagbahn.server.cluster.repair.CopyPages;
 import io.tagbahn.server.cluster.replica.LocalStore;
-import io.tagbahn.server.cluster.replica.PauseGuard;
 import io.tagbahn.server.cluster.replica.Replica;
 import io.tagbahn.server.cluster.view.ClusterView;
 import io.tagbahn.server.protocol.ApplyResponse;
@@ -63,22 +62,14 @@ final class InProcessReplica implements Replica {
     private final LocalStore local;
     private final Ownership ownership;
     private final ChangeLogServer changeLogs;
-    private final PauseGuard pauses;
     private final int copyBytesMax;
 
     /** @param copyBytesMax bytes of copies in one response; a single copy may be larger */
-    InProcessReplica(
-            String id,
-            LocalStore local,
-            Ownership ownership,
-            ChangeLogServer changeLogs,
-            PauseGuard pauses,
-            int copyBytesMax) {
+    InProcessReplica(String id, LocalStore local, Ownership ownership, ChangeLogServer changeLogs, int copyBytesMax) {
         this.id = id;
         this.local = local;
         this.ownership = ownership;
         this.changeLogs = changeLogs;
-        this.pauses = pauses;
         this.copyBytesMax = copyBytesMax;
     }
 
@@ -99,8 +90,8 @@ final class InProcessReplica implements Replica {
 
     @Override
     public CompletionStage<WriteResponse> applyAsPrimary(WriteRequest request, long deadlineNanos) {
-        if (request.isUnversioned() && pauses.isResuming()) {
-            return CompletableFuture.failedFuture(PauseGuard.refusal());
+        if (request.isUnversioned() && ownership.isResuming()) {
+            return CompletableFuture.failedFuture(Ownership.refusalAfterPause());
         }
         if (request instanceof WriteRequest.Registration registration) {
             return local.write(request.id(), registration.command().tags().size(), deadlineNanos, (store, now) -> {

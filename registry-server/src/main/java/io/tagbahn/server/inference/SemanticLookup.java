@@ -21,7 +21,6 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -113,11 +112,7 @@ final class SemanticLookup {
 
     private SemanticLookupResult merged(
             ScatterGather.Responses<MatchResponse<InstanceView>> responses, String version, boolean mixed) {
-        Map<String, MatchResponse<InstanceView>> counted = new LinkedHashMap<>(responses.byNode());
-        if (!responses.complete().isEmpty()) {
-            // A tag that only incomplete nodes report is a leftover.
-            counted.keySet().retainAll(responses.complete());
-        }
+        Map<String, MatchResponse<InstanceView>> counted = responses.counted();
         Collection<MatchResponse<InstanceView>> all = counted.values();
         List<SemanticLookupResult.Found> found =
                 all.size() == 1 ? only(all.iterator().next()) : united(all);

@@ -3,6 +3,7 @@ package io.tagbahn.server.cluster.ownership;
 
 import io.tagbahn.concurrent.Futures;
 import io.tagbahn.concurrent.Scheduler;
+import io.tagbahn.model.NotReady;
 import io.tagbahn.server.cluster.ClusterConfig;
 import io.tagbahn.server.cluster.replica.LocalStore;
 import io.tagbahn.server.cluster.replica.Replicas;
@@ -105,11 +106,11 @@ public final class Ownership {
     }
 
     private Coverage coverage(OwnershipState now) {
-        return now.dataLost() || droppedCopies.isLacking() || isResuming(now) ? nothing : now.coverage();
+        return now.dataLost() || droppedCopies.isLacking() || hasUnnoticedPause(now) ? nothing : now.coverage();
     }
 
     /** After a pause, requests that waited in sockets may be served before the machine's next step notices it. */
-    private boolean isResuming(OwnershipState now) {
+    private boolean hasUnnoticedPause(OwnershipState now) {
         return ticker.getAsLong() - now.trustedUntilNanos() > 0 && !now.view().isAlone();
     }
 
@@ -122,7 +123,7 @@ public final class Ownership {
     private ReplicaStatus status(OwnershipState now, Coverage coverage) {
         return new ReplicaStatus(
                 now.view().hash(),
-                now.bootstrapped() && !droppedCopies.isLacking() && !isResuming(now),
+                now.bootstrapped() && !droppedCopies.isLacking() && !hasUnnoticedPause(now),
                 local.isSelfPreserving(),
                 coverage.hashes(),
                 OptionalLong.of(now.view().layout()));
@@ -150,7 +151,23 @@ public final class Ownership {
      */
     public boolean isCutOff() {
         OwnershipState now = state;
-        return now.cutOff() || isResuming(now);
+        return now.cutOff() || hasUnnoticedPause(now);
+    }
+
+    /**
+     * Returns true from the end of a pause until the backlog has been read. Requests that waited in a socket look fresh,
+     * although their callers may have given up and made newer changes, so those without a version must be refused.
+     */
+    public boolean isResuming() {
+        OwnershipState now = state;
+        return now.resuming() || ticker.getAsLong() - now.trustedUntilNanos() > 0;
+    }
+
+    /** Returns the error for a write that is refused while this node is resuming or cut off. */
+    public static NotReady refusalAfterPause() {
+        return new NotReady(
+                "this node was paused or cut off a moment ago, so the request may be outdated; retry it",
+                Optional.of(OwnershipMachine.BACKLOG));
     }
 
     /** Returns the scope of a scan that begins now. Data that state transfer adds later may be missing from it. */

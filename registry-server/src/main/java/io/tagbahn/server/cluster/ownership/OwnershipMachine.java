@@ -28,6 +28,9 @@ import java.util.OptionalLong;
  */
 final class OwnershipMachine {
 
+    /** The time allowed for reading the requests that waited during a pause. */
+    static final Duration BACKLOG = Duration.ofMillis(500);
+
     private static final Duration TICK_INTERVAL_MAX = Duration.ofMillis(100);
 
     /** Shorter gaps between steps are normal on a busy machine, whatever the peer timeout is. */
@@ -94,6 +97,7 @@ final class OwnershipMachine {
     private boolean healing;
 
     private long lastStepNanos;
+    private long resumingUntilNanos;
     private long nextRetransferNanos;
     private long lastId;
 
@@ -112,6 +116,7 @@ final class OwnershipMachine {
         this.phase = new Phase.Incomplete(nowNanos);
         this.store = new Store.Outdated(nowNanos);
         this.lastStepNanos = nowNanos;
+        this.resumingUntilNanos = nowNanos;
         this.nextRetransferNanos = nowNanos;
     }
 
@@ -123,6 +128,7 @@ final class OwnershipMachine {
                 store instanceof Store.UpToDate,
                 dataLostUntilNanos.isPresent(),
                 trust == Trust.CUT_OFF,
+                resumingUntilNanos - lastStepNanos > 0,
                 lastStepNanos + pauseNanos);
     }
 
@@ -153,6 +159,7 @@ final class OwnershipMachine {
         long gapNanos = nowNanos - lastStepNanos;
         lastStepNanos = nowNanos;
         if (gapNanos > pauseNanos) {
+            resumingUntilNanos = nowNanos + BACKLOG.toNanos();
             missedWrites(
                     "this process was paused for " + Duration.ofNanos(gapNanos).toMillis() + " ms",
                     Trust.CUT_OFF,

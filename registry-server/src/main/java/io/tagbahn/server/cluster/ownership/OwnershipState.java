@@ -10,6 +10,7 @@ import io.tagbahn.server.cluster.view.ClusterView;
  * @param storeUpToDate whether the store's postings follow the view's rings
  * @param dataLost whether data may be missing from the whole cluster
  * @param cutOff whether other nodes may be using a ring without this node
+ * @param resuming whether requests from before the end of a pause may still be unread
  * @param trustedUntilNanos if no step has happened by then, the process was paused and may have missed writes
  */
 record OwnershipState(
@@ -19,4 +20,5 @@ record OwnershipState(
         boolean storeUpToDate,
         boolean dataLost,
         boolean cutOff,
+        boolean resuming,
         long trustedUntilNanos) {}

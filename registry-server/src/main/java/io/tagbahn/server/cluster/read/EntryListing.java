@@ -45,7 +45,7 @@ public final class EntryListing {
                         EntryList::node,
                         error -> false)
                 .send()
-                .thenApply(responses -> merged(responses.byNode().values(), responses.degradedReason()));
+                .thenApply(responses -> merged(responses.counted().values(), responses.degradedReason()));
     }
 
     private EntryPage merged(Collection<EntryList> responses, DegradedReason reason) {

@@ -46,7 +46,17 @@ public final class ScatterGather<P, A> {
      * @param anyFailed whether a node that was asked did not respond
      */
     public record Responses<A>(
-            Map<String, A> byNode, Set<String> complete, boolean anyFailed, DegradedReason degradedReason) {}
+            Map<String, A> byNode, Set<String> complete, boolean anyFailed, DegradedReason degradedReason) {
+
+        /** Returns the responses to merge. If some are complete together, what only others report is a leftover. */
+        public Map<String, A> counted() {
+            Map<String, A> counted = new LinkedHashMap<>(byNode);
+            if (!complete.isEmpty()) {
+                counted.keySet().retainAll(complete);
+            }
+            return counted;
+        }
+    }
 
     /** @param isFinal true for an error that ends the request, because asking another node would not help */
     public ScatterGather(

@@ -9,7 +9,6 @@ import io.tagbahn.model.NotReady;
 import io.tagbahn.model.RegistryFault;
 import io.tagbahn.server.cluster.ownership.Ownership;
 import io.tagbahn.server.cluster.replica.LocalStore;
-import io.tagbahn.server.cluster.replica.PauseGuard;
 import io.tagbahn.server.cluster.replica.Replica;
 import io.tagbahn.server.cluster.replica.Replicas;
 import io.tagbahn.server.cluster.view.ClusterMember;
@@ -75,7 +74,6 @@ public final class OverrideRepair {
     private final Ownership ownership;
     private final LocalStore local;
     private final Replicas peers;
-    private final PauseGuard pauses;
     private final Scheduler timer;
     private final Supplier<Now> clock;
     private final RandomGenerator random;
@@ -91,14 +89,12 @@ public final class OverrideRepair {
             Ownership ownership,
             LocalStore local,
             Replicas peers,
-            PauseGuard pauses,
             Scheduler timer,
             Supplier<Now> clock,
             RandomGenerator random) {
         this.ownership = ownership;
         this.local = local;
         this.peers = peers;
-        this.pauses = pauses;
         this.timer = timer;
         this.clock = clock;
         this.random = random;
@@ -144,8 +140,8 @@ public final class OverrideRepair {
     private synchronized void catchUp() {
         ClusterView view = ownership.view();
         ClusterMember self = view.reachable().get(view.self());
-        boolean resumed = !resuming && pauses.isResuming();
-        resuming = pauses.isResuming();
+        boolean resumed = !resuming && ownership.isResuming();
+        resuming = ownership.isResuming();
         boolean joining = self == null || self.stage() == NodeStage.JOINING;
         if (self == null || (joining && !ownership.isBootstrapped())) {
             sources.clear();

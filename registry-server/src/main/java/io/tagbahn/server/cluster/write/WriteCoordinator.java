@@ -13,7 +13,6 @@ import io.tagbahn.model.StaleGeneration;
 import io.tagbahn.server.cluster.ownership.Ownership;
 import io.tagbahn.server.cluster.repair.CopyTransfer;
 import io.tagbahn.server.cluster.replica.LocalStore;
-import io.tagbahn.server.cluster.replica.PauseGuard;
 import io.tagbahn.server.cluster.replica.Replica;
 import io.tagbahn.server.cluster.replica.Replicas;
 import io.tagbahn.server.cluster.view.ClusterView;
@@ -71,7 +70,6 @@ public final class WriteCoordinator {
     private final TagAdditionBatcher additions;
     private final HeartbeatBatcher heartbeats;
     private final OverrideWrite.Context overrides;
-    private final PauseGuard pauses;
     private final CopyTransfer transfer;
     private final Duration peerTimeout;
     private final LongSupplier ticker;
@@ -83,7 +81,6 @@ public final class WriteCoordinator {
             Replicas peers,
             Hints hints,
             CopyTransfer transfer,
-            PauseGuard pauses,
             Duration peerTimeout,
             Scheduler timer,
             LongSupplier ticker,
@@ -99,7 +96,6 @@ public final class WriteCoordinator {
                 ticker);
         this.heartbeats = new HeartbeatBatcher(this::renew, timer, ticker);
         this.overrides = new OverrideWrite.Context(ownership::view, local, peers, fanOut, peerTimeout, timer, ticker);
-        this.pauses = pauses;
         this.transfer = transfer;
         this.peerTimeout = peerTimeout;
         this.ticker = ticker;
@@ -120,7 +116,7 @@ public final class WriteCoordinator {
             return CompletableFuture.failedFuture(joining());
         }
         if (ownership.isCutOff()) {
-            return CompletableFuture.failedFuture(PauseGuard.refusal());
+            return CompletableFuture.failedFuture(Ownership.refusalAfterPause());
         }
         if (command.generation().isPresent()) {
             return command.mode() == RegisterMode.ADD
@@ -138,8 +134,8 @@ public final class WriteCoordinator {
     /** Deregisters an instance. Also succeeds if it is not registered. */
     public CompletionStage<Void> deregister(LeaseRef lease, long deadlineNanos) {
         ClusterView view = ownership.view();
-        if (lease.generation() == 0 && view.voters() > 1 && pauses.isResuming()) {
-            return CompletableFuture.failedFuture(PauseGuard.refusal());
+        if (lease.generation() == 0 && view.voters() > 1 && ownership.isResuming()) {
+            return CompletableFuture.failedFuture(Ownership.refusalAfterPause());
         }
         if (view.isAlone()) {
             return local.deregister(lease, deadlineNanos).thenAccept(done -> {});
@@ -148,13 +144,13 @@ public final class WriteCoordinator {
             return CompletableFuture.failedFuture(joining());
         }
         if (ownership.isCutOff()) {
-            return CompletableFuture.failedFuture(PauseGuard.refusal());
+            return CompletableFuture.failedFuture(Ownership.refusalAfterPause());
         }
         return deregister(view, lease, deadlineNanos).exceptionallyCompose(error -> {
             // The caller wants any generation removed, and the primary had missed the latest. Retry with that one.
             boolean present = lease.generation() == 0 && Futures.cause(error) instanceof StaleGeneration;
-            if (present && pauses.isResuming()) {
-                return CompletableFuture.failedFuture(PauseGuard.refusal());
+            if (present && ownership.isResuming()) {
+                return CompletableFuture.failedFuture(Ownership.refusalAfterPause());
             }
             return present
                     ? deregister(
@@ -234,8 +230,8 @@ public final class WriteCoordinator {
         if (view.isJoining(view.self())) {
             return CompletableFuture.failedFuture(joining());
         }
-        if (pauses.isResuming()) {
-            return CompletableFuture.failedFuture(PauseGuard.refusal());
+        if (ownership.isResuming()) {
+            return CompletableFuture.failedFuture(Ownership.refusalAfterPause());
         }
         return OverrideWrite.execute(overrides, new WriteRequest.StatusChange(id, status, reason), deadlineNanos);
     }
