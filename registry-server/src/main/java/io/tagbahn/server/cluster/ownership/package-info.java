@@ -8,8 +8,7 @@
  *   <li>A member that only one node considers dead misses that node's writes until it refutes the report.
  *   <li>Two nodes that cannot reach each other, but that the rest can reach, finish state transfer without each other
  *       after 30 s.
- *   <li>A paused node keeps a stale copy until the next anti-entropy round if a quorum of the instance's homes was
- *       paused too.
+ *   <li>A node that missed the expiry of a lease may keep the instance until the next anti-entropy round.
  * </ul>
  */
 @NullMarked
