@@ -3,6 +3,7 @@ package io.tagbahn.history;
 
 import io.tagbahn.history.InstanceHistory.Expected;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -10,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /** Applies the rules of this package to one history. */
 final class Checker {
@@ -18,6 +20,9 @@ final class Checker {
 
     private final List<Write> writes;
     private final List<Interval> partitions;
+    /** The partitions and stalls, ordered by their start. */
+    private final List<Interval> delays;
+
     private final List<Violation.Event> events;
     private final Map<String, InstanceHistory> instances = new HashMap<>();
     /** The instances that ever had each entry. */
@@ -29,9 +34,17 @@ final class Checker {
     private long mustHold;
     private long mustLack;
 
-    Checker(List<Write> writes, List<Interval> partitions, List<Interval> losses, List<Violation.Event> events) {
+    Checker(
+            List<Write> writes,
+            List<Interval> partitions,
+            List<Interval> stalls,
+            List<Interval> losses,
+            List<Violation.Event> events) {
         this.writes = writes;
         this.partitions = partitions;
+        this.delays = Stream.concat(partitions.stream(), stalls.stream())
+                .sorted(Comparator.comparingLong(Interval::startNanos))
+                .toList();
         this.events = events;
         for (Write write : writes) {
             if (!write.isRejected()) {
@@ -47,12 +60,12 @@ final class Checker {
         }
     }
 
-    /** Extends a write to the end of the partitions that it overlaps. They are ordered by their start. */
+    /** Extends a write to the end of the partitions and stalls that it overlaps. */
     private Interval effective(Interval call) {
         Interval effective = call;
-        for (Interval partition : partitions) {
-            if (partition.overlaps(effective)) {
-                effective = new Interval(call.startNanos(), Math.max(effective.endNanos(), partition.endNanos()));
+        for (Interval delay : delays) {
+            if (delay.overlaps(effective)) {
+                effective = new Interval(call.startNanos(), Math.max(effective.endNanos(), delay.endNanos()));
             }
         }
         return effective;

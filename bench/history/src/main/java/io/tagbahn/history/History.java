@@ -4,12 +4,10 @@ package io.tagbahn.history;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.LongSupplier;
-import java.util.stream.Stream;
 
 /**
  * Records the operations of all clients on one clock, for {@link #check}. Thread-safe.
@@ -28,7 +26,7 @@ public final class History {
     private final List<Write> writes = new ArrayList<>();
     private final List<Result> results = new ArrayList<>();
     private final List<Partition> partitions = new ArrayList<>();
-    private final List<Interval> pastPartitions = new ArrayList<>();
+    private final List<Interval> stalls = new ArrayList<>();
     private final List<Interval> losses = new ArrayList<>();
     private final List<Violation.Event> events = new ArrayList<>();
     private int size;
@@ -99,14 +97,14 @@ public final class History {
     }
 
     /**
-     * Records a partition that was noticed only as it ended, such as a stall of an overloaded node.
+     * Records that a node has just been too slow to take part in writes. Like a partition, this delays the writes that overlap it, but heartbeats still count.
      *
-     * @param convergence the time that the cluster may take from now on to repair what the partition caused
+     * @param convergence the time that the cluster may take from now on to deliver the missed writes
      */
-    public synchronized void pastPartition(Duration lasted, Duration convergence) {
+    public synchronized void stall(Duration lasted, Duration convergence) {
         grow(1);
         long nowNanos = nowNanos();
-        pastPartitions.add(new Interval(nowNanos - lasted.toNanos(), nowNanos + convergence.toNanos()));
+        stalls.add(new Interval(nowNanos - lasted.toNanos(), nowNanos + convergence.toNanos()));
     }
 
     /**
@@ -135,10 +133,8 @@ public final class History {
 
     /** Checks all results recorded so far. */
     public synchronized Report check() {
-        List<Interval> partitioned = Stream.concat(
-                        partitions.stream().map(Partition::interval), pastPartitions.stream())
-                .sorted(Comparator.comparingLong(Interval::startNanos))
-                .toList();
-        return new Checker(writes, partitioned, losses, events).check(results);
+        List<Interval> partitioned =
+                partitions.stream().map(Partition::interval).toList();
+        return new Checker(writes, partitioned, stalls, losses, events).check(results);
     }
 }

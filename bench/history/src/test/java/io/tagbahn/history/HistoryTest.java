@@ -152,15 +152,26 @@ class HistoryTest {
     }
 
     @Test
-    void partitionCanBeRecordedAfterTheWritesThatItDelayed() {
+    void stallDelaysTheWritesThatOverlapIt() {
         registered("pay");
         pass(1);
         read();
-        history.pastPartition(Duration.ofSeconds(2), Duration.ofSeconds(1));
+        history.stall(Duration.ofSeconds(2), Duration.ofSeconds(1));
         assertThat(violations()).isEmpty();
 
         pass(2);
         read();
+        assertThat(violations()).containsExactly(Kind.MISSING);
+    }
+
+    @Test
+    void heartbeatsDuringAStallCount() {
+        Write write = registered("pay");
+        pass(8);
+        write.heartbeat().run();
+        pass(4);
+        read();
+        history.stall(Duration.ofSeconds(6), Duration.ZERO);
         assertThat(violations()).containsExactly(Kind.MISSING);
     }
 

@@ -33,8 +33,6 @@ final class RecordedService {
 
     static final Duration LEASE = Duration.ofSeconds(10);
 
-    private static final int CHOICES = 20;
-
     /** An acknowledged registration. */
     static final class Lease {
         final LeaseRef ref;
@@ -74,7 +72,7 @@ final class RecordedService {
 
     private Item item;
     private long generation;
-    private boolean hidden;
+    private volatile boolean hidden;
     private boolean stirred;
     private long dueNanos = System.nanoTime();
     private volatile @Nullable Lease lease;
@@ -96,16 +94,19 @@ final class RecordedService {
         return Optional.ofNullable(lease);
     }
 
+    boolean isHidden() {
+        return hidden;
+    }
+
     boolean isDue() {
         Lease current = lease;
-        return System.nanoTime() - dueNanos >= 0 || (current != null && current.mayHaveEnded());
+        return stirred || System.nanoTime() - dueNanos >= 0 || (current != null && current.mayHaveEnded());
     }
 
     /** By chance, sets or clears the override now. */
     void stir() {
-        if (random.nextInt(hidden ? 2 : 3) == 0) {
+        if (random.nextBoolean()) {
             stirred = true;
-            dueNanos = System.nanoTime();
         }
     }
 
@@ -118,18 +119,30 @@ final class RecordedService {
         dueNanos = System.nanoTime() + (long) (random.nextExponential() * pace.toNanos());
         boolean explicit = partitioned || random.nextBoolean();
         Lease current = lease;
-        int choice = stirred ? CHOICES - 1 : random.nextInt(CHOICES);
-        stirred = false;
-        if (current == null && generation > 0 && choice < 8) {
-            moveOn();
-        } else if (current == null || current.mayHaveEnded() || choice < 4) {
+        if (current == null) {
+            if (generation > 0 && random.nextInt(100) < 40) {
+                moveOn();
+            } else {
+                register(host, explicit);
+            }
+        } else if (current.mayHaveEnded()) {
             register(host, explicit);
-        } else if (choice < 8) {
-            deregister(host, explicit ? current.ref : new LeaseRef(current.ref.instanceId(), 0));
-        } else if (choice < 9) {
-            moveOn(); // the instance dies, and its lease expires
         } else {
+            change(host, current, explicit);
+        }
+    }
+
+    private void change(Host host, Lease current, boolean explicit) {
+        int percent = random.nextInt(100);
+        if (stirred || percent < 55) {
+            stirred = false;
             override(host, !hidden);
+        } else if (percent < 75) {
+            register(host, explicit);
+        } else if (percent < 95) {
+            deregister(host, explicit ? current.ref : new LeaseRef(current.ref.instanceId(), 0));
+        } else {
+            moveOn(); // the instance dies, and its lease expires
         }
     }
 

@@ -9,7 +9,7 @@ import java.time.Duration;
 
 /**
  * Notices when an overloaded machine starves a healthy node. Other nodes then time out on it and it misses writes, so
- * the history records a partition. Pauses that the scenario injects get no such allowance.
+ * the history allows those writes time to arrive. Pauses that the scenario injects get no such allowance.
  */
 final class StallMonitor implements AutoCloseable {
 
@@ -51,7 +51,7 @@ final class StallMonitor implements AutoCloseable {
     }
 
     private synchronized void stalled(Duration lasted) {
-        history.pastPartition(lasted, FaultInjector.CONVERGENCE);
+        history.stall(lasted, FaultInjector.CONVERGENCE);
         long nowNanos = System.nanoTime();
         long untilNanos = nowNanos + FaultInjector.CONVERGENCE.toNanos();
         relaxedNanos += Math.min(untilNanos - relaxedUntilNanos, untilNanos - nowNanos + lasted.toNanos());

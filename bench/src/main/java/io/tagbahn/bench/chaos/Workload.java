@@ -24,8 +24,8 @@ final class Workload implements AutoCloseable {
 
     private static final int WRITERS = 6;
     private static final int SERVICES_PER_WRITER = 8;
-    private static final Duration PACE_FAST = Duration.ofSeconds(3);
-    private static final Duration PACE_SLOW = Duration.ofSeconds(40);
+    private static final List<Duration> PACES =
+            List.of(Duration.ofSeconds(2), Duration.ofSeconds(20), Duration.ofMinutes(5));
     private static final Duration WRITER_POLL = Duration.ofMillis(50);
     private static final Duration HEARTBEAT_INTERVAL = Duration.ofSeconds(1);
 
@@ -66,8 +66,7 @@ final class Workload implements AutoCloseable {
     void start() {
         Waiting.orFail("the ontology to be accepted", this::extendOntology, WAIT_MAX);
         for (int i = 0; i < WRITERS * SERVICES_PER_WRITER; i++) {
-            services.add(
-                    new RecordedService(catalog, history, counts, random.split(), i % 2 == 0 ? PACE_FAST : PACE_SLOW));
+            services.add(new RecordedService(catalog, history, counts, random.split(), PACES.get(i % PACES.size())));
         }
         for (int i = 0; i < services.size(); i += SERVICES_PER_WRITER) {
             List<RecordedService> share = services.subList(i, i + SERVICES_PER_WRITER);
@@ -82,6 +81,8 @@ final class Workload implements AutoCloseable {
         others.begin(() -> renew(own));
         Waiting.orFail("the services to register", () -> leases().size() > services.size() / 2, WAIT_MAX);
         stir();
+        Waiting.until(
+                () -> services.stream().filter(RecordedService::isHidden).count() >= services.size() / 4, WAIT_MAX);
         Waiting.pause(WARM_UP);
     }
 
