@@ -167,10 +167,13 @@ final class Tagbahn {
         command.registerConverter(HostPort.class, Converters::hostPort);
         command.registerConverter(Duration.class, Converters::duration);
         command.registerConverter(Path.class, Converters::path);
-        command.registerConverter(int.class, Converters::integer);
-        command.registerConverter(Integer.class, Converters::integer);
-        command.registerConverter(long.class, Converters::longInteger);
-        command.registerConverter(Long.class, Converters::longInteger);
+        // Java 17 crashes while it writes the class archive if one class has the same picocli lambda twice.
+        CommandLine.ITypeConverter<Integer> integer = Converters::integer;
+        CommandLine.ITypeConverter<Long> longInteger = Converters::longInteger;
+        command.registerConverter(int.class, integer);
+        command.registerConverter(Integer.class, integer);
+        command.registerConverter(long.class, longInteger);
+        command.registerConverter(Long.class, longInteger);
         command.registerConverter(Mode.class, Converters::mode);
         command.registerConverter(Inference.class, text -> Converters.constant(Inference.class, text));
         command.registerConverter(Action.class, text -> Converters.constant(Action.class, text));
