@@ -117,7 +117,7 @@ class ReasoningLimitsTest {
 
     @Test
     void failingBuiltinIsReported() {
-        assertStopped(rules("[(?a :text ?t) regex(?t, '(') -> (?a :p ?t)]"), "reasoner", "Unclosed group");
+        assertStopped(rules("[(?a :text ?t) regex(?t, '(') -> (?a :p ?t)]"), "reasoner", "unclosed group");
     }
 
     @Test
