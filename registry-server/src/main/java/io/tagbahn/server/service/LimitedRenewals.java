@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.service;
 
+import io.tagbahn.concurrent.Futures;
 import io.tagbahn.model.HeartbeatResult;
 import io.tagbahn.model.LeaseRef;
 import io.tagbahn.model.Unauthorized;
@@ -26,8 +27,8 @@ import java.util.function.Supplier;
  * <p>A lease does not name its service, so the registration is read from its homes. The permit is then cached, which
  * keeps those reads out of regular heartbeats.
  *
- * <p>A batch with a forbidden lease fails, but its other leases are renewed. Otherwise all instances of a client would
- * expire as soon as another service takes over one of its ids.
+ * <p>A batch fails if a lease is forbidden or its registration cannot be read, but its other leases are renewed.
+ * Otherwise all instances of a client would expire because of one.
  */
 final class LimitedRenewals {
 
@@ -80,6 +81,7 @@ final class LimitedRenewals {
         private final long deadlineNanos;
         private final String ontologyVersion = closures.get().version();
         private final Map<LeaseRef, Unauthorized> denied = new ConcurrentHashMap<>();
+        private final Map<LeaseRef, Throwable> unread = new ConcurrentHashMap<>();
 
         Batch(Principal caller, long deadlineNanos) {
             this.caller = caller;
@@ -94,21 +96,26 @@ final class LimitedRenewals {
                     .thenCompose(done -> renewPermitted(leases))
                     // A cached permit does not cover the registration that has replaced the caller's.
                     .thenCompose(result -> authorize(result.superseded()).thenApply(done -> result))
-                    .thenApply(result -> {
-                        for (LeaseRef lease : leases) {
-                            Unauthorized denial = denied.get(lease);
-                            if (denial != null) {
-                                guard.denials().count(denial.reason());
-                                throw denial;
-                            }
-                        }
-                        return result;
-                    });
+                    .thenCompose(result -> conclude(leases, result));
+        }
+
+        private CompletionStage<HeartbeatResult> conclude(List<LeaseRef> leases, HeartbeatResult result) {
+            for (LeaseRef lease : leases) {
+                Unauthorized denial = denied.get(lease);
+                if (denial != null) {
+                    guard.denials().count(denial.reason());
+                    return CompletableFuture.failedFuture(denial);
+                }
+            }
+            return unread.isEmpty()
+                    ? CompletableFuture.completedFuture(result)
+                    : CompletableFuture.failedFuture(unread.values().iterator().next());
         }
 
         private CompletionStage<HeartbeatResult> renewPermitted(List<LeaseRef> leases) {
-            List<LeaseRef> permitted =
-                    leases.stream().filter(lease -> !denied.containsKey(lease)).toList();
+            List<LeaseRef> permitted = leases.stream()
+                    .filter(lease -> !denied.containsKey(lease) && !unread.containsKey(lease))
+                    .toList();
             return permitted.isEmpty()
                     ? CompletableFuture.completedFuture(new HeartbeatResult(List.of(), List.of()))
                     : cluster.get().coordinator().heartbeat(permitted, deadlineNanos);
@@ -128,6 +135,10 @@ final class LimitedRenewals {
             return cluster.get()
                     .record(lease.instanceId(), guard.preliminaryDeadline(deadlineNanos))
                     .thenAccept(record -> check(lease, record))
+                    .exceptionally(error -> {
+                        unread.put(lease, Futures.cause(error));
+                        return null;
+                    })
                     .toCompletableFuture();
         }
 

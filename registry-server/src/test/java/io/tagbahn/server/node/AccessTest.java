@@ -439,11 +439,12 @@ class AccessTest {
                 .getToken();
         AccessCaller blog = caller(second, token);
         List<LeaseRef> leases = new ArrayList<>();
-        leases.add(new LeaseRef("pay", operator.register("pay", "pay").getGeneration()));
         for (int i = 0; i < 70; i++) {
             leases.add(
                     new LeaseRef("blog" + i, blog.register("blog" + i, "blog").getGeneration()));
         }
+        // Registered last, so that only a renewal makes the other leases outlast it.
+        leases.add(0, new LeaseRef("pay", operator.register("pay", "pay").getGeneration()));
         TestingWeb web = new TestingWeb(second.httpAddress().orElseThrow());
         ToLongFunction<String> left = id -> web.send(web.request("/v1/instances/" + id)
                         .header("authorization", "Bearer " + operator.context().getToken()))
