@@ -141,9 +141,13 @@ public final class InferenceEngine implements AutoCloseable {
                 repository.active().ontologies().size(),
                 queries.sum(),
                 queriesShed.sum(),
-                matchers instanceof ThreadPoolExecutor pool ? pool.getQueue().size() : 0,
+                waiting(),
                 compilations.sum(),
                 compiledNanos);
+    }
+
+    private int waiting() {
+        return matchers instanceof ThreadPoolExecutor pool ? pool.getQueue().size() : 0;
     }
 
     @SuppressWarnings("ThreadPriorityCheck") // the priority affects only latency, not correctness
@@ -211,6 +215,20 @@ public final class InferenceEngine implements AutoCloseable {
                     Optional.empty()));
         }
         return done;
+    }
+
+    /**
+     * Like {@link #submit(Supplier)}, but sheds the work if its deadline has passed and other work is waiting. Without
+     * a queue, the delay came from a pause or a busy machine, and shedding would help no one.
+     */
+    <T> CompletionStage<T> submit(long deadlineNanos, Supplier<T> work) {
+        return submit(() -> {
+            if (deadlineNanos - ticker.getAsLong() <= 0 && waiting() > 0) {
+                throw new Overloaded(
+                        "the deadline passed in the semantic query queue", Signal.TRY_ELSEWHERE, Optional.empty());
+            }
+            return work.get();
+        });
     }
 
     /** Returns the index, with all earlier writes applied. */

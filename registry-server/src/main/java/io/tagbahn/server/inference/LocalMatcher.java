@@ -3,8 +3,6 @@ package io.tagbahn.server.inference;
 
 import io.tagbahn.model.Match;
 import io.tagbahn.model.NotReady;
-import io.tagbahn.model.Overloaded;
-import io.tagbahn.model.Signal;
 import io.tagbahn.semantics.MatchResult;
 import io.tagbahn.semantics.TagIndex;
 import io.tagbahn.server.cluster.ownership.Ownership;
@@ -22,7 +20,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
-import java.util.function.LongSupplier;
 
 /** Matches queries against this node's own tags, for the local coordinator and for other nodes. */
 public final class LocalMatcher implements InferencePeer {
@@ -37,21 +34,18 @@ public final class LocalMatcher implements InferencePeer {
     private final Ownership ownership;
     private final BooleanSupplier ontologiesReady;
     private final BooleanSupplier ontologiesCurrent;
-    private final LongSupplier ticker;
 
     public LocalMatcher(
             InferenceEngine engine,
             LocalStore local,
             Ownership ownership,
             BooleanSupplier ontologiesReady,
-            BooleanSupplier ontologiesCurrent,
-            LongSupplier ticker) {
+            BooleanSupplier ontologiesCurrent) {
         this.engine = engine;
         this.local = local;
         this.ownership = ownership;
         this.ontologiesReady = ontologiesReady;
         this.ontologiesCurrent = ontologiesCurrent;
-        this.ticker = ticker;
     }
 
     @Override
@@ -60,13 +54,7 @@ public final class LocalMatcher implements InferencePeer {
             return CompletableFuture.failedFuture(
                     new NotReady("the node is still loading its ontologies", Optional.of(Duration.ofSeconds(1))));
         }
-        return engine.submit(() -> {
-            if (deadlineNanos - ticker.getAsLong() <= 0) {
-                throw new Overloaded(
-                        "the deadline passed in the semantic query queue", Signal.TRY_ELSEWHERE, Optional.empty());
-            }
-            return matched(request);
-        });
+        return engine.submit(deadlineNanos, () -> matched(request));
     }
 
     private MatchResponse<InstanceView> matched(MatchRequest request) {

@@ -127,8 +127,7 @@ record ClusterStartup(
                 timer,
                 ticker,
                 random));
-        InferencePeer matcher =
-                new LocalMatcher(engine, store, ownership, ontologies::isReady, ontologies::isCurrent, ticker);
+        InferencePeer matcher = new LocalMatcher(engine, store, ownership, ontologies::isReady, ontologies::isCurrent);
         PeerLookup<InferencePeer> matchers = connections.role(PeerClient::features);
         ClusterInference inference =
                 new ClusterInference(engine, ownership, matchers.withLocal(matcher), timer, ticker);

@@ -209,8 +209,7 @@ public final class SimulatedCluster {
             Ownership ownership = cluster.ownership();
             this.ontologies = new OntologyReplicator(
                     meaning.repository(), ownership, links.role(SimulatedFeatureLink::new), config, timer, ticker, own);
-            this.matcher =
-                    new LocalMatcher(meaning, replica, ownership, ontologies::isReady, ontologies::isCurrent, ticker);
+            this.matcher = new LocalMatcher(meaning, replica, ownership, ontologies::isReady, ontologies::isCurrent);
             PeerLookup<InferencePeer> matchers = links.role(SimulatedFeatureLink::new);
             this.inference = new ClusterInference(meaning, ownership, matchers.withLocal(matcher), timer, ticker);
             this.health = Optional.ofNullable(prober)
