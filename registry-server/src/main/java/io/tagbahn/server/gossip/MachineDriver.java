@@ -45,7 +45,6 @@ final class MachineDriver {
     }
 
     private static final byte[] NOTHING = {};
-    private static final long SAVE_RETRY_SECONDS = 10;
 
     private static final Logger log = LoggerFactory.getLogger(MachineDriver.class);
 
@@ -259,7 +258,7 @@ final class MachineDriver {
         } else if (effect instanceof Effect.PersistIncarnation persist) {
             persistIncarnation(persist.incarnation());
         } else if (effect instanceof Effect.PersistClusterId persist) {
-            persistClusterId(persist.id());
+            store.saveClusterId(persist.id());
             clusterId = Optional.of(persist.id());
         } else if (effect instanceof Effect.PersistPeers persist) {
             background.execute(() -> store.savePeers(persist.peers()));
@@ -299,13 +298,6 @@ final class MachineDriver {
         if (incarnation > persistedIncarnation) {
             persistedIncarnation = incarnation + INCARNATIONS_AHEAD;
             store.saveIncarnation(persistedIncarnation);
-        }
-    }
-
-    private void persistClusterId(ClusterId latest) {
-        if (!store.saveClusterId(latest)) {
-            ScheduledFuture<?> unused = loop.schedule(
-                    () -> clusterId.ifPresent(this::persistClusterId), SAVE_RETRY_SECONDS, TimeUnit.SECONDS);
         }
     }
 

@@ -18,8 +18,8 @@ public interface MembershipStore {
     /** Returns the persisted cluster id; empty if this node has not been in a cluster with data. */
     Optional<ClusterId> clusterId();
 
-    /** Persists the cluster id, and returns false if that failed. */
-    boolean saveClusterId(ClusterId id);
+    /** Persists the cluster id, retrying in the background if that fails. */
+    void saveClusterId(ClusterId id);
 
     /** Returns the last known gossip addresses of other members. */
     List<HostPort> peers();

@@ -56,7 +56,7 @@ public final class AccessFiles implements TokenStore, AutoCloseable {
         try {
             TokenInbox.createPrivateDirectory(folder);
         } catch (IOException e) {
-            throw new UncheckedIOException("cannot create " + folder + ": " + DiskWriter.reason(e), e);
+            throw new UncheckedIOException("cannot create " + folder + ": " + Causes.reason(e), e);
         }
     }
 

@@ -2,11 +2,8 @@
 package io.tagbahn.server.node.disk;
 
 import io.tagbahn.concurrent.ThreadScheduler;
+import io.tagbahn.text.Causes;
 import java.io.IOException;
-import java.nio.file.AccessDeniedException;
-import java.nio.file.FileAlreadyExistsException;
-import java.nio.file.FileSystemException;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
@@ -69,9 +66,9 @@ public final class DiskWriter implements AutoCloseable {
             } catch (IOException e) {
                 backlog.failures.increment();
                 if (!backlog.unsaved.containsKey(file)) {
-                    log.error("cannot write {}: {}", file, reason(e));
+                    log.error("cannot write {}: {}", file, Causes.reason(e));
                 }
-                throw new IOException(reason(e), e);
+                throw new IOException(Causes.reason(e), e);
             }
             if (backlog.unsaved.remove(file) != null) {
                 log.info("saved {} after earlier failures", file);
@@ -132,20 +129,6 @@ public final class DiskWriter implements AutoCloseable {
     /** Returns the number of files whose latest content is only in memory. */
     public int unsaved(Content content) {
         return backlog(content).unsaved.size();
-    }
-
-    /** Describes an error. The JDK gives some errors only a class name and a path. */
-    static String reason(IOException error) {
-        if (error instanceof AccessDeniedException) {
-            return "permission denied";
-        } else if (error instanceof NoSuchFileException) {
-            return "no such file or directory";
-        } else if (error instanceof FileAlreadyExistsException exists) {
-            return exists.getFile() + " is not a directory";
-        } else if (error instanceof FileSystemException failure && failure.getReason() != null) {
-            return failure.getReason();
-        }
-        return String.valueOf(error.getMessage());
     }
 
     /** Tries the unsaved files once more. */

@@ -19,8 +19,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Persists the node's cluster id, its SWIM incarnation, and the addresses of known members, one per line.
  *
- * <p>Failed writes are retried, and I/O errors never stop the node: other members correct a stale incarnation, and seeds lead back to the cluster
- * and its id.
+ * <p>Failed writes are retried, and I/O errors never stop the node: other members correct a stale incarnation, and
+ * seeds lead back to the cluster and its id.
  */
 public final class MemberFiles implements MembershipStore {
 
@@ -53,8 +53,8 @@ public final class MemberFiles implements MembershipStore {
     }
 
     @Override
-    public boolean saveClusterId(ClusterId id) {
-        return replace(clusterId, id + "\n");
+    public void saveClusterId(ClusterId id) {
+        replace(clusterId, id + "\n");
     }
 
     @Override
@@ -105,7 +105,7 @@ public final class MemberFiles implements MembershipStore {
         }
     }
 
-    private boolean replace(Path file, String text) {
-        return writer.writeOrRetry(DiskWriter.Content.MEMBERS, file, () -> DataDirectory.replace(file, text));
+    private void replace(Path file, String text) {
+        writer.writeOrRetry(DiskWriter.Content.MEMBERS, file, () -> DataDirectory.replace(file, text));
     }
 }
