@@ -24,8 +24,8 @@ import java.util.concurrent.TimeUnit;
 /**
  * A Thrift server that detects, per connection, framed or unframed transport and binary or compact protocol.
  *
- * <p>Stock Thrift clients work unchanged, strict or not, multiplexed or not, with or without pipelining. {@link RpcLimits} sets the limits and timeouts,
- * and {@link #stats()} counts how often they are hit.
+ * <p>Stock Thrift clients work unchanged, strict or not, multiplexed or not, with or without pipelining.
+ * {@link RpcLimits} sets the limits and timeouts, and {@link #stats()} counts how often they are hit.
  */
 // Channel failures reach the handlers, so the returned futures can be ignored.
 @SuppressWarnings("FutureReturnValueIgnored")

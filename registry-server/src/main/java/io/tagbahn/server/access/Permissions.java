@@ -175,7 +175,7 @@ public final class Permissions {
         };
     }
 
-    /** Permits a change to an id that is not registered. A denial equals that of {@link #modify}, and so reveals nothing. */
+    /** Permits a change to an id that is not registered. A denial looks like that of {@link #modify}. */
     public static Permission modifyUnregistered(InstanceId id) {
         return (caller, closure) -> {
             if (isForeign(caller, id)) {

@@ -10,7 +10,9 @@ public interface TokenStore {
 
     List<Token> load();
 
-    /** Replaces all persisted tokens. Completes with true once they are durable, or with false if the write
-     * has failed and will be retried. */
+    /**
+     * Replaces all persisted tokens. Completes with true once they are durable, or with false if the write has failed
+     * and will be retried.
+     */
     CompletionStage<Boolean> save(List<Token> tokens);
 }

@@ -198,8 +198,8 @@ final class Exchange {
     }
 
     /**
-     * Returns true if the Host header is localhost, an IP address or configured. This prevents DNS rebinding, in which a web page
-     * reaches a loopback port through a name that its author controls.
+     * Returns true if the Host header is localhost, an IP address or configured. This prevents DNS rebinding, in
+     * which a web page reaches a loopback port through a name that its author controls.
      */
     private boolean isAllowedHost(String host) {
         // A colon inside brackets is part of an IPv6 address.

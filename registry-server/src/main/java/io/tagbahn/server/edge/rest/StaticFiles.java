@@ -24,7 +24,8 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * Serves static files from the class path, loaded once. Only the files listed in {@code files.txt} are served: one per
- * line, relative to that file's folder. {@code index.html} is also served at {@code /}. Its links must start with {@code ./}, so that they work under any path prefix.
+ * line, relative to that file's folder. {@code index.html} is also served at {@code /}. Its links must start with
+ * {@code ./}, so that they work under any path prefix.
  */
 final class StaticFiles {
 
