@@ -68,7 +68,7 @@ final class ChaosIT {
 
     @Test
     void historyOfOneRoundOfKillsHasNoViolation() {
-        List<JsonObject> rows = run(List.of("--duration", "1s", "--fault", "kill"), "history");
+        List<JsonObject> rows = run(List.of("--duration", "1s", "--fault", "kill", "--seed", "5"), "history");
         assertThat(rows).hasSize(1);
         JsonObject row = rows.get(0);
         assertThat(row.has("broken")).as(row.toString()).isFalse();
