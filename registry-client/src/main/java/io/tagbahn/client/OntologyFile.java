@@ -4,6 +4,7 @@ package io.tagbahn.client;
 import io.tagbahn.model.Iri;
 import io.tagbahn.semantics.RdfFormat;
 import io.tagbahn.semantics.SourceFormat;
+import io.tagbahn.text.Causes;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -43,20 +44,18 @@ public final class OntologyFile {
 
     /**
      * Reads a document from a file, which may be gzip. The registry detects the format from the content; the extension
-     * only sets {@link #format}, which it tries if that fails.
+     * only sets {@link #format}, which it tries if that fails. A missing or unknown extension means Turtle.
      *
-     * @throws IllegalArgumentException if the extension is not that of a {@link SourceFormat}
      * @throws UncheckedIOException if the file cannot be read
      */
     public static OntologyFile read(Iri iri, Path file) {
         RdfFormat format = SourceFormat.ofFileName(file.toString())
                 .map(SourceFormat::nearest)
-                .orElseThrow(() -> new IllegalArgumentException(
-                        "cannot determine the RDF format of " + file + " from its extension"));
+                .orElse(RdfFormat.TURTLE);
         try {
             return new OntologyFile(iri, format, Files.readAllBytes(file));
         } catch (IOException e) {
-            throw new UncheckedIOException(e);
+            throw new UncheckedIOException("cannot read " + file + ": " + Causes.reason(e), e);
         }
     }
 
