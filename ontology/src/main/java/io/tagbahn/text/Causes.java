@@ -14,6 +14,7 @@ import java.nio.file.FileSystemException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.NotDirectoryException;
 import java.util.Locale;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
@@ -110,6 +111,10 @@ public final class Causes {
             return "unexpected end of input";
         } else if (cause instanceof TimeoutException) {
             return "timed out";
+        } else if (cause instanceof InterruptedException) {
+            return "interrupted";
+        } else if (cause instanceof CancellationException) {
+            return "cancelled";
         }
         // ConnectTimeoutException becomes "connect timeout error".
         return cause.getClass()

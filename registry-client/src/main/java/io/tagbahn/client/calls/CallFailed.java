@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client.calls;
 
+import io.tagbahn.text.Causes;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -10,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 public final class CallFailed extends CallFailure {
 
     CallFailed(Throwable cause) {
-        this(cause.toString(), cause);
+        this(Causes.describe(cause), cause);
     }
 
     CallFailed(String message, @Nullable Throwable cause) {

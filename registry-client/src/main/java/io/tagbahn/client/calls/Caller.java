@@ -213,7 +213,10 @@ public final class Caller implements AutoCloseable {
         if (cause instanceof Error error) {
             throw error;
         }
-        return cause instanceof RuntimeException known ? known : new CallFailed(String.valueOf(cause), cause);
+        if (cause == null) {
+            return new CallFailed("the call failed without a cause", null);
+        }
+        return cause instanceof RuntimeException known ? known : new CallFailed(cause);
     }
 
     /**

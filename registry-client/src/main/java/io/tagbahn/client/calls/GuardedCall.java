@@ -7,6 +7,7 @@ import io.tagbahn.client.resilience.AdaptiveThrottle;
 import io.tagbahn.concurrent.Futures;
 import io.tagbahn.concurrent.Scheduler;
 import io.tagbahn.model.Overloaded;
+import io.tagbahn.text.Causes;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -391,7 +392,8 @@ final class GuardedCall<T> {
             }
             case CALLER_FAILED -> {
                 if (outcomeUnknown || cause instanceof InterruptedException || cause instanceof CancellationException) {
-                    return new CallOutcomeUnknown("call to " + context.target() + " was abandoned: " + cause, cause);
+                    return new CallOutcomeUnknown(
+                            "call to " + context.target() + " was abandoned: " + Causes.describe(cause), cause);
                 }
                 return cause instanceof RuntimeException || cause instanceof Error ? cause : new CallFailed(cause);
             }
@@ -402,7 +404,7 @@ final class GuardedCall<T> {
     }
 
     private CallFailure lastOfHosts(FailureKind kind, Throwable cause) {
-        String detail = "after " + made + (made == 1 ? " attempt: " : " attempts: ") + cause.getMessage();
+        String detail = "after " + made + (made == 1 ? " attempt: " : " attempts: ") + Causes.describe(cause);
         if (outcomeUnknown) {
             return new CallOutcomeUnknown("no valid response from " + context.target() + ' ' + detail, cause);
         }

@@ -3,11 +3,15 @@ package io.tagbahn.client.calls;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import java.io.IOException;
 import java.net.ConnectException;
+import java.net.SocketException;
+import java.nio.channels.ClosedChannelException;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.junit.jupiter.api.Test;
@@ -52,7 +56,24 @@ final class CallerUserCodeTest extends CallerFixture {
                     throw new IOException("404");
                 }))
                 .isInstanceOf(CallFailed.class)
+                .hasMessage("404")
                 .hasCauseInstanceOf(IOException.class);
+    }
+
+    @Test
+    void errorsDescribeTheCauseWithoutItsClassName() {
+        assertThat(messageAfter(new CancellationException())).endsWith(" was abandoned: cancelled");
+        assertThat(messageAfter(new ClosedChannelException())).endsWith(" after 1 attempt: connection closed");
+        assertThat(messageAfter(new IOException(new SocketException("Connection reset"))))
+                .endsWith(" after 1 attempt: Connection reset");
+    }
+
+    private String messageAfter(Exception error) {
+        Caller caller = callerOf(1, CallerConfig.defaults());
+        return String.valueOf(catchThrowable(() -> caller.call(Idempotency.NOT_IDEMPOTENT, host -> {
+                    throw error;
+                }))
+                .getMessage());
     }
 
     @Test
