@@ -167,7 +167,7 @@ class OntologyCommandTest {
         assertThat(tags("--ontology", file.toString())).hasSize(2);
         Outcome put = run("ontology", "put", file.toString());
         assertThat(put.out()).contains(IRI + ", stored", "5 concepts");
-        assertThat(put.err()).containsOnlyOnce("<http://example.org/100%>");
+        assertThat(put.err()).containsOnlyOnce("<http://example.org/100%>").contains("tagbahn: warning: ignored");
         assertThat(tags("--infer", "registry")).hasSize(2);
         assertThat(tags("--infer", "client")).hasSize(2);
         assertThat(run("ontology", "get", IRI).out()).startsWith("# Converted from TriG");

@@ -190,7 +190,7 @@ public final class DiscoverCommand implements Callable<Integer> {
         Optional<Locality> here = RegisterCommand.unlessBlank(near).map(DiscoverCommand::place);
         // Read files first, so that a broken one is reported even if the query would find nothing.
         List<Ontology> documents = OntologyLoader.read(ontologies);
-        documents.forEach(document -> document.warnings().forEach(environment::printStatus));
+        documents.forEach(document -> document.warnings().forEach(environment::printWarning));
         Optional<Reasoning> reasoning = reasoner.reasoning();
         DiscoveryReport found;
         Optional<String> hint;

@@ -189,7 +189,7 @@ public final class OntologyCommand implements Callable<Integer> {
                         + " would match more queries, " + effect.tagsLosing() + " fewer");
                 effect.examples().forEach(example -> out.line("  " + example));
             });
-            receipt.warnings().forEach(environment()::printStatus);
+            receipt.warnings().forEach(environment()::printWarning);
         }
     }
 

@@ -200,7 +200,7 @@ public final class RegisterCommand implements Callable<Integer> {
         if (tagsFile != null) {
             List<Tag> read = TagsFile.read(tagsFile, environment.in(), terms);
             if (read.isEmpty()) {
-                environment.printStatus("warning: --tags-file " + tagsFile + " contains no tags");
+                environment.printWarning("--tags-file " + tagsFile + " contains no tags");
             }
             all.addAll(read);
         }
@@ -285,7 +285,7 @@ public final class RegisterCommand implements Callable<Integer> {
         long millis = TimeUnit.NANOSECONDS.toMillis(environment.nanos().getAsLong() - startNanos);
         warnings.stream()
                 .distinct()
-                .forEach(warning -> environment.printStatus("warning: " + warning.tag() + ": " + warning.message()));
+                .forEach(warning -> environment.printWarning(warning.tag() + ": " + warning.message()));
         if (json.isEnabled()) {
             environment.out().json(JsonOutput.of(grant, count, millis));
         } else {

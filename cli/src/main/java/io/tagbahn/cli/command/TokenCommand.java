@@ -118,7 +118,7 @@ public final class TokenCommand implements Callable<Integer> {
                 return;
             }
             environment.out().line(out == null ? made.token() : made.info().id());
-            made.warnings().forEach(environment::printStatus);
+            made.warnings().forEach(environment::printWarning);
         }
 
         private static void write(Path out, String token) {

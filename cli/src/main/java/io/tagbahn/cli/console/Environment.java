@@ -31,9 +31,14 @@ public record Environment(
         return Optional.ofNullable(variables.get(name)).map(Line::strip).filter(value -> !value.isEmpty());
     }
 
-    /** Prints a status line or warning to standard error. */
+    /** Prints a status line to standard error. */
     public void printStatus(String message) {
         err.println("tagbahn: " + TerminalText.line(message));
+    }
+
+    /** Prints a warning to standard error. The label tells it from the error of a failed command. */
+    public void printWarning(String message) {
+        printStatus("warning: " + message);
     }
 
     /** Prints what to do next, indented below a status line. */
