@@ -214,7 +214,7 @@ final class HostRoster {
             if (found.contains(index)) {
                 Duration outFor = host.eject(ejection.ejectFor(), EJECTIONS_MAX, now);
                 counters.count(CallerCounters.Count.EJECTIONS);
-                log.info("ejected {} for {}: {}", host.instance().address(), outFor, records.get(index));
+                log.info("ejected {} for {} ms: {}", host.instance().address(), outFor.toMillis(), records.get(index));
                 counters.publish(new CallEvent.Ejected(host.instance(), outFor));
                 changed = true;
             } else if (records.get(index).calls() >= ejection.callsMin()) {

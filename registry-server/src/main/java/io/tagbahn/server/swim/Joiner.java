@@ -139,7 +139,10 @@ final class Joiner {
             return;
         }
         if (nowNanos >= aloneAtNanos) {
-            log.warn("member {} found no other member within {}; starting alone", self.id(), config.aloneAfter());
+            log.warn(
+                    "member {} found no other member within {} s; starting alone",
+                    self.id(),
+                    config.aloneAfter().toMillis() / 1000.0);
             startAlone();
             return;
         }
