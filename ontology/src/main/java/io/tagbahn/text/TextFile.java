@@ -61,6 +61,10 @@ public final class TextFile {
         } catch (BadTextFile e) {
             throw e;
         } catch (IOException e) {
+            // Path has reduced the two slashes of a URL to one.
+            if (file.toString().matches("(?i)https?:/.*")) {
+                throw new BadTextFile(file.toString(), "expected a file, not a URL; download it first");
+            }
             throw new BadTextFile(file.toString(), e);
         }
     }

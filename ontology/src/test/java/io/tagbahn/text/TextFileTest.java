@@ -74,6 +74,8 @@ final class TextFileTest {
         assertThatThrownBy(() -> TextFile.read(folder.resolve("absent"), 10))
                 .hasMessage(folder.resolve("absent") + ": no such file or directory");
         assertThatThrownBy(() -> TextFile.read(folder, 10)).hasMessage(folder + ": is a directory");
+        assertThatThrownBy(() -> TextFile.read(Path.of("https://shop.example/ns.ttl"), 10))
+                .hasMessageEndingWith("ns.ttl: expected a file, not a URL; download it first");
     }
 
     @Test
