@@ -465,7 +465,7 @@ public final class RegistrationStore {
         if (stored != null && stored.isHome() && stored.generation() == lease.generation()) {
             state.dropRecord(stored);
             if (stored.posted().length == 0) {
-                state.forget(stored, now);
+                state.release(stored, now);
             }
         }
     }
@@ -487,7 +487,7 @@ public final class RegistrationStore {
         List<String> posted = Arrays.asList(stored.posted());
         state.postOnly(stored, state.postingDiff(stored, state.ownedOf(posted)));
         if (stored.posted().length == 0) {
-            state.forget(stored, now);
+            state.release(stored, now);
         }
     }
 

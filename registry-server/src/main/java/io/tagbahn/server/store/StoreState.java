@@ -280,6 +280,18 @@ final class StoreState {
         tombstones.put(stored.id(), generation, leaseEnded, Long.MAX_VALUE, now.nanos());
     }
 
+    /**
+     * Removes an instance that other nodes now store. The tombstone keeps out delayed copies of older generations. A ring
+     * change can move very many instances, so it is written only if it displaces no tombstone of a real removal.
+     */
+    void release(StoredInstance stored, Now now) {
+        if (tombstones.count() < limits.tombstonesMax() / 2) {
+            drop(stored, stored.generation(), true, now);
+        } else {
+            forget(stored, now);
+        }
+    }
+
     /** Removes an instance without writing a tombstone. */
     void forget(StoredInstance stored, Now now) {
         stored.withdraw();

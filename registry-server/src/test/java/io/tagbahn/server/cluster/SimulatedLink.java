@@ -145,12 +145,17 @@ final class SimulatedLink implements RemoteReplica {
             return CompletableFuture.failedFuture(new RegistryFault("the message is too long"));
         }
         if (cluster.random.nextDouble() < cluster.echoes) {
-            // A duplicate, as from a connection presumed lost or from a caller's retry.
+            // A duplicate, as from a connection presumed lost. No connection outlives the receiving process.
+            SimulatedNode receiver = cluster.nodes.get(to);
             cluster.at(
                     Duration.ofNanos(cluster.random.nextLong(cluster.echoAfterMax.toNanos())),
-                    () -> reach(node -> node.cluster
-                            .self()
-                            .apply(changes, cluster.nowNanos() + SimulatedCluster.CALL_TIMEOUT.toNanos())));
+                    () -> reach(node -> {
+                        if (node == receiver) {
+                            node.cluster
+                                    .self()
+                                    .apply(changes, cluster.nowNanos() + SimulatedCluster.CALL_TIMEOUT.toNanos());
+                        }
+                    }));
         }
         CompletableFuture<ApplyResponse> applied = new CompletableFuture<>();
         cluster.at(
