@@ -42,6 +42,11 @@ final class RegistryStatus {
                 .withCause(error);
     }
 
+    static Status unknownHosts(TagbahnTarget target) {
+        return Status.UNAVAILABLE.withDescription(
+                "cannot resolve the host name of any instance of " + target.hosts() + "; check DNS");
+    }
+
     static Status noInstances(TagbahnTarget target) {
         return Status.UNAVAILABLE.withDescription("no live instance of " + target.hosts());
     }

@@ -10,17 +10,21 @@ import io.tagbahn.client.RegistryClient;
 import io.tagbahn.client.calls.InstanceWatch;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.RegistryException;
+import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Pushes a target's addresses to a channel whenever the registry reports a change. While the registry is unavailable,
- * the last addresses stay in effect.
+ * the last addresses stay in effect. While it lists no instance, calls fail.
  */
 final class TagbahnNameResolver extends NameResolver {
 
@@ -38,6 +42,14 @@ final class TagbahnNameResolver extends NameResolver {
     /** Delay before an unresolved host is looked up again. Matches the JVM's negative DNS cache. */
     private static final long RETRY_SECONDS = 10;
 
+    /**
+     * Replaces the addresses of instances that are gone. A connected {@code round_robin} balancer ignores errors and
+     * empty lists, and drops a connection only if a list without its address arrives. This address is unresolved, so
+     * connecting to it fails without any I/O.
+     */
+    private static final List<EquivalentAddressGroup> NOWHERE =
+            List.of(new EquivalentAddressGroup(InetSocketAddress.createUnresolved("no-instance.invalid", 0)));
+
     private final TagbahnTarget target;
     private final Supplier<Loan> lender;
     private final SynchronizationContext context;
@@ -52,6 +64,10 @@ final class TagbahnNameResolver extends NameResolver {
     private @Nullable Listener2 listener;
     private @Nullable List<Instance> listed;
     private @Nullable Resolution taken;
+    /** The addresses that the channel holds, and their service config. */
+    private List<EquivalentAddressGroup> published = List.of();
+
+    private @Nullable ConfigOrError publishedConfig;
     private SynchronizationContext.@Nullable ScheduledHandle retry;
     private long asked;
     private long answered;
@@ -89,7 +105,7 @@ final class TagbahnNameResolver extends NameResolver {
         }
         loan = borrowed;
         try {
-            watch = InstanceWatch.of(borrowed.client(), target.hosts(), new InstanceWatch.Listener() {
+            watch = InstanceWatch.trustingEmptyLists(borrowed.client(), target.hosts(), new InstanceWatch.Listener() {
                 @Override
                 public void changed(List<Instance> instances) {
                     context.execute(() -> resolve(instances));
@@ -146,15 +162,31 @@ final class TagbahnNameResolver extends NameResolver {
             // A channel that reaches the other instances never requests a refresh.
             retry = context.schedule(this::refresh, RETRY_SECONDS, TimeUnit.SECONDS, timer);
         }
-        // A balancer may respond to addresses with a refresh; repeating the same ones would cause a loop.
-        if (resolution.equals(taken)) {
-            return;
-        }
-        taken = resolution;
         List<EquivalentAddressGroup> groups = resolution.found().groups();
-        publishResult(
-                groups.isEmpty() ? StatusOr.fromStatus(RegistryStatus.noInstances(target)) : StatusOr.fromValue(groups),
-                config);
+        if (groups.isEmpty()) {
+            noAddresses(resolution.instances());
+        } else if (!resolution.equals(taken)) {
+            // A balancer may respond to addresses with a refresh; repeating the same ones would cause a loop.
+            taken = resolution;
+            published = groups;
+            publishedConfig = config;
+            publishResult(StatusOr.fromValue(groups), config);
+        }
+    }
+
+    /** Reports an error on every refresh, so that it replaces the error from connecting to {@link #NOWHERE}. */
+    private void noAddresses(List<Instance> instances) {
+        taken = null;
+        Set<String> ids = instances.stream().map(each -> each.id().toString()).collect(Collectors.toSet());
+        // If only DNS fails, the channel may keep its connections.
+        if (!published.stream()
+                .allMatch(group -> ids.contains(group.getAttributes().get(TagbahnAttributes.INSTANCE_ID)))) {
+            published = List.of();
+            // The service config stays, because it may tell calls to wait or retry.
+            publishResult(StatusOr.fromValue(NOWHERE), publishedConfig);
+        }
+        Status error = instances.isEmpty() ? RegistryStatus.noInstances(target) : RegistryStatus.unknownHosts(target);
+        publishResult(StatusOr.fromStatus(error), publishedConfig);
     }
 
     private void cancelRetry() {
@@ -196,7 +228,12 @@ final class TagbahnNameResolver extends NameResolver {
         Loan borrowed = loan;
         if (borrowed != null) {
             loan = null;
-            borrowed.close();
+            // Closing the client waits for its threads, and the synchronization context must not block.
+            try {
+                offload.execute(borrowed::close);
+            } catch (RejectedExecutionException e) {
+                borrowed.close();
+            }
         }
     }
 }

@@ -14,6 +14,7 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.tagbahn.client.LeaseConfig;
 import io.tagbahn.client.OntologyFile;
+import io.tagbahn.client.Registration;
 import io.tagbahn.client.RegistrationListener;
 import io.tagbahn.client.RegistryClient;
 import io.tagbahn.client.RegistryClientConfig;
@@ -36,6 +37,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -88,8 +90,12 @@ class TagbahnNameResolverTest {
     }
 
     private ManagedChannel channel(String target) {
+        return channel(target, "round_robin");
+    }
+
+    private ManagedChannel channel(String target, String policy) {
         ManagedChannel channel = Grpc.newChannelBuilder(target, InsecureChannelCredentials.create())
-                .defaultLoadBalancingPolicy("round_robin")
+                .defaultLoadBalancingPolicy(policy)
                 .build();
         opened.add(0, () -> channel.shutdownNow().awaitTermination(5, TimeUnit.SECONDS));
         return channel;
@@ -136,6 +142,46 @@ class TagbahnNameResolverTest {
             assertThat(e.getStatus().getCode()).isEqualTo(Status.Code.UNAVAILABLE);
             assertThat(e.getStatus().getDescription()).contains("no live instance of nobody");
         });
+    }
+
+    @Test
+    void callsFailWhileNoInstanceIsListedAndResumeWhenOneReturns() throws Exception {
+        Registration a = serve("books", "a", List.of(), Map.of()).registration();
+        List<ManagedChannel> channels =
+                List.of(channel("tagbahn:///books", "round_robin"), channel("tagbahn:///books", "pick_first"));
+        channels.forEach(channel -> awaitOutcome(channel, "a"));
+
+        a.updateAsync(a.instance().withStatus(InstanceStatus.DRAINING))
+                .toCompletableFuture()
+                .join();
+        channels.forEach(channel -> awaitOutcome(channel, "UNAVAILABLE: no live instance of books"));
+        a.updateAsync(a.instance().withStatus(InstanceStatus.UP))
+                .toCompletableFuture()
+                .join();
+        channels.forEach(channel -> awaitOutcome(channel, "a"));
+
+        a.close(); // the server keeps running
+        channels.forEach(channel -> awaitOutcome(channel, "UNAVAILABLE: no live instance of books"));
+        List<Future<String>> waiting =
+                channels.stream().map(WhoService::askWhenReady).toList();
+        serve("books", "b", List.of(), Map.of());
+        for (Future<String> call : waiting) {
+            assertThat(call.get()).isEqualTo("b");
+        }
+    }
+
+    /** Waits for less than the 30 s for which a suspect list retains its instances. */
+    private static void awaitOutcome(ManagedChannel channel, String expected) {
+        await().atMost(Duration.ofSeconds(20))
+                .untilAsserted(() -> assertThat(outcome(channel)).isEqualTo(expected));
+    }
+
+    private static String outcome(ManagedChannel channel) {
+        try {
+            return WhoService.ask(channel);
+        } catch (StatusRuntimeException e) {
+            return String.valueOf(e.getMessage());
+        }
     }
 
     @Test
@@ -241,6 +287,10 @@ class TagbahnNameResolverTest {
             dns.put("b.test", "10.0.0.3");
             channel.refresh();
             assertThat(channel.nextAddresses()).containsExactly("/10.0.0.1:1", "/10.0.0.3:1");
+
+            dns.clear();
+            channel.refresh();
+            assertThat(channel.nextError().getDescription()).contains("cannot resolve the host name");
         }
     }
 }

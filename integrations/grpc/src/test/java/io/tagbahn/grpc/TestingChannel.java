@@ -3,8 +3,10 @@ package io.tagbahn.grpc;
 
 import static org.awaitility.Awaitility.await;
 
+import io.grpc.EquivalentAddressGroup;
 import io.grpc.NameResolver;
 import io.grpc.Status;
+import io.grpc.StatusOr;
 import io.grpc.SynchronizationContext;
 import io.grpc.internal.GrpcUtil;
 import io.tagbahn.client.RegistryClient;
@@ -71,12 +73,20 @@ final class TestingChannel extends NameResolver.Listener2 implements AutoCloseab
 
     /** The next addresses that the resolver reports, sorted. */
     List<String> nextAddresses() {
-        await().atMost(Duration.ofSeconds(30)).until(() -> !results.isEmpty());
-        return results.remove().getAddressesOrError().getValue().stream()
+        return next().getValue().stream()
                 .flatMap(group -> group.getAddresses().stream())
                 .map(Object::toString)
                 .sorted()
                 .toList();
+    }
+
+    Status nextError() {
+        return next().getStatus();
+    }
+
+    private StatusOr<List<EquivalentAddressGroup>> next() {
+        await().atMost(Duration.ofSeconds(30)).until(() -> !results.isEmpty());
+        return results.remove().getAddressesOrError();
     }
 
     /** Runs the scheduled tasks. */

@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 
 /** A service whose only method returns the server's name. */
@@ -48,6 +49,12 @@ final class WhoService {
     static String ask(Channel channel) {
         return ClientCalls.blockingUnaryCall(
                 channel, WHO, CallOptions.DEFAULT.withDeadlineAfter(10, TimeUnit.SECONDS), "?");
+    }
+
+    /** Starts a call that waits for an instance instead of failing. */
+    static Future<String> askWhenReady(Channel channel) {
+        CallOptions options = CallOptions.DEFAULT.withWaitForReady().withDeadlineAfter(30, TimeUnit.SECONDS);
+        return ClientCalls.futureUnaryCall(channel.newCall(WHO, options), "?");
     }
 
     private static final class Text implements MethodDescriptor.Marshaller<String> {

@@ -15,25 +15,38 @@ import java.util.Set;
 /**
  * Protects a target's instance list against suspicious removals.
  *
- * <p>Instances missing from a new list are removed immediately, unless the list is marked incomplete, is empty, or
- * follows an outage (a restarted registry knows only the instances that have registered again). In those cases they are
- * retained for {@link #GRACE_PERIOD}.
+ * <p>Instances missing from a new list are removed immediately, unless the list is marked incomplete, is empty
+ * (see {@link EmptyList}), or follows an outage (a restarted registry knows only the instances that have registered
+ * again). In those cases they are retained for {@link #GRACE_PERIOD}.
  */
 final class InstanceListGuard {
+
+    /** How to treat an empty list that is complete. */
+    enum EmptyList {
+        SUSPECT,
+        /** Trusted, unless a request failed within the grace period: even a brief failure can be a restart. */
+        TRUSTED
+    }
 
     /** One default lease, within which every live instance registers again. */
     static final Duration GRACE_PERIOD = Duration.ofSeconds(30);
 
+    private final EmptyList emptyList;
     private final RecoveryWindow recovery = new RecoveryWindow(GRACE_PERIOD);
     private Optional<List<Instance>> current = Optional.empty();
     private List<Instance> newest = List.of();
     private OptionalLong graceUntil = OptionalLong.empty();
+    private OptionalLong lastFailure = OptionalLong.empty();
+
+    InstanceListGuard(EmptyList emptyList) {
+        this.emptyList = emptyList;
+    }
 
     void listed(Collection<Instance> instances, boolean complete, long nowNanos) {
         recovery.recordResponse(nowNanos);
         newest = List.copyOf(instances);
         List<Instance> missing = missing(current.orElse(List.of()));
-        boolean suspect = !complete || newest.isEmpty() || recovery.isActive(nowNanos);
+        boolean suspect = !complete || (newest.isEmpty() && !trustsEmpty(nowNanos)) || recovery.isActive(nowNanos);
         if (missing.isEmpty() || !suspect) {
             graceUntil = OptionalLong.empty();
             current = Optional.of(newest);
@@ -48,7 +61,13 @@ final class InstanceListGuard {
         }
     }
 
+    private boolean trustsEmpty(long nowNanos) {
+        return emptyList == EmptyList.TRUSTED
+                && (lastFailure.isEmpty() || nowNanos - lastFailure.getAsLong() >= GRACE_PERIOD.toNanos());
+    }
+
     void unavailable(long nowNanos) {
+        lastFailure = OptionalLong.of(nowNanos);
         recovery.recordFailure(nowNanos);
     }
 

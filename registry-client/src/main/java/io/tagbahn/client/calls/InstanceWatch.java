@@ -2,6 +2,7 @@
 package io.tagbahn.client.calls;
 
 import io.tagbahn.client.RegistryClient;
+import io.tagbahn.client.calls.InstanceListGuard.EmptyList;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.RegistryException;
 import java.time.Duration;
@@ -46,7 +47,7 @@ public final class InstanceWatch implements AutoCloseable {
     private final LongSupplier nanos;
     private final CompletableFuture<List<Instance>> first = new CompletableFuture<>();
     /** Guards itself, {@link #delivered} and {@link #waking}. */
-    private final InstanceListGuard guard = new InstanceListGuard();
+    private final InstanceListGuard guard;
 
     private Optional<List<Instance>> delivered = Optional.empty();
     private boolean waking;
@@ -57,11 +58,13 @@ public final class InstanceWatch implements AutoCloseable {
             CallTarget target,
             HostFeed feed,
             Listener listener,
+            EmptyList emptyList,
             LongSupplier nanos,
             BiConsumer<Duration, Runnable> after) {
         this.target = target;
         this.feed = feed;
         this.listener = listener;
+        this.guard = new InstanceListGuard(emptyList);
         this.after = after;
         this.nanos = nanos;
         feed.start(new HostFeed.Sink() {
@@ -118,8 +121,21 @@ public final class InstanceWatch implements AutoCloseable {
      * @throws io.tagbahn.model.InvalidArgument if a tag of the target is invalid
      */
     public static InstanceWatch of(RegistryClient registry, CallTarget target, Listener listener) {
+        return start(registry, target, listener, EmptyList.SUSPECT);
+    }
+
+    /**
+     * Like {@link #of}, but removes the last instance as soon as it is drained or deregistered. An empty list is still
+     * distrusted if it is incomplete, or arrives within 30 s of a failed request.
+     */
+    public static InstanceWatch trustingEmptyLists(RegistryClient registry, CallTarget target, Listener listener) {
+        return start(registry, target, listener, EmptyList.TRUSTED);
+    }
+
+    private static InstanceWatch start(
+            RegistryClient registry, CallTarget target, Listener listener, EmptyList emptyList) {
         return new InstanceWatch(
-                target, new RegistryFeed(registry, target), listener, registry.nanos(), registry::after);
+                target, new RegistryFeed(registry, target), listener, emptyList, registry.nanos(), registry::after);
     }
 
     public CallTarget target() {

@@ -3,6 +3,7 @@ package io.tagbahn.client.calls;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tagbahn.client.calls.InstanceListGuard.EmptyList;
 import io.tagbahn.model.HostPort;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.ServiceName;
@@ -15,7 +16,7 @@ class InstanceListGuardTest {
     private static final Instance A = instance("10.0.0.1:80");
     private static final Instance B = instance("10.0.0.2:80");
 
-    private final InstanceListGuard heard = new InstanceListGuard();
+    private InstanceListGuard heard = new InstanceListGuard(EmptyList.SUSPECT);
     private Duration now = Duration.ofHours(1);
 
     private static Instance instance(String address) {
@@ -76,6 +77,29 @@ class InstanceListGuardTest {
         listed(true);
         assertThat(believed()).containsExactly(A);
         now = now.plus(InstanceListGuard.GRACE_PERIOD);
+        assertThat(believed()).isEmpty();
+    }
+
+    @Test
+    void trustedEmptyListAppliesImmediatelyUnlessItIsIncomplete() {
+        heard = new InstanceListGuard(EmptyList.TRUSTED);
+        listed(true, A);
+        listed(false);
+        assertThat(believed()).containsExactly(A);
+        listed(true);
+        assertThat(believed()).isEmpty();
+    }
+
+    @Test
+    void emptyListIsNotTrustedSoonAfterAFailedRequest() {
+        heard = new InstanceListGuard(EmptyList.TRUSTED);
+        listed(true, A);
+        unheardFor(Duration.ZERO);
+        listed(true);
+        assertThat(believed()).containsExactly(A);
+        listed(true, A);
+        now = now.plus(InstanceListGuard.GRACE_PERIOD);
+        listed(true);
         assertThat(believed()).isEmpty();
     }
 

@@ -3,6 +3,7 @@ package io.tagbahn.client.calls;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tagbahn.client.calls.InstanceListGuard.EmptyList;
 import io.tagbahn.model.Instance;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -17,7 +18,12 @@ class InstanceWatchTest {
     private final List<Integer> sizesTold = new ArrayList<>();
     private final List<Instance> one = TestingHosts.hosts(1);
     private final InstanceWatch watch = new InstanceWatch(
-            TestingHosts.BOOKS, hosts, instances -> sizesTold.add(instances.size()), time, time::after);
+            TestingHosts.BOOKS,
+            hosts,
+            instances -> sizesTold.add(instances.size()),
+            EmptyList.SUSPECT,
+            time,
+            time::after);
 
     @BeforeEach
     void theLastInstanceGoes() {
