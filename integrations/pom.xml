@@ -22,6 +22,7 @@
     <module>grpc</module>
     <module>grpc-example</module>
     <module>spring-cloud</module>
+    <module>spring-cloud-boot4-test</module>
     <module>spring-cloud-example</module>
   </modules>
 
@@ -31,6 +32,8 @@
     <!-- Spring Boot 3.5 pairs with Spring Cloud 2025.0. Upgrade them together. -->
     <spring-boot.version>3.5.16</spring-boot.version>
     <spring-cloud.version>2025.0.3</spring-cloud.version>
+    <!-- The same jar also runs on Spring Boot 4, which spring-cloud-boot4-test checks. -->
+    <spring-boot4.version>4.2.0</spring-boot4.version>
     <!-- The default build leaves these modules out, so they run all their tests, with or without -Pslow. -->
     <test.groups/>
     <test.excludedGroups/>

@@ -2,8 +2,6 @@
 package io.tagbahn.spring;
 
 import java.time.Duration;
-import java.util.HashMap;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -13,10 +11,10 @@ import org.slf4j.LoggerFactory;
 import org.springframework.boot.availability.ApplicationAvailability;
 import org.springframework.boot.availability.AvailabilityChangeEvent;
 import org.springframework.boot.availability.ReadinessState;
-import org.springframework.boot.web.context.WebServerInitializedEvent;
 import org.springframework.cloud.client.serviceregistry.AutoServiceRegistration;
 import org.springframework.context.SmartLifecycle;
 import org.springframework.context.event.EventListener;
+import org.springframework.core.env.Environment;
 
 /**
  * Registers this application once its web server is listening, and takes it out of traffic before the server stops.
@@ -28,14 +26,13 @@ import org.springframework.context.event.EventListener;
 public final class TagbahnAutoRegistration implements AutoServiceRegistration, SmartLifecycle {
 
     private static final Logger log = LoggerFactory.getLogger(TagbahnAutoRegistration.class);
-    private static final String MANAGEMENT = "management";
 
     private final TagbahnServiceRegistry registry;
     private final RegistrationSource source;
     private final ApplicationAvailability availability;
     private final boolean followReadiness;
     private final Duration drain;
-    private final Map<String, Integer> portsByNamespace = new HashMap<>(); // guarded by this
+    private final Environment environment;
     private volatile @Nullable TagbahnRegistration current;
     private volatile boolean running;
     private volatile boolean draining;
@@ -44,27 +41,14 @@ public final class TagbahnAutoRegistration implements AutoServiceRegistration, S
             TagbahnServiceRegistry registry,
             RegistrationSource source,
             ApplicationAvailability availability,
+            Environment environment,
             TagbahnProperties.Registered config) {
+        this.environment = environment;
         this.registry = registry;
         this.source = source;
         this.availability = availability;
         this.followReadiness = config.followReadiness();
         this.drain = config.drain();
-    }
-
-    @EventListener
-    void webServerListens(WebServerInitializedEvent event) {
-        String namespace = event.getApplicationContext().getServerNamespace();
-        TagbahnRegistration before = current;
-        synchronized (this) {
-            portsByNamespace.put(
-                    namespace == null ? "" : namespace, event.getWebServer().getPort());
-        }
-        if (running && before == null) {
-            register();
-        } else if (running && MANAGEMENT.equals(namespace)) {
-            register(); // adds the management port
-        }
     }
 
     @EventListener
@@ -87,20 +71,23 @@ public final class TagbahnAutoRegistration implements AutoServiceRegistration, S
     }
 
     private void register() {
-        Optional<TagbahnRegistration> made;
-        synchronized (this) {
-            Integer management = portsByNamespace.get(MANAGEMENT);
-            made = source.registration(
-                    Optional.ofNullable(portsByNamespace.get("")),
-                    Optional.ofNullable(management),
-                    !followReadiness || availability.getReadinessState() == ReadinessState.ACCEPTING_TRAFFIC);
-        }
+        // Spring Boot sets these properties when its servers start. The event for that differs between Boot 3 and 4.
+        Optional<Integer> server = port("local.server.port");
+        Optional<Integer> management = port("local.management.port");
+        Optional<TagbahnRegistration> made = source.registration(
+                server,
+                management.equals(server) ? Optional.empty() : management,
+                !followReadiness || availability.getReadinessState() == ReadinessState.ACCEPTING_TRAFFIC);
         if (made.isEmpty()) {
             log.info("not registering: there is no web server and tagbahn.registration.port is not set");
             return;
         }
         current = made.get();
         registry.register(made.get());
+    }
+
+    private Optional<Integer> port(String property) {
+        return Optional.ofNullable(environment.getProperty(property, Integer.class));
     }
 
     /** Returns the current registration, or empty while the application is not registered. */

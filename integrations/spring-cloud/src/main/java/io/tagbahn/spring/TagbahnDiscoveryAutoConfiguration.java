@@ -2,6 +2,7 @@
 package io.tagbahn.spring;
 
 import io.tagbahn.client.RegistryClient;
+import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
@@ -12,9 +13,12 @@ import org.springframework.cloud.client.ConditionalOnBlockingDiscoveryEnabled;
 import org.springframework.cloud.client.ConditionalOnDiscoveryEnabled;
 import org.springframework.cloud.client.ConditionalOnReactiveDiscoveryEnabled;
 import org.springframework.cloud.client.ReactiveCommonsClientAutoConfiguration;
+import org.springframework.cloud.client.discovery.DiscoveryClient;
+import org.springframework.cloud.client.discovery.ReactiveDiscoveryClient;
 import org.springframework.cloud.client.discovery.composite.reactive.ReactiveCompositeDiscoveryClientAutoConfiguration;
 import org.springframework.cloud.client.discovery.simple.SimpleDiscoveryClientAutoConfiguration;
 import org.springframework.cloud.client.discovery.simple.reactive.SimpleReactiveDiscoveryClientAutoConfiguration;
+import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 
@@ -39,6 +43,12 @@ public class TagbahnDiscoveryAutoConfiguration {
         return new WatchedServices(registry, properties.discovery());
     }
 
+    @Bean
+    HeartbeatPublisher tagbahnHeartbeatPublisher(
+            WatchedServices services, ApplicationContext context, TagbahnProperties properties) {
+        return new HeartbeatPublisher(services, context, properties.discovery().heartbeatInterval());
+    }
+
     /** The blocking discovery client. */
     @Configuration(proxyBeanMethods = false)
     @ConditionalOnBlockingDiscoveryEnabled
@@ -46,9 +56,12 @@ public class TagbahnDiscoveryAutoConfiguration {
         @Bean
         @ConditionalOnMissingBean
         TagbahnDiscoveryClient tagbahnDiscoveryClient(
-                RegistryClient registry, WatchedServices services, TagbahnProperties properties) {
+                RegistryClient registry,
+                WatchedServices services,
+                TagbahnProperties properties,
+                ObjectProvider<DiscoveryClient> all) {
             return new TagbahnDiscoveryClient(
-                    registry, services, properties.discovery().order());
+                    registry, services, properties.discovery().order(), () -> TagbahnDiscoveryClient.others(all));
         }
     }
 
@@ -60,9 +73,15 @@ public class TagbahnDiscoveryAutoConfiguration {
         @Bean
         @ConditionalOnMissingBean
         TagbahnReactiveDiscoveryClient tagbahnReactiveDiscoveryClient(
-                RegistryClient registry, WatchedServices services, TagbahnProperties properties) {
+                RegistryClient registry,
+                WatchedServices services,
+                TagbahnProperties properties,
+                ObjectProvider<ReactiveDiscoveryClient> all) {
             return new TagbahnReactiveDiscoveryClient(
-                    registry, services, properties.discovery().order());
+                    registry,
+                    services,
+                    properties.discovery().order(),
+                    () -> TagbahnReactiveDiscoveryClient.others(all));
         }
     }
 }

@@ -4,20 +4,44 @@ package io.tagbahn.spring;
 import io.tagbahn.client.RegistryClient;
 import io.tagbahn.model.RegistryException;
 import java.util.List;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.cloud.client.ServiceInstance;
 import org.springframework.cloud.client.discovery.DiscoveryClient;
+import org.springframework.cloud.client.discovery.composite.CompositeDiscoveryClient;
+import org.springframework.util.CollectionUtils;
 
-/** Spring Cloud's blocking {@link DiscoveryClient}, backed by the registry. */
+/**
+ * Spring Cloud's blocking {@link DiscoveryClient}, backed by the registry.
+ *
+ * <p>Spring's composite client stops at the first exception. If a lookup fails that another of the application's
+ * discovery clients can answer, this client therefore returns an empty list.
+ */
 public final class TagbahnDiscoveryClient implements DiscoveryClient {
 
     private final RegistryClient registry;
     private final WatchedServices services;
     private final int order;
+    private final Supplier<List<DiscoveryClient>> others;
 
     public TagbahnDiscoveryClient(RegistryClient registry, WatchedServices services, int order) {
+        this(registry, services, order, List::of);
+    }
+
+    TagbahnDiscoveryClient(
+            RegistryClient registry, WatchedServices services, int order, Supplier<List<DiscoveryClient>> others) {
+        this.others = others;
         this.registry = registry;
         this.services = services;
         this.order = order;
+    }
+
+    /** Returns the application's other discovery clients, in order. */
+    static List<DiscoveryClient> others(ObjectProvider<DiscoveryClient> all) {
+        return all.orderedStream()
+                .filter(each -> !(each instanceof TagbahnDiscoveryClient || each instanceof CompositeDiscoveryClient))
+                .toList();
     }
 
     @Override
@@ -32,13 +56,24 @@ public final class TagbahnDiscoveryClient implements DiscoveryClient {
      */
     @Override
     public List<ServiceInstance> getInstances(String serviceId) {
-        return services.instances(serviceId);
+        return orLeaveToOthers(() -> services.instances(serviceId), other -> other.getInstances(serviceId));
     }
 
     /** Returns the semantic aliases and the registered service names, without tags. */
     @Override
     public List<String> getServices() {
-        return ServiceIds.of(registry.allNames(), services);
+        return orLeaveToOthers(services::ids, DiscoveryClient::getServices);
+    }
+
+    private <T> List<T> orLeaveToOthers(Supplier<List<T>> own, Function<DiscoveryClient, List<T>> lookup) {
+        try {
+            return own.get();
+        } catch (RegistryException e) {
+            if (others.get().stream().map(lookup).allMatch(CollectionUtils::isEmpty)) {
+                throw e;
+            }
+            return List.of();
+        }
     }
 
     @Override

@@ -1,16 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.spring;
 
-import io.tagbahn.client.RegistrationState;
 import io.tagbahn.client.RegistryClient;
-import io.tagbahn.model.NodeStatus;
-import io.tagbahn.model.RegistryException;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.actuate.health.AbstractHealthIndicator;
 import org.springframework.boot.actuate.health.Health;
 
 /**
- * Reports the registry connection and this application's registrations to Spring Boot Actuator.
+ * Reports the registry connection and this application's registrations to the Actuator of Spring Boot 3.
  *
  * <p>An unreachable registry is {@code UNKNOWN}, not {@code DOWN}: the last results remain usable, and restarting the
  * application would not help. {@code DOWN} means that a registration was superseded or rejected.
@@ -28,18 +25,7 @@ public final class TagbahnHealthIndicator extends AbstractHealthIndicator {
 
     @Override
     protected void doHealthCheck(Health.Builder builder) {
-        try {
-            NodeStatus node = registry.status();
-            builder.up().withDetail("node", node.id());
-        } catch (RegistryException e) {
-            builder.unknown().withDetail("registry", e.getMessage());
-        }
-        registrations.ifAvailable(each -> each.kept().forEach(registration -> {
-            RegistrationState state = registration.state();
-            builder.withDetail(registration.id().toString(), state.name());
-            if (state == RegistrationState.SUPERSEDED || state == RegistrationState.REFUSED) {
-                builder.down();
-            }
-        }));
+        RegistryHealth health = RegistryHealth.check(registry, registrations);
+        builder.status(health.status()).withDetails(health.details());
     }
 }

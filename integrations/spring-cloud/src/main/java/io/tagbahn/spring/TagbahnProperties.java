@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.boot.context.properties.bind.ConstructorBinding;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 
 /**
@@ -90,16 +91,25 @@ public record TagbahnProperties(
      *     used watch is closed.
      * @param meanings Semantic aliases. Each maps a service id to a concept IRI or a statement pattern. Other service
      *     ids are looked up by name.
+     * @param heartbeatInterval How often to look for new services and, after a change, publish a HeartbeatEvent. At
+     *     least 100ms.
      */
     public record Discovery(
             @DefaultValue("0") int order,
             @DefaultValue("2s") Duration timeout,
             @DefaultValue("1000") int servicesMax,
-            @DefaultValue Map<String, String> meanings) {
+            @DefaultValue Map<String, String> meanings,
+            @DefaultValue("5s") Duration heartbeatInterval) {
 
         private static final int SERVICES_MAX = 100_000;
+        private static final Duration HEARTBEAT_INTERVAL_MIN = Duration.ofMillis(100);
 
+        @ConstructorBinding
         public Discovery {
+            if (heartbeatInterval.compareTo(HEARTBEAT_INTERVAL_MIN) < 0) {
+                throw new IllegalArgumentException("tagbahn.discovery.heartbeat-interval must be at least "
+                        + HEARTBEAT_INTERVAL_MIN.toMillis() + "ms, got " + heartbeatInterval.toMillis() + "ms");
+            }
             if (servicesMax < 1 || servicesMax > SERVICES_MAX) {
                 throw new IllegalArgumentException("tagbahn.discovery.services-max must be between 1 and "
                         + SERVICES_MAX + ", got " + servicesMax);
@@ -108,6 +118,11 @@ public record TagbahnProperties(
                 throw new IllegalArgumentException("tagbahn.discovery.timeout must be positive, got " + timeout);
             }
             meanings = Map.copyOf(meanings);
+        }
+
+        /** Uses the default heartbeat interval. */
+        public Discovery(int order, Duration timeout, int servicesMax, Map<String, String> meanings) {
+            this(order, timeout, servicesMax, meanings, Duration.ofSeconds(5));
         }
     }
 

@@ -2,22 +2,50 @@
 package io.tagbahn.spring;
 
 import io.tagbahn.client.RegistryClient;
+import io.tagbahn.model.RegistryException;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.cloud.client.ServiceInstance;
 import org.springframework.cloud.client.discovery.ReactiveDiscoveryClient;
+import org.springframework.cloud.client.discovery.composite.reactive.ReactiveCompositeDiscoveryClient;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
-/** Spring Cloud's {@link ReactiveDiscoveryClient}, backed by the registry. */
+/**
+ * Spring Cloud's {@link ReactiveDiscoveryClient}, backed by the registry. It behaves like
+ * {@link TagbahnDiscoveryClient}.
+ */
 public final class TagbahnReactiveDiscoveryClient implements ReactiveDiscoveryClient {
 
     private final RegistryClient registry;
     private final WatchedServices services;
     private final int order;
+    private final Supplier<List<ReactiveDiscoveryClient>> others;
 
     public TagbahnReactiveDiscoveryClient(RegistryClient registry, WatchedServices services, int order) {
+        this(registry, services, order, List::of);
+    }
+
+    TagbahnReactiveDiscoveryClient(
+            RegistryClient registry,
+            WatchedServices services,
+            int order,
+            Supplier<List<ReactiveDiscoveryClient>> others) {
+        this.others = others;
         this.registry = registry;
         this.services = services;
         this.order = order;
+    }
+
+    /** Returns the application's other reactive discovery clients, in order. */
+    static List<ReactiveDiscoveryClient> others(ObjectProvider<ReactiveDiscoveryClient> all) {
+        return all.orderedStream()
+                .filter(each -> !(each instanceof TagbahnReactiveDiscoveryClient
+                        || each instanceof ReactiveCompositeDiscoveryClient))
+                .toList();
     }
 
     @Override
@@ -27,13 +55,24 @@ public final class TagbahnReactiveDiscoveryClient implements ReactiveDiscoveryCl
 
     @Override
     public Flux<ServiceInstance> getInstances(String serviceId) {
-        return Mono.fromFuture(() -> services.instancesAsync(serviceId)).flatMapIterable(list -> list);
+        return orLeaveToOthers(() -> services.instancesAsync(serviceId), other -> other.getInstances(serviceId));
     }
 
     @Override
     public Flux<String> getServices() {
-        return Mono.fromFuture(() -> registry.allNamesAsync().toCompletableFuture())
-                .flatMapIterable(entries -> ServiceIds.of(entries, services));
+        return orLeaveToOthers(services::idsAsync, ReactiveDiscoveryClient::getServices);
+    }
+
+    private <T> Flux<T> orLeaveToOthers(
+            Supplier<CompletableFuture<List<T>>> own, Function<ReactiveDiscoveryClient, Flux<T>> lookup) {
+        return Mono.fromFuture(own)
+                .onErrorResume(
+                        RegistryException.class,
+                        error -> Flux.fromIterable(others.get())
+                                .concatMap(lookup)
+                                .hasElements()
+                                .flatMap(answered -> answered ? Mono.empty() : Mono.error(error)))
+                .flatMapIterable(list -> list);
     }
 
     @Override

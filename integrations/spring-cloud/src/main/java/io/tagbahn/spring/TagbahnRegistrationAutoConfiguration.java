@@ -14,9 +14,15 @@ import org.springframework.cloud.commons.util.InetUtils;
 import org.springframework.cloud.commons.util.UtilAutoConfiguration;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Fallback;
 import org.springframework.core.env.Environment;
 
-/** Configures the service registry and the registration of this application. */
+/**
+ * Configures the service registry and the registration of this application.
+ *
+ * <p>Spring Cloud injects a single bean of each of these types. Ours are fallbacks, so that an application still starts
+ * if it also registers with another registry, such as Eureka.
+ */
 @AutoConfiguration(
         after = {TagbahnAutoConfiguration.class, UtilAutoConfiguration.class},
         before = {ServiceRegistryAutoConfiguration.class, AutoServiceRegistrationAutoConfiguration.class})
@@ -27,6 +33,7 @@ import org.springframework.core.env.Environment;
 public class TagbahnRegistrationAutoConfiguration {
 
     @Bean
+    @Fallback
     @ConditionalOnMissingBean
     TagbahnServiceRegistry tagbahnServiceRegistry(RegistryClient registry, TagbahnProperties properties) {
         return new TagbahnServiceRegistry(registry, properties.registration().closeTimeout());
@@ -39,6 +46,7 @@ public class TagbahnRegistrationAutoConfiguration {
             matchIfMissing = true)
     static class Automatic {
         @Bean
+        @Fallback
         @ConditionalOnMissingBean
         TagbahnAutoRegistration tagbahnAutoRegistration(
                 TagbahnServiceRegistry registry,
@@ -58,7 +66,7 @@ public class TagbahnRegistrationAutoConfiguration {
             };
             RegistrationSource source = new RegistrationSource(
                     properties, environment.getProperty("spring.application.name"), tls, ownHost);
-            return new TagbahnAutoRegistration(registry, source, availability, properties.registration());
+            return new TagbahnAutoRegistration(registry, source, availability, environment, properties.registration());
         }
     }
 }

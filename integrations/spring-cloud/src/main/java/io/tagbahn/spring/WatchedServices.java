@@ -9,7 +9,7 @@ import io.tagbahn.model.NotReady;
 import io.tagbahn.model.RegistryException;
 import io.tagbahn.model.Unauthorized;
 import java.time.Duration;
-import java.util.ArrayList;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -19,6 +19,8 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
 import org.springframework.cloud.client.ServiceInstance;
 
 /**
@@ -34,6 +36,9 @@ public final class WatchedServices implements AutoCloseable {
     /** By service id, in least-recently-used order. Guarded by itself. */
     private final Map<String, Service> services = new LinkedHashMap<>(16, 0.75f, true);
 
+    private final ServiceNames names;
+    private final AtomicLong version = new AtomicLong();
+    private volatile boolean idsRequested;
     private boolean closed;
 
     /**
@@ -41,6 +46,7 @@ public final class WatchedServices implements AutoCloseable {
      */
     public WatchedServices(RegistryClient registry, TagbahnProperties.Discovery config) {
         this.registry = registry;
+        this.names = new ServiceNames(registry, version::incrementAndGet);
         this.timeout = config.timeout();
         this.servicesMax = config.servicesMax();
         Map<String, CallTarget> targets = new LinkedHashMap<>();
@@ -56,19 +62,24 @@ public final class WatchedServices implements AutoCloseable {
 
         private final InstanceWatch watch;
         private volatile Seen seen = new Seen(List.of(), List.of());
+        private volatile boolean requestFailed;
+        /** Whether a lookup has waited in vain for an unavailable registry. Later ones do not wait again. */
+        private volatile boolean gaveUp;
 
         private record Seen(List<Instance> instances, List<ServiceInstance> asSpring) {}
 
-        Service(String id, RegistryClient registry, CallTarget target) {
+        Service(String id, RegistryClient registry, CallTarget target, Runnable onChange) {
             this.id = id;
-            this.watch = InstanceWatch.of(registry, target, new InstanceWatch.Listener() {
+            this.watch = InstanceWatch.trustingEmptyLists(registry, target, new InstanceWatch.Listener() {
                 @Override
                 public void changed(List<Instance> instances) {
                     firstUpdate.complete(instances);
+                    onChange.run();
                 }
 
                 @Override
                 public void failed(RegistryException why) {
+                    requestFailed = true;
                     if (why instanceof Unauthorized) {
                         firstUpdate.completeExceptionally(why);
                     }
@@ -85,10 +96,13 @@ public final class WatchedServices implements AutoCloseable {
             if (before.instances() == instances) {
                 return before.asSpring();
             }
-            List<ServiceInstance> now = new ArrayList<>(instances.size());
-            instances.forEach(instance -> now.add(TagbahnServiceInstance.of(id, instance)));
-            seen = new Seen(instances, List.copyOf(now));
-            return seen.asSpring();
+            // Spring's balancers ignore the weight or, if configured as weighted, treat 0 as 1.
+            List<ServiceInstance> now = instances.stream()
+                    .filter(instance -> instance.weight() > 0)
+                    .<ServiceInstance>map(instance -> TagbahnServiceInstance.of(id, instance))
+                    .toList();
+            seen = new Seen(instances, now);
+            return now;
         }
 
         @Override
@@ -97,13 +111,44 @@ public final class WatchedServices implements AutoCloseable {
         }
     }
 
-    /** Returns the service ids that are semantic aliases. */
-    List<String> meanings() {
-        return List.copyOf(meanings.keySet());
+    /** Returns the semantic aliases and the service names. Fails only if the registry has never listed them. */
+    CompletableFuture<List<String>> idsAsync() {
+        idsRequested = true;
+        // A restarted registry may not list a service yet whose instances are retained here.
+        return names.fetch()
+                .thenApply(listed -> Stream.of(meanings.keySet(), listed, withInstances())
+                        .flatMap(Collection::stream)
+                        .distinct()
+                        .toList());
+    }
+
+    /** Blocking version of {@link #idsAsync}. */
+    List<String> ids() {
+        return await("the service names", idsAsync());
+    }
+
+    private List<String> withInstances() {
+        synchronized (services) {
+            return services.values().stream()
+                    .filter(service -> !service.instances().orElse(List.of()).isEmpty())
+                    .map(service -> service.id)
+                    .toList();
+        }
+    }
+
+    /** Returns whether the application has ever asked for the service ids. */
+    boolean idsRequested() {
+        return idsRequested;
+    }
+
+    /** Returns a number that grows whenever the service names or the instances of a watched service change. */
+    long version() {
+        return version.get();
     }
 
     /**
-     * Returns the current instances of a service, or an empty list if there are none.
+     * Returns the current instances of a service, or an empty list if there are none. Leaves out instances of
+     * weight 0.
      *
      * @return a future that is safe to cancel, as Reactor does after use. Before the first list has arrived, it fails
      *     with a {@link RegistryException} on timeout, or immediately with {@link Unauthorized} if access is denied
@@ -121,8 +166,11 @@ public final class WatchedServices implements AutoCloseable {
         }
         return service.firstUpdate
                 .thenApply(service::asSpring)
-                .orTimeout(timeout.toNanos(), TimeUnit.NANOSECONDS)
-                .exceptionallyCompose(error -> CompletableFuture.failedFuture(failure(serviceId, error)));
+                .orTimeout(service.gaveUp ? 0 : timeout.toNanos(), TimeUnit.NANOSECONDS)
+                .exceptionallyCompose(error -> {
+                    service.gaveUp = service.requestFailed;
+                    return CompletableFuture.failedFuture(failure("the instances of " + serviceId, error));
+                });
     }
 
     /**
@@ -132,18 +180,21 @@ public final class WatchedServices implements AutoCloseable {
      *     immediately, if access is denied before it arrives
      */
     public List<ServiceInstance> instances(String serviceId) {
-        CompletableFuture<List<ServiceInstance>> answer = instancesAsync(serviceId);
+        return await("the instances of " + serviceId, instancesAsync(serviceId));
+    }
+
+    private <T> T await(String what, CompletableFuture<T> answer) {
         try {
             return answer.get();
         } catch (ExecutionException e) {
-            throw failure(serviceId, e);
+            throw failure(what, e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new NotReady("interrupted while waiting for the instances of " + serviceId, Optional.empty());
+            throw new NotReady("interrupted while waiting for " + what, Optional.empty());
         }
     }
 
-    private RegistryException failure(String serviceId, Throwable error) {
+    private RegistryException failure(String what, Throwable error) {
         Throwable cause = error;
         while ((cause instanceof ExecutionException || cause instanceof CompletionException)
                 && cause.getCause() != null) {
@@ -155,8 +206,7 @@ public final class WatchedServices implements AutoCloseable {
         String why = cause instanceof TimeoutException
                 ? "no response within " + timeout.toMillis() + " ms"
                 : String.valueOf(cause);
-        return new NotReady(
-                "cannot get the instances of " + serviceId + " from the registry: " + why, Optional.empty());
+        return new NotReady("cannot get " + what + " from the registry: " + why, Optional.empty());
     }
 
     private Service service(String serviceId) {
@@ -169,7 +219,8 @@ public final class WatchedServices implements AutoCloseable {
                 return known;
             }
             CallTarget meaning = meanings.get(serviceId);
-            Service started = new Service(serviceId, registry, meaning == null ? CallTarget.named(serviceId) : meaning);
+            CallTarget target = meaning == null ? CallTarget.named(serviceId) : meaning;
+            Service started = new Service(serviceId, registry, target, version::incrementAndGet);
             services.put(serviceId, started);
             if (services.size() > servicesMax) {
                 var eldest = services.entrySet().iterator();

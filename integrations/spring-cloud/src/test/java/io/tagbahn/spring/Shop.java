@@ -17,7 +17,7 @@ import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.RestController;
 import org.springframework.web.client.RestClient;
 
-/** Test applications: a provider and its consumer. */
+/** Test applications: a provider, its consumer and a gateway. Compiled for both Spring Boot 3 and 4. */
 final class Shop {
 
     private Shop() {}
@@ -69,6 +69,11 @@ final class Shop {
         return run(Consumer.class, WebApplicationType.NONE, registries, "none", more);
     }
 
+    /** Starts Spring Cloud Gateway, which is also a consumer. */
+    static ConfigurableApplicationContext gateway(String registries, String... more) {
+        return run(Consumer.class, WebApplicationType.REACTIVE, registries, "none", more);
+    }
+
     /**
      * Runs the provider as a separate process until it is terminated.
      *
@@ -81,16 +86,18 @@ final class Shop {
         ChildProcess.ready();
     }
 
-    private static ConfigurableApplicationContext run(
+    static ConfigurableApplicationContext run(
             Class<?> application, WebApplicationType type, String registries, String version, String... more) {
         return application(application, type)
                 .registerShutdownHook(false)
-                .properties("tagbahn.registration.drain=700ms")
+                .properties("tagbahn.registration.drain=0s")
                 .run(arguments(registries, version, more));
     }
 
     private static SpringApplicationBuilder application(Class<?> application, WebApplicationType type) {
-        return new SpringApplicationBuilder(application).web(type);
+        return new SpringApplicationBuilder(application)
+                .web(type)
+                .properties("spring.cloud.gateway.server.webflux.enabled=" + (type == WebApplicationType.REACTIVE));
     }
 
     private static String[] arguments(String registries, String version, String... more) {

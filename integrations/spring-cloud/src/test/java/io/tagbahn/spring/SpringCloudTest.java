@@ -22,21 +22,30 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.actuate.health.Health;
 import org.springframework.boot.actuate.health.HealthIndicator;
 import org.springframework.boot.actuate.health.Status;
+import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.availability.AvailabilityChangeEvent;
 import org.springframework.boot.availability.ReadinessState;
 import org.springframework.cloud.client.ServiceInstance;
 import org.springframework.cloud.client.discovery.DiscoveryClient;
 import org.springframework.cloud.client.discovery.ReactiveDiscoveryClient;
+import org.springframework.cloud.client.discovery.event.HeartbeatEvent;
 import org.springframework.cloud.client.discovery.health.DiscoveryClientHealthIndicator;
+import org.springframework.cloud.client.serviceregistry.AutoServiceRegistration;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.context.event.EventListener;
 import org.springframework.web.client.ResourceAccessException;
 import org.springframework.web.client.RestClient;
 import reactor.core.publisher.Hooks;
@@ -45,6 +54,7 @@ import reactor.core.publisher.Hooks;
 class SpringCloudTest {
 
     private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final String DRAIN = "--tagbahn.registration.drain=700ms";
 
     @TempDir
     private Path folder;
@@ -141,7 +151,8 @@ class SpringCloudTest {
                 "<http://example.org/Bookshop> <http://www.w3.org/2000/01/rdf-schema#subClassOf> <http://example.org/Shop> .",
                 StandardCharsets.UTF_8);
         registry.ontologies().put(OntologyFile.read(new Iri("http://example.org/shops"), works));
-        ConfigurableApplicationContext a = provider("a", "--tagbahn.registration.tags[0]=http://example.org/Bookshop");
+        ConfigurableApplicationContext a =
+                provider("a", DRAIN, "--tagbahn.registration.tags[0]=http://example.org/Bookshop");
         ConfigurableApplicationContext consumer =
                 consumer("--tagbahn.discovery.meanings.anyshop=http://example.org/Shop");
         assertThat(ask(consumer, "http://shop/who")).isEqualTo("a");
@@ -180,7 +191,7 @@ class SpringCloudTest {
 
     @Test
     void applicationDrainsAndDeregistersBeforeItsServerStops() {
-        ConfigurableApplicationContext a = provider("a");
+        ConfigurableApplicationContext a = provider("a", DRAIN);
         String direct = "http://" + registry.discover("shop").instances().get(0).address() + "/who";
         provider("b");
         ConfigurableApplicationContext consumer = consumer();
@@ -217,8 +228,13 @@ class SpringCloudTest {
     @Test
     void outageKeepsTheLastInstancesAndReportsHealthUnknown() {
         ConfigurableApplicationContext provider = provider("a");
-        ConfigurableApplicationContext consumer = consumer("--tagbahn.discovery.timeout=300ms");
-        assertThat(ask(consumer, "http://shop/who")).isEqualTo("a");
+        ConfigurableApplicationContext consumer = consumer(
+                "--tagbahn.discovery.timeout=300ms",
+                "--spring.cloud.discovery.client.simple.instances.legacy[0].uri=" + uri(provider));
+        await().atMost(PATIENCE)
+                .ignoreException(NotReady.class)
+                .until(() -> ask(consumer, "http://shop/who").equals("a"));
+        assertThat(consumer.getBean(DiscoveryClient.class).getServices()).containsExactly("shop", "legacy");
         HealthIndicator health = consumer.getBean(TagbahnHealthIndicator.class);
         assertThat(health.health()).extracting(Health::getStatus).isEqualTo(Status.UP);
 
@@ -232,6 +248,65 @@ class SpringCloudTest {
         assertThatThrownBy(() -> consumer.getBean(DiscoveryClient.class).getInstances("another"))
                 .isInstanceOf(NotReady.class)
                 .hasMessageContaining("another");
+        assertThatThrownBy(() -> ask(consumer, "http://another/who")).isInstanceOf(NotReady.class);
+
+        assertThat(ask(consumer, "http://legacy/who")).as("a static instance").isEqualTo("a");
+        assertThat(consumer.getBean(DiscoveryClient.class).getInstances("legacy"))
+                .hasSize(1);
+        assertThat(consumer.getBean(ReactiveDiscoveryClient.class)
+                        .getInstances("legacy")
+                        .toIterable())
+                .hasSize(1);
+        assertThat(consumer.getBean(DiscoveryClient.class).getServices()).containsExactly("shop", "legacy");
+    }
+
+    private static String uri(ConfigurableApplicationContext application) {
+        return "http://127.0.0.1:" + application.getEnvironment().getProperty("local.server.port");
+    }
+
+    @Test
+    void blockingClientWithALowerOrderTakesPrecedence() {
+        provider("registered");
+        ConfigurableApplicationContext fixed = provider("static", "--tagbahn.registration.service-name=other");
+        ConfigurableApplicationContext consumer = consumer(
+                "--tagbahn.discovery.order=1",
+                "--spring.cloud.discovery.reactive.enabled=false",
+                "--spring.cloud.discovery.client.simple.instances.shop[0].uri=" + uri(fixed));
+        assertThat(ask(consumer, "http://shop/who")).isEqualTo("static");
+        assertThat(ask(consumer, "http://other/who")).isEqualTo("static");
+    }
+
+    @Test
+    void listenerIsToldOfNewServicesBesideAnotherAutoRegistration() {
+        ConfigurableApplicationContext application = Shop.run(
+                Listening.class,
+                WebApplicationType.NONE,
+                cluster.addresses(),
+                "none",
+                "--tagbahn.discovery.heartbeat-interval=100ms");
+        opened.push(application);
+        Set<Object> values = application.getBean(Listening.class).values;
+        await().atMost(PATIENCE).until(() -> values.size() == 1);
+
+        registry.register("books", "127.0.0.1:1");
+        await().atMost(PATIENCE).until(() -> values.size() == 2);
+    }
+
+    /** Collects the values of heartbeat events. Like an application with Eureka, it has a second auto-registration. */
+    @Configuration(proxyBeanMethods = false)
+    @EnableAutoConfiguration
+    static class Listening {
+        private final Set<Object> values = ConcurrentHashMap.newKeySet();
+
+        @EventListener
+        void heartbeat(HeartbeatEvent event) {
+            values.add(event.getValue());
+        }
+
+        @Bean
+        AutoServiceRegistration otherRegistration() {
+            return new AutoServiceRegistration() {};
+        }
     }
 
     @Test

@@ -98,6 +98,9 @@ class TagbahnPropertiesTest {
         assertThatThrownBy(() -> bound(Map.of("tagbahn.discovery.services-max", "0")))
                 .satisfies(
                         error -> assertThat(root(error)).hasMessageContaining("must be between 1 and 100000, got 0"));
+        assertThatThrownBy(() -> bound(Map.of("tagbahn.discovery.heartbeat-interval", "5")))
+                .satisfies(error -> assertThat(root(error))
+                        .hasMessage("tagbahn.discovery.heartbeat-interval must be at least 100ms, got 5ms"));
         TagbahnProperties badTag =
                 bound(Map.of("tagbahn.registration.tags[0]", "<relative>", "tagbahn.registration.host", "10.0.0.1"));
         assertThatThrownBy(() -> new RegistrationSource(badTag, "shop", false, () -> "10.0.0.1")

@@ -1,0 +1,86 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0"
+         xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
+         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+
+  <parent>
+    <groupId>io.tagbahn</groupId>
+    <artifactId>tagbahn-integrations</artifactId>
+    <version>0.1.0</version>
+  </parent>
+
+  <artifactId>tagbahn-spring-cloud-boot4-test</artifactId>
+  <name>Tagbahn for Spring Cloud: tests on Spring Boot 4</name>
+  <description>Runs the library's EcosystemTest on Spring Boot 4.</description>
+
+  <properties>
+    <module.name>io.tagbahn.spring.boot4test</module.name>
+    <spring-boot.version>${spring-boot4.version}</spring-boot.version>
+    <spring-cloud.version>2026.0.0</spring-cloud.version>
+    <!-- Spring Boot 4 needs newer versions than the embedded test node. -->
+    <micrometer.version>1.18.0</micrometer.version>
+    <prometheus-metrics.version>1.10.0</prometheus-metrics.version>
+    <!-- Not published. -->
+    <maven.deploy.skip>true</maven.deploy.skip>
+    <maven.javadoc.skip>true</maven.javadoc.skip>
+    <maven.source.skip>true</maven.source.skip>
+  </properties>
+
+  <dependencies>
+    <dependency>
+      <groupId>io.tagbahn</groupId>
+      <artifactId>tagbahn-spring-cloud</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.tagbahn</groupId>
+      <artifactId>tagbahn-integrations-testing</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework.boot</groupId>
+      <artifactId>spring-boot-starter-webmvc</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework.boot</groupId>
+      <artifactId>spring-boot-starter-actuator</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework.cloud</groupId>
+      <artifactId>spring-cloud-starter-loadbalancer</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework.cloud</groupId>
+      <artifactId>spring-cloud-starter-gateway-server-webflux</artifactId>
+      <scope>test</scope>
+    </dependency>
+  </dependencies>
+
+  <build>
+    <testSourceDirectory>../spring-cloud/src/test/java</testSourceDirectory>
+    <testResources>
+      <testResource>
+        <directory>../spring-cloud/src/test/resources</directory>
+      </testResource>
+    </testResources>
+    <plugins>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-compiler-plugin</artifactId>
+        <configuration>
+          <!-- The library's own build lints these sources. -->
+          <compilerArgs combine.self="override"/>
+          <proc>none</proc>
+          <testIncludes>
+            <testInclude>**/EcosystemTest.java</testInclude>
+            <testInclude>**/Shop.java</testInclude>
+          </testIncludes>
+        </configuration>
+      </plugin>
+    </plugins>
+  </build>
+</project>
