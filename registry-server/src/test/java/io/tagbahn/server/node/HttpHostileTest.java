@@ -49,6 +49,8 @@ final class HttpHostileTest {
         node = Node.start(NodeConfig.parse(Map.of(
                 "node.listen", "127.0.0.1:0",
                 "node.data-dir", folder.toString(),
+                // Hundreds of pipelined requests are a real queue, which a busy machine would shed.
+                "admission.mode", "observe",
                 "http.head-timeout", "400ms",
                 "http.stalled-timeout", "400ms",
                 "http.idle-timeout", "700ms",
