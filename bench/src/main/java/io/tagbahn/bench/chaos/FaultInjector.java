@@ -77,10 +77,7 @@ final class FaultInjector {
                 host.serving(false);
                 host.node().terminate();
             }
-            case PAUSE -> {
-                host.serving(false);
-                host.node().freeze();
-            }
+            case PAUSE -> host.pause();
             case PARTITION -> {
                 workload.partitioned(true);
                 partition = Optional.of(history.partition(describe(fault)));
@@ -94,8 +91,7 @@ final class FaultInjector {
         partition.ifPresent(each -> testbed.lab().heal());
         for (Host host : hosts(round, Set.of(FaultKind.PAUSE))) {
             note("resume " + host.node().id());
-            host.node().thaw();
-            host.serving(true);
+            host.resume();
         }
         hosts(round, Set.of(FaultKind.RESTART, FaultKind.LEAVE))
                 .forEach(host -> host.node().awaitEnd());

@@ -8,7 +8,7 @@ import io.tagbahn.model.RegistryException;
 import java.time.Duration;
 
 /**
- * Notices when an overloaded machine starves a healthy node. Other nodes then time out on it and it misses writes, so
+ * Notices when an overloaded machine starves a node, even one that is starting or stopping. Other nodes then time out on it and it misses writes, so
  * the history allows those writes time to arrive. Pauses that the scenario injects get no such allowance.
  */
 final class StallMonitor implements AutoCloseable {
@@ -34,7 +34,7 @@ final class StallMonitor implements AutoCloseable {
         try (RegistryClient client = NodeClients.of(host.address)) {
             while (!Thread.currentThread().isInterrupted()) {
                 Waiting.pause(PING_INTERVAL);
-                if (host.hasServed(Duration.ZERO)) {
+                if (host.isRunning()) {
                     long startNanos = System.nanoTime();
                     try {
                         client.status();
@@ -42,7 +42,7 @@ final class StallMonitor implements AutoCloseable {
                         // Only the time matters.
                     }
                     Duration took = Duration.ofNanos(System.nanoTime() - startNanos);
-                    if (took.compareTo(STALL_MIN) >= 0 && host.hasServed(took)) {
+                    if (took.compareTo(STALL_MIN) >= 0 && !host.wasPausedSince(startNanos)) {
                         stalled(took.plus(PING_INTERVAL));
                     }
                 }

@@ -34,6 +34,8 @@ final class Testbed implements AutoCloseable {
         private volatile @Nullable ProcessNode node;
         private volatile boolean serving;
         private volatile long servingSinceNanos;
+        private volatile boolean paused;
+        private volatile long resumedNanos = System.nanoTime();
 
         private Host(int number, HostPort address, List<String> within) {
             this.number = number;
@@ -60,6 +62,23 @@ final class Testbed implements AutoCloseable {
         /** Whether the node has been ready, and neither stopped nor paused, for this long. */
         boolean hasServed(Duration duration) {
             return serving && System.nanoTime() - servingSinceNanos >= duration.toNanos();
+        }
+
+        void pause() {
+            serving(false);
+            paused = true;
+            node().freeze();
+        }
+
+        void resume() {
+            node().thaw();
+            resumedNanos = System.nanoTime();
+            paused = false;
+            serving(true);
+        }
+
+        boolean wasPausedSince(long nanos) {
+            return paused || resumedNanos - nanos > 0;
         }
 
         void serving(boolean now) {
