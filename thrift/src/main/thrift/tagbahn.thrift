@@ -67,7 +67,10 @@ exception InvalidArgument {
   2: required string message
 }
 
-/** The node is starting or bootstrapping its data. It throws this instead of returning an empty result. */
+/**
+ * The node is starting, lacks data, or could not reach enough other nodes. It throws this instead of returning an empty
+ * result. A write may still take effect; retry it.
+ */
 exception NotReady {
   1: required string message
   2: optional i64 retryAfterMillis

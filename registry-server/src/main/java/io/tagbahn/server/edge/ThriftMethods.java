@@ -2,9 +2,12 @@
 package io.tagbahn.server.edge;
 
 import io.tagbahn.concurrent.Futures;
+import io.tagbahn.model.NotReady;
+import io.tagbahn.model.OutcomeUnknown;
 import io.tagbahn.model.Overloaded;
 import io.tagbahn.model.RegistryException;
 import io.tagbahn.model.Signal;
+import io.tagbahn.model.Unreachable;
 import io.tagbahn.rpc.RpcCall;
 import io.tagbahn.rpc.RpcService;
 import io.tagbahn.wire.WireErrors;
@@ -89,8 +92,18 @@ public final class ThriftMethods {
         });
     }
 
+    /** The IDL has no type for a failed call to another node. Overloaded would promise that nothing was changed. */
+    private static RegistryException declarable(RegistryException error) {
+        if (error instanceof OutcomeUnknown) {
+            return new NotReady(error.getMessage() + "; the request may still take effect", Optional.empty());
+        }
+        return error instanceof Unreachable
+                ? new NotReady(String.valueOf(error.getMessage()), Optional.empty())
+                : error;
+    }
+
     private static <F extends TFieldIdEnum, R extends TBase<R, F>> R failed(R result, RegistryException error) {
-        return WireErrors.fail(result, error)
+        return WireErrors.fail(result, declarable(error))
                 .or(() -> WireErrors.fail(
                         result, new Overloaded(String.valueOf(error.getMessage()), Signal.STOP, Optional.empty())))
                 .orElseThrow(() -> error);
