@@ -23,11 +23,19 @@ final class LostMembers {
             NodeStage then = entry.getValue().stage();
             ClusterMember member = now.reachable().get(entry.getKey());
             boolean gone = member == null || (member.stage() == NodeStage.JOINING && then != NodeStage.JOINING);
-            if (gone && (then == NodeStage.READY || then == NodeStage.FILLED)) {
+            if (gone && hasData(then)) {
                 lost.add(entry.getKey());
             }
         }
+        // A member that is back and has copied its share again is no longer a missing replica.
+        now.reachable().values().stream()
+                .filter(member -> hasData(member.stage()))
+                .forEach(member -> lost.remove(member.id()));
         return lost.size();
+    }
+
+    private static boolean hasData(NodeStage stage) {
+        return stage == NodeStage.READY || stage == NodeStage.FILLED;
     }
 
     void reset() {

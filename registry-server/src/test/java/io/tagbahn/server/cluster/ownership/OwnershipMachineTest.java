@@ -186,6 +186,18 @@ class OwnershipMachineTest {
     }
 
     @Test
+    void nodeThatHasRestartedAndCopiedItsDataNoLongerCountsAsLost() {
+        start("abcde");
+        finishTransfer();
+        see("aBcde");
+        see("abcde");
+
+        see("abc");
+
+        assertThat(machine.state().dataLost()).isFalse();
+    }
+
+    @Test
     void joiningNodeLearnsOfLostDataFromItsSources() {
         start("Abc");
         step(new OwnershipEvent.TransferFinished(last(StartTransfer.class).id(), true));
