@@ -14,7 +14,7 @@ import org.apache.thrift.TBase;
 public final class EchoAnswers {
 
     /** Prefix of the method that sets another method's response. Its argument is that response. */
-    public static final String PRIME = "prime:";
+    public static final String PRIME = "prime-";
 
     private EchoAnswers() {}
 
