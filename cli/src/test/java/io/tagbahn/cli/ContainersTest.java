@@ -85,7 +85,7 @@ final class ContainersTest {
         });
     }
 
-    // Parallel builds of one tag race, and a pull would fetch a stranger's image of that name.
+    // Parallel builds of one tag race, and a pull would fetch an unrelated image of that name.
     @Test
     void oneServiceBuildsTheImageAndNonePullsIt() {
         assertThat(ContainerFiles.services().values())
