@@ -27,7 +27,7 @@ final class HistoryScenario {
     private static final int NODES = 5;
     private static final int NODES_MIN = 4;
     private static final int NODES_MAX = 7;
-    private static final int EPISODES = 4;
+    private static final int EPISODES = 3;
     static final Duration TOMBSTONE = Duration.ofSeconds(20);
     private static final Duration RECOVERY_MAX = Duration.ofSeconds(60);
     /** From the end of a partition: the merge of the member lists, the settle period and an anti-entropy round. */

@@ -63,9 +63,11 @@ final class SimulatedLink implements RemoteReplica {
     <T> CompletionStage<T> callNode(long deadlineNanos, Function<SimulatedNode, CompletionStage<T>> question) {
         CompletableFuture<T> answer = new CompletableFuture<>();
         StallDetector.Sent then = silence.sent(0);
+        // As in PeerClient, a call that had almost no time says nothing about the node.
+        boolean counts = deadlineNanos - cluster.nowNanos() >= SimulatedCluster.CALL_TIMEOUT.toNanos() / 4;
         from.later(Duration.ofNanos(Math.max(0, deadlineNanos - cluster.nowNanos())), () -> {
             if (!answer.isDone()) {
-                if (silence.timedOut(then, 0)) {
+                if (counts && silence.timedOut(then, 0)) {
                     hello(cluster.nowNanos() + SimulatedCluster.CALL_TIMEOUT.toNanos());
                 }
                 answer.completeExceptionally(new OutcomeUnknown("no answer from " + to));

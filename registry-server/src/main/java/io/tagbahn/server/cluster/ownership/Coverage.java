@@ -5,7 +5,7 @@ import io.tagbahn.server.cluster.view.ClusterView;
 import io.tagbahn.server.ring.Placement;
 import io.tagbahn.server.ring.Ring;
 import java.util.ArrayList;
-import java.util.HashSet;
+import java.util.Collection;
 import java.util.List;
 import java.util.Set;
 
@@ -74,31 +74,30 @@ public final class Coverage {
      * @param inUse the rings to whose owners all other nodes certainly still send writes
      */
     Coverage afterViewChange(ClusterView before, ClusterView view, Set<Ring> inUse) {
-        // A joining node knows only the rings it finds, so it sends no writes to the owners on earlier ones.
-        Set<Ring> written = joins(before, view)
-                ? new HashSet<>(
-                        List.of(before.currentRing(), before.pendingRing(), view.currentRing(), view.pendingRing()))
-                : inUse;
-        List<Ring> kept = rings.stream()
-                .filter(ring -> written.contains(ring) || written.stream().anyMatch(other -> includes(other, ring)))
-                .toList();
+        List<Ring> kept = stillWritten(rings, inUse);
         for (Ring ring : List.of(view.currentRing(), view.pendingRing())) {
             if (kept.stream().anyMatch(complete -> includes(complete, ring))) {
                 kept = with(kept, ring);
             }
         }
+        if (view.hasJoiningMembers()
+                || !before.reachable().keySet().containsAll(view.reachable().keySet())) {
+            // A member that joins, or returns after it was declared dead, sends no writes to the owners on earlier
+            // rings.
+            kept = stillWritten(kept, List.of(view.currentRing(), view.pendingRing()));
+        }
         return new Coverage(self, kept, view.replicas());
+    }
+
+    private List<Ring> stillWritten(List<Ring> complete, Collection<Ring> written) {
+        return complete.stream()
+                .filter(ring -> written.contains(ring) || written.stream().anyMatch(other -> includes(other, ring)))
+                .toList();
     }
 
     /** Returns true if this node's share of the smaller ring contains its share of the larger one. */
     private boolean includes(Ring smaller, Ring larger) {
         return smaller.contains(self) && larger.members().containsAll(smaller.members());
-    }
-
-    private static boolean joins(ClusterView before, ClusterView view) {
-        return view.reachable().keySet().stream()
-                .anyMatch(node ->
-                        !before.reachable().containsKey(node) || (view.isJoining(node) && !before.isJoining(node)));
     }
 
     private static List<Ring> with(List<Ring> rings, Ring newest) {

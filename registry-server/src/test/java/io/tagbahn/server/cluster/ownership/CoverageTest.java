@@ -33,7 +33,7 @@ class CoverageTest {
                 address,
                 Locality.UNKNOWN,
                 RingMember.WEIGHT_DEFAULT,
-                NodeStage.READY,
+                id.equals("joining") ? NodeStage.JOINING : NodeStage.READY,
                 MemberState.ALIVE,
                 1);
     }
@@ -41,11 +41,19 @@ class CoverageTest {
     @Test
     void grownRingIsCovered() {
         ClusterView one = view(List.of(), "a");
-        ClusterView two = view(List.of(one.currentRing()), "a", "b");
+        ClusterView two = view(List.of(), "a", "joining");
 
         Coverage coverage = Coverage.nothing("a").afterTransfer(one).afterViewChange(one, two, two.writeRings());
 
-        assertThat(coverage.rings()).containsExactlyInAnyOrder(one.currentRing(), two.currentRing());
+        assertThat(coverage.rings()).containsExactlyInAnyOrder(one.currentRing(), two.pendingRing());
+    }
+
+    @Test
+    void ringWithoutAMemberIsLostWhenThatMemberReturns() {
+        ClusterView one = view(List.of(), "a");
+        ClusterView two = view(List.of(one.currentRing()), "a", "b");
+        Coverage coverage = Coverage.nothing("a").afterTransfer(one).afterViewChange(one, two, two.writeRings());
+        assertThat(coverage.rings()).containsExactly(two.currentRing());
     }
 
     /** A node that joined later does not report what it would own under the older ring. */
@@ -96,14 +104,14 @@ class CoverageTest {
 
     @Test
     void oldRingIsCoveredOnlyWhileOtherNodesStillUseIt() {
-        ClusterView one = view(List.of(), "a");
-        ClusterView two = view(List.of(one.currentRing()), "a", "b");
+        ClusterView joining = view(List.of(), "a", "joining");
+        ClusterMember joined = member("joining").withStage(NodeStage.READY);
+        ClusterView two = joining.changed(List.of(member("a"), joined), List.of(joining.currentRing()), List.of());
+        Coverage coverage =
+                Coverage.nothing("a").afterTransfer(joining).afterViewChange(joining, two, two.writeRings());
+        assertThat(coverage.rings()).containsExactlyInAnyOrder(joining.currentRing(), two.currentRing());
 
-        Coverage coverage = Coverage.nothing("a")
-                .afterTransfer(one)
-                .afterViewChange(one, two, two.writeRings())
-                .afterViewChange(two, two, Set.of(two.currentRing()));
-
-        assertThat(coverage.rings()).containsExactly(two.currentRing());
+        assertThat(coverage.afterViewChange(two, two, Set.of(two.currentRing())).rings())
+                .containsExactly(two.currentRing());
     }
 }
