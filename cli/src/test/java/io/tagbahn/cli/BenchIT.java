@@ -273,7 +273,7 @@ final class BenchIT {
     void missingTagsFileErrorNamesTheOption() {
         TestingRun.Outcome outcome = TestingRun.of("bench", "thesis", "--tags", "nowhere");
         assertThat(outcome.exitCode()).isEqualTo(2);
-        assertThat(outcome.err()).contains("--tags: no such file: nowhere");
+        assertThat(outcome.err()).contains("--tags: nowhere: no such file");
     }
 
     @ParameterizedTest

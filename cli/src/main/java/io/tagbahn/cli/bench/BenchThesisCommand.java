@@ -20,6 +20,7 @@ import io.tagbahn.cli.console.Folders;
 import io.tagbahn.cli.console.UsageError;
 import io.tagbahn.cli.terms.TagsFile;
 import io.tagbahn.cli.terms.TermOptions;
+import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Tag;
 import java.math.BigDecimal;
 import java.nio.file.Path;
@@ -170,9 +171,14 @@ final class BenchThesisCommand implements Callable<Integer> {
         within("--replicas", replicas, ThesisPlan.NODES_MAX);
         within("--runs", runs == null ? List.of() : List.of(runs), ThesisPlan.RUNS_MAX);
         within("--samples", samples == null ? List.of() : List.of(samples), ThesisPlan.RUNS_MAX);
-        List<Tag> tags = tagsFile == null
-                ? ThesisBench.triples()
-                : TagsFile.read(tagsFile, environment.in(), termOptions.terms());
+        List<Tag> tags;
+        try {
+            tags = tagsFile == null
+                    ? ThesisBench.triples()
+                    : TagsFile.read(tagsFile, environment.in(), termOptions.terms());
+        } catch (InvalidArgument e) {
+            throw new UsageError("--tags: " + e.field() + ": " + e.reason());
+        }
         if (tags.isEmpty() || tags.size() > ThesisPlan.TAGS_MAX) {
             throw new UsageError(
                     "--tags must contain between 1 and " + ThesisPlan.TAGS_MAX + " tags, got " + tags.size());
