@@ -53,6 +53,27 @@ class HistorySimulationTest {
         assertThat(report.mustHold()).isGreaterThan(1_000);
     }
 
+    /** The other nodes stop sending it writes as soon as they hear that it has left. */
+    @ParameterizedTest(name = "seed {0}")
+    @ValueSource(longs = {1, 2, 3})
+    void nodeThatServesRequestsWhileItLeavesCausesNoViolation(long seed) {
+        HistoryScenario scenario = new HistoryScenario(seed, 3);
+        scenario.start();
+        scenario.workload.stopWriting();
+        SimulatedNode leaving = scenario.cluster.node("n2");
+        leaving.cluster.decommission().beginLeaving();
+        scenario.cluster.run(Duration.ofSeconds(2));
+
+        leaving.cluster.decommission().depart();
+        while (leaving.isRunning()) {
+            scenario.workload.replaceInstances(scenario.cluster.node("n0"));
+            scenario.cluster.run(Duration.ofMillis(30));
+            scenario.workload.lookUp(leaving);
+        }
+
+        assertThat(scenario.finish().violations()).isEmpty();
+    }
+
     @Test
     void clearedOverridesSurviveTheReturnOfALongAbsentNode() {
         HistoryScenario scenario = new HistoryScenario(1, 3);

@@ -271,7 +271,7 @@ final class HistoryWorkload {
 
     // ------------------------------------------------------------ reads
 
-    private void lookUp(SimulatedNode node) {
+    void lookUp(SimulatedNode node) {
         List<String> entries = new ArrayList<>(List.of(SERVICE));
         entries.addAll(TAGS);
         // A long list is marked as a whole if one entry is uncertain, so short ones find more.

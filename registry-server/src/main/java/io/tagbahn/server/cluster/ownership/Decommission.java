@@ -52,6 +52,14 @@ public final class Decommission {
                 }
             }
         }
+        depart();
+    }
+
+    /** Tells the other nodes that this one has left. It may still get requests while that news spreads. */
+    public void depart() {
+        if (!ownership.view().isAlone()) {
+            ownership.depart();
+        }
         membership.close();
     }
 

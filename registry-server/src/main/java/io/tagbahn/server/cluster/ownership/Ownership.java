@@ -53,6 +53,7 @@ public final class Ownership {
     private final Coverage nothing;
     private final DroppedCopies droppedCopies = new DroppedCopies(ClusterView.HOMES);
     private Runnable partitionHealedListener = () -> {};
+    private volatile @Nullable Driver running;
     private volatile OwnershipState state;
     private volatile boolean closed;
 
@@ -92,9 +93,18 @@ public final class Ownership {
      */
     public void start(Replicas peers, StateTransfer transfers, BooleanSupplier readiness) {
         Driver driver = new Driver(newMachine(), peers, transfers, readiness);
+        running = driver;
         membership.onChange(driver::membersChanged);
         membership.onDeclaredDead(() -> driver.post(new OwnershipEvent.DeclaredDead()));
         driver.step(new OwnershipEvent.MembersChanged(membership.members()));
+    }
+
+    /** Gives up all coverage before it returns, so that reads go to other owners while this node stops. */
+    void depart() {
+        Driver driver = running;
+        if (driver != null) {
+            driver.step(new OwnershipEvent.Departing());
+        }
     }
 
     public ClusterView view() {

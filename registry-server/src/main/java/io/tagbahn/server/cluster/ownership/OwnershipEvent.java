@@ -15,6 +15,9 @@ sealed interface OwnershipEvent {
     /** This node learned that other members had declared it dead. */
     record DeclaredDead() implements OwnershipEvent {}
 
+    /** This node is about to tell the others that it has left, after which they send it no writes. */
+    record Departing() implements OwnershipEvent {}
+
     /** The features on top of the cluster are ready to serve. */
     record FeaturesReady() implements OwnershipEvent {}
 

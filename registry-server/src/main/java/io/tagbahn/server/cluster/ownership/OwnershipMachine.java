@@ -21,6 +21,7 @@ import java.util.OptionalLong;
  * Transferring --the transfer finishes--------------------------> Complete
  * Transferring --rings or members change, or writes were missed--> Incomplete
  * Complete     --a member leaves, or writes were missed----------> Incomplete
+ * any          --this node leaves-------------------------------> Departed
  * </pre>
  *
  * <p>Whether a read is complete depends on the {@link Coverage} alone. Only a finished transfer extends it, and every
@@ -46,6 +47,8 @@ final class OwnershipMachine {
         record Transferring(long id, ClusterView view) implements Phase {}
 
         record Complete() implements Phase {}
+
+        record Departed() implements Phase {}
     }
 
     /** Whether the store's postings follow the rings that receive writes. */
@@ -183,6 +186,10 @@ final class OwnershipMachine {
             updateView(nowNanos);
         } else if (event instanceof OwnershipEvent.DeclaredDead) {
             missedWrites("other members declared this node dead", Trust.CUT_OFF, nowNanos);
+        } else if (event instanceof OwnershipEvent.Departing) {
+            becomeIncomplete(nowNanos);
+            phase = new Phase.Departed();
+            coverage = Coverage.nothing(self);
         } else if (event instanceof OwnershipEvent.FeaturesReady && startup == Startup.FEATURES_LOADING) {
             startup = Startup.FEATURES_READY;
         } else if (event instanceof OwnershipEvent.StoreUpdated updated && isUpdating(updated.id())) {
@@ -261,7 +268,7 @@ final class OwnershipMachine {
         if (phase instanceof Phase.Transferring) {
             effects.add(new OwnershipEffect.CancelTransfer());
         }
-        if (!(phase instanceof Phase.Incomplete)) {
+        if (phase instanceof Phase.Transferring || phase instanceof Phase.Complete) {
             phase = new Phase.Incomplete(notBeforeNanos);
         }
     }
