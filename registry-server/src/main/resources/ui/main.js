@@ -133,4 +133,10 @@ addEventListener('unhandledrejection', event => {
   banner('failed', ['Unexpected console error: ' + event.reason + '. Reload the page.']);
 });
 show(false);
+// Leaving a view aborts the requests that it still has in flight. That is not an error.
+window.addEventListener('unhandledrejection', event => {
+  if (event.reason?.name === 'AbortError') {
+    event.preventDefault();
+  }
+});
 void poll(new AbortController().signal, STATUS_MILLIS, status, () => {});
