@@ -130,13 +130,12 @@ keys();
 connected();
 addEventListener('hashchange', () => show(true));
 addEventListener('unhandledrejection', event => {
+  // Leaving a view aborts the requests that it still has in flight.
+  if (event.reason?.name === 'AbortError') {
+    event.preventDefault();
+    return;
+  }
   banner('failed', ['Unexpected console error: ' + event.reason + '. Reload the page.']);
 });
 show(false);
-// Leaving a view aborts the requests that it still has in flight. That is not an error.
-window.addEventListener('unhandledrejection', event => {
-  if (event.reason?.name === 'AbortError') {
-    event.preventDefault();
-  }
-});
 void poll(new AbortController().signal, STATUS_MILLIS, status, () => {});
