@@ -114,6 +114,7 @@ public final class Cluster implements AutoCloseable {
                 new AntiEntropy(ownership, local, peers, transfer, ticker), config.repairInterval(), timer, random);
         this.handoff = new HintedHandoff(hints, ownership, peers, config, timer, ticker);
         this.decommission = new Decommission(ownership, membership, peers, config, ticker);
+        ownership.onViewChanged(handoff::viewChanged);
         ownership.onPartitionHealed(antiEntropy::partitionHealed);
     }
 

@@ -165,7 +165,7 @@ public final class AccessService {
 
     private <T> CompletionStage<T> manageTokens(CallContext context, RequestGuard.AuthenticatedCall<T> call) {
         return guard.admitted(context, Permissions.MANAGE_TOKENS, WRITE_DEADLINE, (deadlineNanos, caller) -> {
-            if (!replicator.get().isReady()) {
+            if (!replicator.get().acceptsChanges()) {
                 throw new NotReady("node is still loading the cluster's tokens", Optional.of(NOT_READY_RETRY));
             }
             return call.start(deadlineNanos, caller);

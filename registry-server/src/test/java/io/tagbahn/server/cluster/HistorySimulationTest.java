@@ -19,10 +19,13 @@ import org.junit.jupiter.params.provider.ValueSource;
 class HistorySimulationTest {
 
     private static final int SEEDS = 8;
+    private static final long HINT_FOR_RESTARTED_NODE = 446;
 
     static LongStream seeds() {
         long first = Long.getLong("cluster.seed", 0);
-        return LongStream.rangeClosed(first + 1, first + Long.getLong("cluster.seeds", SEEDS));
+        return LongStream.concat(
+                LongStream.rangeClosed(first + 1, first + Long.getLong("cluster.seeds", SEEDS)),
+                LongStream.of(HINT_FOR_RESTARTED_NODE));
     }
 
     @ParameterizedTest(name = "seed {0}")

@@ -47,7 +47,7 @@ class IncompleteResultsTest {
     @Test
     void partialResultIsMarkedAndAnEmptyOneIsAnErrorThatNamesTheCause(@TempDir Path folder) {
         try (TestingCluster cluster = new TestingCluster(folder, 1, Map.of())) {
-            cluster.start("n1", "n2");
+            cluster.startAndSettle("n1", "n2");
             TestingCaller caller = cluster.at("n1");
             TestingWeb web = new TestingWeb(cluster.node("n1").httpAddress().orElseThrow());
             String near = nameOwnedBy(caller, "n1");
@@ -85,7 +85,7 @@ class IncompleteResultsTest {
         Token.Created root = Token.bootstrap(Optional.empty(), Instant.now(), new SecureRandom());
         Map<String, String> settings = Map.of("access.mode", "tokens", "cluster.plain", "true", "lease.default", "5m");
         try (TestingCluster cluster = new TestingCluster(folder, 3, settings)) {
-            cluster.start("n1", "n2", "n3", "n4");
+            cluster.startAndSettle("n1", "n2", "n3", "n4");
             Node node = cluster.node("n1");
             TokenInbox.of(folder.resolve("n1")).put(root.token());
             TestingWeb web = new TestingWeb(node.httpAddress().orElseThrow());

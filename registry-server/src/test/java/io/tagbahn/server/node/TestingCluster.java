@@ -116,6 +116,13 @@ final class TestingCluster implements AutoCloseable {
         awaitReady();
     }
 
+    /** Like {@link #start}, and waits until no earlier ring receives writes. */
+    void startAndSettle(String... ids) {
+        start(ids);
+        eventually(() ->
+                nodes.values().stream().allMatch(node -> node.cluster().view().isStable()));
+    }
+
     /** Adds a member that is only an address, as if it had joined normally. */
     void believeIn(String id, HostPort peerAddress) {
         for (NodeStage stage : List.of(NodeStage.JOINING, NodeStage.READY)) {

@@ -84,6 +84,11 @@ public final class TokenReplicator implements TokenPeer, AutoCloseable {
         return synced || ownership.view().isAlone();
     }
 
+    /** Returns true if tokens may be created and revoked here. A node that served alone stays able to when others join. */
+    public boolean acceptsChanges() {
+        return isReady() || ownership.isReady();
+    }
+
     /** Stores new or revoked tokens and broadcasts them, even if this node cannot write to its disk. */
     public CompletionStage<BroadcastResult> replicate(List<Token> changed, long deadlineNanos) {
         return tokens.merge(changed).thenCompose(saved -> broadcast(changed, saved, deadlineNanos));

@@ -21,6 +21,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
@@ -53,6 +54,7 @@ public final class Ownership {
     private final Coverage nothing;
     private final DroppedCopies droppedCopies = new DroppedCopies(ClusterView.HOMES);
     private Runnable partitionHealedListener = () -> {};
+    private BiConsumer<ClusterView, ClusterView> viewListener = (before, after) -> {};
     private volatile @Nullable Driver running;
     private volatile OwnershipState state;
     private volatile boolean closed;
@@ -85,6 +87,11 @@ public final class Ownership {
      */
     public void onPartitionHealed(Runnable listener) {
         partitionHealedListener = listener;
+    }
+
+    /** Sets the listener that gets each previous and new view. Call before {@link #start}. It must not block. */
+    public void onViewChanged(BiConsumer<ClusterView, ClusterView> listener) {
+        viewListener = listener;
     }
 
     /**
@@ -268,6 +275,7 @@ public final class Ownership {
 
         private void viewChanged(ClusterView before, ClusterView view) {
             peers.keepOnly(view.reachable());
+            viewListener.accept(before, view);
             droppedCopies.keepOnly(others(view));
             if (!view.pendingRing().equals(before.pendingRing())) {
                 log.info(

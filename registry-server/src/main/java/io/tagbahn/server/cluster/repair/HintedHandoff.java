@@ -17,7 +17,9 @@ import io.tagbahn.server.replication.Hints;
 import io.tagbahn.text.Causes;
 import io.tagbahn.text.Plural;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -59,6 +61,13 @@ public final class HintedHandoff {
 
     public void start() {
         timer.after(INTERVAL, this::sendHints);
+    }
+
+    /** Drops the hints for a restarted node. It copies the current state, which an old hint could only set back. */
+    public void viewChanged(ClusterView before, ClusterView view) {
+        Set<String> running = new HashSet<>(view.reachable().keySet());
+        running.removeIf(node -> view.isJoining(node) && !before.isJoining(node));
+        hints.keepOnly(running);
     }
 
     private void sendHints() {
