@@ -56,6 +56,7 @@ public final class Cluster implements AutoCloseable {
 
     private final ClusterConfig config;
 
+    private final Membership membership;
     private final LocalStore local;
     private final Scheduler timer;
     private final LongSupplier ticker;
@@ -93,6 +94,7 @@ public final class Cluster implements AutoCloseable {
             RandomGenerator random) {
         this.config = config;
         this.changeLogs = changeLogs;
+        this.membership = membership;
         this.local = local;
         this.timer = timer;
         this.ticker = ticker;
@@ -129,7 +131,7 @@ public final class Cluster implements AutoCloseable {
         local.onExpiry(expiry::accept);
         ownership.start(
                 peers,
-                new StateTransfer(ownership::view, local, peers, timer, ticker, random),
+                new StateTransfer(ownership::view, membership, local, peers, timer, ticker, random),
                 () -> readiness.stream().allMatch(BooleanSupplier::getAsBoolean) && overrides.isReady());
         overrides.start();
         handoff.start();

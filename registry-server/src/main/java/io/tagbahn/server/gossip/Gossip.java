@@ -288,6 +288,15 @@ public final class Gossip implements Membership {
         }
     }
 
+    @Override
+    public void synchronize(String member) {
+        try {
+            loop.execute(() -> driver.synchronize(member));
+        } catch (RejectedExecutionException e) {
+            log.debug("gossip has stopped; not synchronizing with {}", member);
+        }
+    }
+
     /** Announces that this node is leaving, waits for the gossip to spread, and {@linkplain #stop stops}. */
     @Override
     public void close() {

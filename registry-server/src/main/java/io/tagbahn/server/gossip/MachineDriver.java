@@ -155,6 +155,10 @@ final class MachineDriver {
         execute(machine.linkLost(member, ticker.getAsLong()), null);
     }
 
+    void synchronize(String member) {
+        execute(machine.synchronize(member, ticker.getAsLong()), null);
+    }
+
     void leave() {
         reportData();
         execute(machine.leaveCluster(ticker.getAsLong()), null);

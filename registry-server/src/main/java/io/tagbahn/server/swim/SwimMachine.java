@@ -295,6 +295,15 @@ public final class SwimMachine {
         return flushEffects();
     }
 
+    /** Starts a push-pull exchange with a member now, without waiting for the periodic one. */
+    public List<Effect> synchronize(String member, long now) {
+        advanceClock(now);
+        if (self.isActive()) {
+            table.get(member).filter(MemberEntry::live).ifPresent(entry -> pending.exchange(entry.address()));
+        }
+        return flushEffects();
+    }
+
     /** Replaces this node's metadata and announces it to the cluster. */
     public List<Effect> announce(Map<String, String> metadata, long now) {
         advanceClock(now);

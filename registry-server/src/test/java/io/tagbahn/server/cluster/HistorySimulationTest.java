@@ -20,12 +20,13 @@ class HistorySimulationTest {
 
     private static final int SEEDS = 8;
     private static final long HINT_FOR_RESTARTED_NODE = 446;
+    private static final long RESTART_MISSED_BY_GOSSIP = 1909;
 
     static LongStream seeds() {
         long first = Long.getLong("cluster.seed", 0);
         return LongStream.concat(
                 LongStream.rangeClosed(first + 1, first + Long.getLong("cluster.seeds", SEEDS)),
-                LongStream.of(HINT_FOR_RESTARTED_NODE));
+                LongStream.of(HINT_FOR_RESTARTED_NODE, RESTART_MISSED_BY_GOSSIP));
     }
 
     @ParameterizedTest(name = "seed {0}")

@@ -340,6 +340,11 @@ public final class SimulatedCluster {
             }
 
             @Override
+            public void synchronize(String member) {
+                process.synchronize(member);
+            }
+
+            @Override
             public void announce(NodeStage stage) {
                 roster.announce(stage);
                 process.announce(Roster.metadata(stage));

@@ -143,6 +143,10 @@ public final class SimProcess {
         run(() -> carryOut(machine.datagram(from, bytes, clock())));
     }
 
+    public void synchronize(String member) {
+        run(() -> carryOut(machine.synchronize(member, clock())));
+    }
+
     public void announce(Map<String, String> metadata) {
         run(() -> carryOut(machine.announce(metadata, clock())));
     }

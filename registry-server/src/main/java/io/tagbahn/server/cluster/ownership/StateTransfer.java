@@ -9,6 +9,7 @@ import io.tagbahn.server.cluster.replica.LocalStore;
 import io.tagbahn.server.cluster.replica.Replica;
 import io.tagbahn.server.cluster.replica.Replicas;
 import io.tagbahn.server.cluster.view.ClusterView;
+import io.tagbahn.server.cluster.view.Membership;
 import io.tagbahn.server.protocol.CopyPage;
 import io.tagbahn.server.protocol.ReplicaStatus;
 import io.tagbahn.server.protocol.ScanCursor;
@@ -57,6 +58,12 @@ public final class StateTransfer {
     private static final Duration PAGE_DEADLINE = Duration.ofSeconds(5);
     private static final Duration RETRY_MIN = Duration.ofMillis(100);
     private static final Duration RETRY_MAX = Duration.ofSeconds(1);
+    /**
+     * Once the retry delay is this long, gossip has probably missed a node that still sees other rings. It must catch up
+     * within half the settle period, or it stops writing to owners that the others still read from.
+     */
+    private static final Duration SYNCHRONIZE_FROM = Duration.ofMillis(800);
+
     private static final int DOUBLINGS_MAX = 4;
     private static final Duration WALK_DEADLINE = Duration.ofMinutes(1);
     /** Most instances that one request asks about. */
@@ -67,6 +74,7 @@ public final class StateTransfer {
     private static final Logger log = LoggerFactory.getLogger(StateTransfer.class);
 
     private final Supplier<ClusterView> latestView;
+    private final Membership membership;
     private final LocalStore local;
     private final Replicas peers;
     private final Scheduler timer;
@@ -76,12 +84,14 @@ public final class StateTransfer {
     /** @param random jitters retries */
     public StateTransfer(
             Supplier<ClusterView> latestView,
+            Membership membership,
             LocalStore local,
             Replicas peers,
             Scheduler timer,
             LongSupplier ticker,
             RandomGenerator random) {
         this.latestView = latestView;
+        this.membership = membership;
         this.local = local;
         this.peers = peers;
         this.timer = timer;
@@ -192,6 +202,9 @@ public final class StateTransfer {
                                     other);
                             agreed.run();
                         } else {
+                            if (error == null && delay.compareTo(SYNCHRONIZE_FROM) >= 0) {
+                                membership.synchronize(other);
+                            }
                             Duration twice = delay.multipliedBy(2);
                             Duration next = twice.compareTo(RETRY_MAX) < 0 ? twice : RETRY_MAX;
                             long responded = error == null ? nowNanos : respondedNanos;

@@ -33,6 +33,11 @@ public interface Membership extends AutoCloseable {
         // A static member list has no failure detector.
     }
 
+    /** Exchanges member lists with a member that keeps seeing other rings, because gossip has missed one of the two. */
+    default void synchronize(String id) {
+        // A static member list is the same everywhere.
+    }
+
     /** Announces that this node has left. */
     @Override
     void close();
