@@ -573,6 +573,7 @@ class AccessTest {
         AccessCaller operator = caller(node, first);
         await().atMost(Duration.ofSeconds(10)).until(() -> holds(operator));
         NewToken made = operator.create(Scope.READ);
+        node.close(); // a running node replaces files while they are listed
         try (Stream<Path> files = Files.walk(folder)) {
             for (Path file : files.filter(Files::isRegularFile).toList()) {
                 assertThat(Files.readString(file, StandardCharsets.ISO_8859_1))
