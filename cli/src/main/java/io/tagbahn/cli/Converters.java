@@ -4,35 +4,16 @@ package io.tagbahn.cli;
 import io.tagbahn.cli.command.DiscoverCommand.Mode;
 import io.tagbahn.model.HostPort;
 import io.tagbahn.model.InvalidArgument;
-import java.math.BigDecimal;
+import io.tagbahn.text.Durations;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
-import java.util.Map;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import picocli.CommandLine.TypeConversionException;
 
 /** Parsers for option values. */
 final class Converters {
-
-    private static final Pattern DURATION = Pattern.compile("([0-9]{1,18}(?:\\.[0-9]{1,9})?)(ms|s|m|h|d)");
-    private static final Map<String, Duration> UNITS = Map.of(
-            "ms",
-            Duration.ofMillis(1),
-            "s",
-            Duration.ofSeconds(1),
-            "m",
-            Duration.ofMinutes(1),
-            "h",
-            Duration.ofHours(1),
-            "d",
-            Duration.ofDays(1));
-
-    /** Longer durations are rejected, so that no option can overflow. */
-    private static final Duration DURATION_MAX = Duration.ofDays(36_500);
 
     private Converters() {}
 
@@ -85,19 +66,11 @@ final class Converters {
                 + ", got '" + text + "'");
     }
 
-    /** Parses a duration such as {@code 500ms}, {@code 1s}, {@code 1.5m}, {@code 2h} or {@code 7d}. */
     static Duration duration(String text) {
-        Matcher matcher = DURATION.matcher(text);
-        if (!matcher.matches()) {
-            throw new TypeConversionException(
-                    "'" + text + "' is not a duration; use a form such as 500ms, 1s, 2m, 1h or 7d");
+        try {
+            return Durations.parse(text);
+        } catch (IllegalArgumentException e) {
+            throw new TypeConversionException(e.getMessage());
         }
-        Duration unit = UNITS.getOrDefault(matcher.group(2), Duration.ZERO);
-        BigDecimal nanos = new BigDecimal(matcher.group(1)).multiply(BigDecimal.valueOf(unit.toNanos()));
-        if (nanos.compareTo(BigDecimal.valueOf(DURATION_MAX.toSeconds()).movePointRight(9)) > 0) {
-            throw new TypeConversionException(
-                    "'" + text + "' is too long; the limit is " + DURATION_MAX.toDays() + "d");
-        }
-        return Duration.ofNanos(nanos.longValue());
     }
 }

@@ -181,4 +181,9 @@ public final class TextFile {
     public BadTextFile error(String reason) {
         return new BadTextFile(name, reason);
     }
+
+    /** Returns the exception that rejects a line, counted from 1. */
+    public BadTextFile error(int line, String reason) {
+        return new BadTextFile(name + ":" + line, reason);
+    }
 }

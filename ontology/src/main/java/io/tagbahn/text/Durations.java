@@ -1,0 +1,44 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.text;
+
+import java.math.BigDecimal;
+import java.time.Duration;
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Parses durations as users write them in options and YAML files. */
+public final class Durations {
+
+    private static final Pattern DURATION = Pattern.compile("([0-9]{1,18}(?:\\.[0-9]{1,9})?)(ms|s|m|h|d)");
+    private static final Map<String, Duration> UNITS = Map.of(
+            "ms", Duration.ofMillis(1),
+            "s", Duration.ofSeconds(1),
+            "m", Duration.ofMinutes(1),
+            "h", Duration.ofHours(1),
+            "d", Duration.ofDays(1));
+
+    /** Longer durations are rejected, so that no value can overflow. */
+    private static final Duration MAX = Duration.ofDays(36_500);
+
+    private Durations() {}
+
+    /**
+     * Parses a duration such as {@code 500ms}, {@code 1s}, {@code 1.5m}, {@code 2h} or {@code 7d}.
+     *
+     * @throws IllegalArgumentException with a message for the user
+     */
+    public static Duration parse(String text) {
+        Matcher matcher = DURATION.matcher(text);
+        if (!matcher.matches()) {
+            throw new IllegalArgumentException(
+                    "'" + text + "' is not a duration; use a form such as 500ms, 1s, 2m, 1h or 7d");
+        }
+        Duration unit = UNITS.getOrDefault(matcher.group(2), Duration.ZERO);
+        BigDecimal nanos = new BigDecimal(matcher.group(1)).multiply(BigDecimal.valueOf(unit.toNanos()));
+        if (nanos.compareTo(BigDecimal.valueOf(MAX.toSeconds()).movePointRight(9)) > 0) {
+            throw new IllegalArgumentException("'" + text + "' is too long; the limit is " + MAX.toDays() + "d");
+        }
+        return Duration.ofNanos(nanos.longValue());
+    }
+}
