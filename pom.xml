@@ -41,6 +41,7 @@
     <module>bench/history</module>
     <module>registry-server</module>
     <module>registry-client</module>
+    <module>router</module>
     <module>bench</module>
     <module>bench/lab</module>
     <module>bench/micro</module>
@@ -69,7 +70,7 @@
     <micrometer.version>1.17.2</micrometer.version>
     <!-- The version that Micrometer depends on. -->
     <prometheus-metrics.version>1.7.0</prometheus-metrics.version>
-    <netty.version>4.2.18.Final</netty.version>
+    <netty.version>4.2.21.Final</netty.version>
     <nullaway.version>0.14.3</nullaway.version>
     <opentelemetry.version>1.66.0</opentelemetry.version>
     <opentelemetry-proto.version>1.8.0-alpha</opentelemetry-proto.version>
@@ -79,6 +80,7 @@
     <snakeyaml.version>2.5</snakeyaml.version>
     <thrift.version>0.25.0</thrift.version>
     <thrift-compiler.version>0.23.0.0</thrift-compiler.version>
+    <vertx.version>5.2.3</vertx.version>
     <zipkin.version>3.6.0</zipkin.version>
 
     <!-- Whether the API comparison also fails on changes that break only recompilation. -->
@@ -119,6 +121,11 @@
       <dependency>
         <groupId>io.tagbahn</groupId>
         <artifactId>tagbahn-registry-client</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.tagbahn</groupId>
+        <artifactId>tagbahn-router</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -253,6 +260,11 @@
         <groupId>com.google.code.gson</groupId>
         <artifactId>gson</artifactId>
         <version>${gson.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.vertx</groupId>
+        <artifactId>vertx-http-proxy</artifactId>
+        <version>${vertx.version}</version>
       </dependency>
       <dependency>
         <groupId>info.picocli</groupId>

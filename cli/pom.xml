@@ -30,6 +30,10 @@
     </dependency>
     <dependency>
       <groupId>io.tagbahn</groupId>
+      <artifactId>tagbahn-router</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.tagbahn</groupId>
       <artifactId>tagbahn-bench</artifactId>
     </dependency>
     <dependency>
@@ -48,11 +52,6 @@
     <dependency>
       <groupId>com.tngtech.archunit</groupId>
       <artifactId>archunit-junit6</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.yaml</groupId>
-      <artifactId>snakeyaml</artifactId>
       <scope>test</scope>
     </dependency>
   </dependencies>

@@ -1,0 +1,48 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0"
+         xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
+         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+
+  <parent>
+    <groupId>io.tagbahn</groupId>
+    <artifactId>tagbahn</artifactId>
+    <version>0.1.0</version>
+  </parent>
+
+  <artifactId>tagbahn-router</artifactId>
+  <name>Tagbahn router</name>
+  <description>The stateless router: forwards HTTP and TChannel calls to the instances of a service or concept.</description>
+
+  <properties>
+    <module.name>io.tagbahn.router</module.name>
+  </properties>
+
+  <dependencies>
+    <dependency>
+      <groupId>io.tagbahn</groupId>
+      <artifactId>tagbahn-registry-client</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.vertx</groupId>
+      <artifactId>vertx-http-proxy</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.micrometer</groupId>
+      <artifactId>micrometer-registry-prometheus</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.yaml</groupId>
+      <artifactId>snakeyaml</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.slf4j</groupId>
+      <artifactId>slf4j-api</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.tagbahn</groupId>
+      <artifactId>tagbahn-registry-server</artifactId>
+      <scope>test</scope>
+    </dependency>
+  </dependencies>
+</project>
