@@ -2,6 +2,7 @@
 package io.tagbahn.server.cluster;
 
 import io.tagbahn.concurrent.Scheduler;
+import io.tagbahn.concurrent.ThrottledTask;
 import io.tagbahn.server.changes.ChangeLogs;
 import io.tagbahn.server.cluster.ownership.Ownership;
 import io.tagbahn.server.protocol.LogPosition;
@@ -10,36 +11,31 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
 
 /** Serves long polls on this node's change logs. */
 final class ChangeLogServer {
 
-    /** Changes within this window wake the waiting readers once. */
-    private static final Duration WAKE_AFTER = Duration.ofMillis(10);
+    /** While changes keep coming, readers are woken once per interval, so that they receive batches. */
+    private static final Duration WAKE_INTERVAL = Duration.ofMillis(5);
 
     private final ChangeLogs changes;
     private final Ownership ownership;
     private final Scheduler timer;
     private final LongSupplier ticker;
-    private final AtomicBoolean wakeScheduled = new AtomicBoolean();
+    private final ThrottledTask wake;
 
     ChangeLogServer(ChangeLogs changes, Ownership ownership, Scheduler timer, LongSupplier ticker) {
         this.changes = changes;
         this.ownership = ownership;
         this.timer = timer;
         this.ticker = ticker;
+        this.wake = new ThrottledTask(timer, ticker, WAKE_INTERVAL, changes::wake);
     }
 
     /** Schedules one wake-up of the waiting readers, unless one is already scheduled. */
     void wakeSoon() {
-        if (wakeScheduled.compareAndSet(false, true)) {
-            timer.after(WAKE_AFTER, () -> {
-                wakeScheduled.set(false);
-                changes.wake();
-            });
-        }
+        wake.request();
     }
 
     CompletionStage<LoggedChanges> changes(ChangeLogs.Log log, Optional<LogPosition> since, int limit, Duration wait) {

@@ -2,6 +2,7 @@
 package io.tagbahn.server.watch;
 
 import io.tagbahn.concurrent.Scheduler;
+import io.tagbahn.concurrent.Throttle;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.Optional;
@@ -14,6 +15,7 @@ final class Subscription {
 
     final WatchTarget target;
     final Set<Reader> readers = new LinkedHashSet<>();
+    final Throttle throttle = new Throttle();
 
     @Nullable
     WatchAnswer result;
@@ -22,7 +24,9 @@ final class Subscription {
     /** Whether something changed after the query started. */
     boolean rerun;
 
-    long startedNanos;
+    /** Whether a run is scheduled for the time when {@link #throttle} allows it. */
+    boolean deferred;
+
     long incompleteSinceNanos;
     /** Whether the last result was incomplete. */
     boolean incomplete;

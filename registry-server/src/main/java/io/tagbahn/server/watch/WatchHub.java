@@ -4,6 +4,7 @@ package io.tagbahn.server.watch;
 import io.tagbahn.concurrent.Futures;
 import io.tagbahn.concurrent.Scheduler;
 import io.tagbahn.concurrent.ThreadScheduler;
+import io.tagbahn.concurrent.ThrottledTask;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.NotReady;
 import io.tagbahn.model.Overloaded;
@@ -45,8 +46,8 @@ public final class WatchHub implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(WatchHub.class);
 
     /**
-     * Changes within this window are coalesced into one run. It grows with the number of readers, to limit the response
-     * rate.
+     * The first change reruns a query at once. While changes keep coming, it runs once per interval. The interval grows
+     * with the number of readers, to limit the response rate.
      */
     private static final Duration COALESCE = Duration.ofMillis(50);
 
@@ -74,6 +75,7 @@ public final class WatchHub implements AutoCloseable {
     private final ChangeFeed feed;
     private final PendingChanges pending = new PendingChanges();
     private final EntryWaiters entryWaiters;
+    private final ThrottledTask wakeEntryWaiters;
 
     // This and the following fields are confined to the watch thread.
     private final Map<WatchTarget, Subscription> subscriptions = new HashMap<>();
@@ -83,7 +85,6 @@ public final class WatchHub implements AutoCloseable {
     private int runningQueries;
     private int readers;
     private long bytes;
-    private boolean runScheduled;
     private boolean stopping;
     private long polledNanos;
 
@@ -125,6 +126,7 @@ public final class WatchHub implements AutoCloseable {
         this.ticker = ticker;
         this.thread = new WatchThread(timer, endTimer);
         this.entryWaiters = new EntryWaiters(thread);
+        this.wakeEntryWaiters = new ThrottledTask(thread::later, ticker, COALESCE, entryWaiters::wake);
         this.feed = cluster.feed(new ChangeFeed.Listener() {
             @Override
             public void changed(List<LoggedChange> changes) {
@@ -229,8 +231,11 @@ public final class WatchHub implements AutoCloseable {
         reader.end = thread.later(
                 reader.token.isPresent() ? reader.wait : reader.timeout, () -> timeOut(subscription, reader));
         WatchAnswer result = subscription.result;
-        boolean isKnown =
-                !subscription.running && !subscription.stale && !due.contains(subscription) && feed.isComplete();
+        boolean isKnown = !subscription.running
+                && !subscription.stale
+                && !subscription.deferred
+                && !due.contains(subscription)
+                && feed.isComplete();
         if (result != null && isKnown && reader.token.isPresent()) {
             deliver(subscription, reader, result);
         } else if (!subscription.running) {
@@ -300,7 +305,7 @@ public final class WatchHub implements AutoCloseable {
     // ------------------------------------------------------------ changes
 
     private void takeSoon() {
-        thread.submit(() -> thread.soon(COALESCE, this::takeChanges));
+        thread.submit(this::takeChanges);
     }
 
     private void takeChanges() {
@@ -311,7 +316,7 @@ public final class WatchHub implements AutoCloseable {
             addDue(affected(batch.entries()));
         }
         if (batch.addedOrRemoved()) {
-            entryWaiters.wake();
+            wakeEntryWaiters.request();
         }
         runDue();
     }
@@ -370,42 +375,37 @@ public final class WatchHub implements AutoCloseable {
     private void runDue() {
         List<Subscription> now = new ArrayList<>();
         long nowNanos = ticker.getAsLong();
-        long coalesceNanos =
-                Math.min(COALESCE_MAX.toNanos(), COALESCE.toNanos() + readers * COALESCE_PER_READER.toNanos());
-        boolean early = false;
         for (Iterator<Subscription> each = due.iterator();
                 each.hasNext() && runningQueries + now.size() < RUNNING_MAX; ) {
             Subscription subscription = each.next();
-            boolean isEarly = subscription.result != null && nowNanos - subscription.startedNanos < coalesceNanos;
-            if (isEarly && !subscription.running && !subscription.readers.isEmpty()) {
-                early = true;
-            } else if (subscription.running) {
+            each.remove();
+            long delayNanos = subscription.throttle.delayNanos(nowNanos);
+            if (subscription.running) {
                 subscription.rerun = true;
-                each.remove();
             } else if (subscription.readers.isEmpty()) {
                 cache(subscription, null); // the next reader reruns the query
-                each.remove();
-            } else {
-                each.remove();
+            } else if (delayNanos == 0) {
                 now.add(subscription);
+            } else if (!subscription.deferred) {
+                subscription.deferred = true;
+                thread.soon(Duration.ofNanos(delayNanos), () -> {
+                    subscription.deferred = false;
+                    rerun(subscription);
+                });
             }
         }
         now.forEach(this::runQuery);
-        if (early && !runScheduled) {
-            runScheduled = true;
-            thread.soon(COALESCE, () -> {
-                runScheduled = false;
-                runDue();
-            });
-        }
     }
 
     private void runQuery(Subscription subscription) {
         runningQueries++;
         subscription.running = true;
         subscription.rerun = false;
-        subscription.startedNanos = ticker.getAsLong();
-        long deadlineNanos = subscription.startedNanos + QUERY_TIMEOUT.toNanos();
+        long nowNanos = ticker.getAsLong();
+        subscription.throttle.record(
+                nowNanos,
+                Math.min(COALESCE_MAX.toNanos(), COALESCE.toNanos() + readers * COALESCE_PER_READER.toNanos()));
+        long deadlineNanos = nowNanos + QUERY_TIMEOUT.toNanos();
         CompletionStage<WatchAnswer> result;
         try {
             result = execute(subscription.target, deadlineNanos);
@@ -457,7 +457,7 @@ public final class WatchHub implements AutoCloseable {
         if (result.mayBeIncomplete()) {
             rerunLater(subscription, RETRY_DELAY);
         } else if (subscription.rerun) {
-            rerunLater(subscription, COALESCE);
+            due.add(subscription);
         } else if (result.degraded() || !feed.followed().containsAll(result.by())) {
             // The feed reports neither the end of self-preservation nor changes on nodes that it does not follow.
             rerunLater(subscription, POLL_INTERVAL);
@@ -499,12 +499,14 @@ public final class WatchHub implements AutoCloseable {
     }
 
     private void rerunLater(Subscription subscription, Duration delay) {
-        thread.soon(delay, () -> {
-            if (subscriptions.get(subscription.target) == subscription) {
-                due.add(subscription);
-                runDue();
-            }
-        });
+        thread.soon(delay, () -> rerun(subscription));
+    }
+
+    private void rerun(Subscription subscription) {
+        if (subscriptions.get(subscription.target) == subscription) {
+            due.add(subscription);
+            runDue();
+        }
     }
 
     // ------------------------------------------------------------ shutdown

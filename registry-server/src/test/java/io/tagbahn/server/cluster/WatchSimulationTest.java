@@ -123,6 +123,51 @@ class WatchSimulationTest {
         return cluster;
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {1, 3})
+    void firstChangeIsDeliveredWithoutDelay(int nodes) {
+        SimulatedCluster cluster = started(nodes, nodes);
+        WatchHub hub = hub(cluster, cluster.node("n0"));
+        WatchTarget target = new WatchTarget.Entries(List.of(Tag.parse(tag(1)).spelling()));
+        CompletableFuture<WatchHub.Update> update = watch(hub, target, Optional.of(first(cluster, hub, target)), LONG);
+        cluster.run(Duration.ofSeconds(1));
+
+        cluster.node("n0")
+                .cluster
+                .coordinator()
+                .register(RegisterCommand.of(request(1, tag(1), Map.of())), cluster.deadline());
+        cluster.run(Duration.ofMillis(1));
+
+        assertThat(done(update).answer()).isPresent();
+    }
+
+    @Test
+    void continuousChangesAreCoalescedAndTheLastOneArrives() {
+        SimulatedCluster cluster = started(1, 1);
+        WatchHub hub = hub(cluster, cluster.node("n0"));
+        WatchTarget target = new WatchTarget.Entries(List.of(Tag.parse(tag(1)).spelling()));
+        String token = first(cluster, hub, target);
+        CompletableFuture<WatchHub.Update> update = watch(hub, target, Optional.of(token), LONG);
+        int updates = 0;
+        for (int millis = 0; millis < 1_100; millis++) {
+            if (millis < 1_000) {
+                cluster.node("n0")
+                        .cluster
+                        .coordinator()
+                        .register(RegisterCommand.of(request(millis, tag(1), Map.of())), cluster.deadline());
+            }
+            cluster.run(Duration.ofMillis(1));
+            if (update.isDone()) {
+                updates++;
+                token = update.join().token();
+                update = watch(hub, target, Optional.of(token), LONG);
+            }
+        }
+
+        assertThat(updates).isBetween(15, 25);
+        assertThat(token).isEqualTo(first(cluster, hub, target));
+    }
+
     @Test
     void watcherOfACompleteResultIsNotSentABrieflyIncompleteOne() {
         SimulatedCluster cluster = started(1, 3);

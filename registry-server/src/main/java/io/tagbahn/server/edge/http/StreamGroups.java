@@ -28,7 +28,7 @@ final class StreamGroups {
     /** The interval of keep-alive comments on an idle stream. */
     private static final Duration HEARTBEAT = Duration.ofSeconds(15);
 
-    /** The delay between an event and the next poll. It grows with the number of streams. */
+    /** The delay between a change and the next poll. It grows with the number of streams. */
     private static final Duration PAUSE = Duration.ofMillis(50);
 
     private static final Duration PAUSE_PER_STREAM = Duration.ofNanos(100_000);
@@ -73,7 +73,7 @@ final class StreamGroups {
     void add(Events events, String token, Waiter waiter) {
         Group alone = new Group(events);
         join(alone, waiter);
-        await(alone, token);
+        await(alone, token, 0);
     }
 
     /** Stops delivering events to the waiter. */
@@ -89,15 +89,13 @@ final class StreamGroups {
         groups.put(waiter, group);
     }
 
-    private void await(Group group, String token) {
+    private void await(Group group, String token, long pauseNanos) {
         if (group.members.isEmpty()) {
             return;
         }
         Position position = new Position(group.events.query(), token);
         Group there = waiting.putIfAbsent(position, group);
         if (there == null) {
-            long pauseNanos =
-                    Math.min(PAUSE_MAX.toNanos(), PAUSE.toNanos() + groups.size() * PAUSE_PER_STREAM.toNanos());
             loop.schedule(() -> scheduler.add(() -> poll(group, position)), pauseNanos, TimeUnit.NANOSECONDS);
         } else {
             group.members.forEach(member -> join(there, member));
@@ -114,14 +112,14 @@ final class StreamGroups {
         next.whenComplete((event, error) -> scheduler.add(() -> {
             waiting.remove(position);
             if (error == null) {
-                deliver(group, event);
+                deliver(group, event, !event.token().equals(position.token()));
             } else {
                 fail(group, error);
             }
         }));
     }
 
-    private void deliver(Group group, Event event) {
+    private void deliver(Group group, Event event, boolean changed) {
         for (Waiter member : group.members) {
             scheduler.add(() -> {
                 if (group.members.contains(member) && !member.arrived(event)) {
@@ -129,7 +127,8 @@ final class StreamGroups {
                 }
             });
         }
-        scheduler.add(() -> await(group, event.token()));
+        long pauseNanos = Math.min(PAUSE_MAX.toNanos(), PAUSE.toNanos() + groups.size() * PAUSE_PER_STREAM.toNanos());
+        scheduler.add(() -> await(group, event.token(), changed ? pauseNanos : 0));
     }
 
     private void fail(Group group, Throwable failure) {
