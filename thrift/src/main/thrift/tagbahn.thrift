@@ -391,6 +391,61 @@ struct SemanticResult {
   5: optional DegradedReason degradedReason
 }
 
+/**
+ * A query for instances over at most 32 terms, of which at least one is in `allOf` or `anyOf`. A term is a concept, a
+ * statement, a plain tag or a service name. An instance meets it if it has that tag or a narrower one.
+ */
+struct InstanceQuery {
+  1: optional list<string> allOf
+  2: optional list<string> anyOf
+  3: optional list<string> noneOf
+  /** Instances that meet more of these terms rank higher. */
+  4: optional list<string> prefer
+  /** At most 32 exact conditions, by key: zone, region, node, service, tag or metadata.KEY. */
+  5: optional map<string, string> where
+  /** If no instance matches, return those under the closest ancestor of the missing concept. */
+  6: optional bool substitutes
+  7: optional bool explain
+  /** Maximum number of instances, best first. Default 10000, at most 100000. */
+  8: optional i32 limit
+  /** Ranks otherwise equal instances by their distance from this locality. */
+  9: optional Locality near
+  10: optional CallContext context
+}
+
+/** Why an instance meets one term. */
+struct TermMatch {
+  /** Spelled as in the query. */
+  1: required string term
+  2: required string tag
+  3: required Degree degree
+  4: required i32 distance
+  /** The axioms from the term to the tag, if `explain` was set or the tag is a substitute. */
+  5: optional list<string> explanation
+  /** For a substitute, the closest concept above both the term and the tag. */
+  6: optional string ancestor
+}
+
+struct RankedPeer {
+  1: required ServicePeer peer
+  /** One for each term of `allOf`, `anyOf` and `prefer` that the instance meets. */
+  2: required list<TermMatch> matches
+  /** The number of `prefer` terms that it meets. */
+  3: required i32 preferred
+  4: required bool substitute
+}
+
+struct QueryResult {
+  /** Best first: by `prefer` terms met, then degree, then distance, then nearness. */
+  1: required list<RankedPeer> instances
+  /** The number of instances before the limit was applied. */
+  2: required i32 total
+  3: required string ontologyVersion
+  4: optional list<string> diagnostics
+  5: optional bool degraded
+  6: optional DegradedReason degradedReason
+}
+
 // ---------------------------------------------------------------- catalog and watches
 
 /** Reads all entries in pages, then follows changes. A client uses it to keep a local copy for inference. */
@@ -416,6 +471,7 @@ struct CatalogPage {
 union WatchTarget {
   1: list<string> serviceTags
   2: SemanticQuery semantic
+  3: InstanceQuery query
 }
 
 /** A long poll that returns when the result differs from the one that the token identifies. */
@@ -434,6 +490,7 @@ struct WatchResult {
   2: required bool changed
   3: optional TagDiscoveryResult tags
   4: optional SemanticResult semantic
+  5: optional QueryResult query
 }
 
 // ---------------------------------------------------------------- ontologies
@@ -631,6 +688,10 @@ service Discovery {
 
   /** Returns the tags that match a pattern under the cluster's ontologies, with their live instances. */
   SemanticResult semanticDiscover(1: required SemanticQuery query)
+    throws (2: InvalidArgument invalidArgument, 3: NotReady notReady, 4: Overloaded overloaded, 5: Unauthorized unauthorized)
+
+  /** Returns the instances that match several terms. Throws NotReady if the data for a `noneOf` term is incomplete. */
+  QueryResult query(1: required InstanceQuery query)
     throws (2: InvalidArgument invalidArgument, 3: NotReady notReady, 4: Overloaded overloaded, 5: Unauthorized unauthorized)
 
   CatalogPage catalog(1: required CatalogQuery query)

@@ -6,7 +6,10 @@ import io.tagbahn.model.DegradedReason;
 import io.tagbahn.model.Freshness;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceId;
+import io.tagbahn.model.InstanceQuery;
 import io.tagbahn.model.Locality;
+import io.tagbahn.model.QueryResult;
+import io.tagbahn.model.RankedInstance;
 import io.tagbahn.model.ServiceName;
 import io.tagbahn.model.TagPeers;
 import io.tagbahn.semantics.MatchQuery;
@@ -149,6 +152,56 @@ sealed interface LookupQuery<A> {
         @Override
         public SemanticAnswer aged(SemanticAnswer result, DegradedReason reason, Freshness freshness) {
             return result.aged(reason, freshness);
+        }
+    }
+
+    /** A query over several terms. */
+    record Ranked(InstanceQuery query) implements LookupQuery<QueryResult> {
+        @Override
+        public CompletionStage<QueryResult> send(RegistryNode node, CallContext context) {
+            return node.semantics().query(query, context);
+        }
+
+        @Override
+        public DegradedReason degradedReason(QueryResult result) {
+            return result.degradedReason();
+        }
+
+        @Override
+        public Map<String, List<Instance>> instances(QueryResult result) {
+            return Map.of(
+                    "",
+                    result.instances().stream().map(RankedInstance::instance).toList());
+        }
+
+        /** Ranks unconfirmed instances last. A fresh match displaces cached substitutes. */
+        @Override
+        public QueryResult merge(QueryResult fresh, QueryResult cached) {
+            Map<InstanceId, RankedInstance> all = new LinkedHashMap<>();
+            List<RankedInstance> both = new ArrayList<>(fresh.instances());
+            both.addAll(cached.instances());
+            if (!fresh.instances().stream().allMatch(RankedInstance::substitute)) {
+                both.removeIf(RankedInstance::substitute);
+            }
+            both.forEach(each -> all.putIfAbsent(each.instance().id(), each));
+            return new QueryResult(
+                    all.values().stream().limit(query.limit()).toList(),
+                    Math.max(fresh.total(), all.size()),
+                    fresh.ontologyVersion(),
+                    fresh.diagnostics(),
+                    DegradedReason.INCOMPLETE,
+                    Freshness.NOW);
+        }
+
+        @Override
+        public QueryResult aged(QueryResult result, DegradedReason reason, Freshness freshness) {
+            return new QueryResult(
+                    result.instances(),
+                    result.total(),
+                    result.ontologyVersion(),
+                    result.diagnostics(),
+                    reason,
+                    freshness);
         }
     }
 

@@ -5,6 +5,7 @@ import io.tagbahn.model.HeartbeatResult;
 import io.tagbahn.model.HostPort;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceId;
+import io.tagbahn.model.InstanceQuery;
 import io.tagbahn.model.InstanceStatus;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.LeaseGrant;
@@ -13,6 +14,7 @@ import io.tagbahn.model.Locality;
 import io.tagbahn.model.Member;
 import io.tagbahn.model.NamesPage;
 import io.tagbahn.model.NodeStatus;
+import io.tagbahn.model.QueryResult;
 import io.tagbahn.model.RegisterRequest;
 import io.tagbahn.model.RegistryException;
 import io.tagbahn.model.ServiceName;
@@ -216,6 +218,20 @@ public final class RegistryClient implements AutoCloseable {
         return runtime.cache().lookup(new LookupQuery.Semantic(query, near));
     }
 
+    /**
+     * Finds the live instances that match a query over several terms, best first. If none does, the result is empty.
+     *
+     * @throws RegistryException {@code InvalidArgument} if a term is ambiguous or matches too much
+     */
+    public QueryResult query(InstanceQuery query) {
+        return runtime.awaitRead(runtime.cache().lookup(new LookupQuery.Ranked(query)));
+    }
+
+    /** Asynchronous version of {@link #query}. */
+    public CompletionStage<QueryResult> queryAsync(InstanceQuery query) {
+        return runtime.callbacks().on(runtime.cache().lookup(new LookupQuery.Ranked(query)));
+    }
+
     // ------------------------------------------------------------ watches
 
     /**
@@ -242,6 +258,15 @@ public final class RegistryClient implements AutoCloseable {
                 new WatchedTarget.Semantic(query, near),
                 WatchUpdate::semantic,
                 listener);
+    }
+
+    /**
+     * Watches a query over several terms. The listener receives the current result and every change until the watch is
+     * closed.
+     */
+    public Watch watch(InstanceQuery query, WatchListener<QueryResult> listener) {
+        return Watch.withListener(
+                runtime.polling(), runtime.callbacks(), new WatchedTarget.Query(query), WatchUpdate::query, listener);
     }
 
     /** Returns the API for managing the registry's ontologies. */

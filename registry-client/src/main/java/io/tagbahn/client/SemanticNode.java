@@ -3,11 +3,13 @@ package io.tagbahn.client;
 
 import io.tagbahn.model.CallContext;
 import io.tagbahn.model.CatalogPage;
+import io.tagbahn.model.InstanceQuery;
 import io.tagbahn.model.Iri;
 import io.tagbahn.model.Locality;
 import io.tagbahn.model.OntologyDocument;
 import io.tagbahn.model.OntologyInfo;
 import io.tagbahn.model.OntologyReceipt;
+import io.tagbahn.model.QueryResult;
 import io.tagbahn.semantics.MatchQuery;
 import java.time.Duration;
 import java.util.List;
@@ -18,6 +20,8 @@ import java.util.concurrent.CompletionStage;
 interface SemanticNode {
 
     CompletionStage<SemanticAnswer> semanticDiscover(MatchQuery query, Optional<Locality> near, CallContext context);
+
+    CompletionStage<QueryResult> query(InstanceQuery query, CallContext context);
 
     /** @param wait how long the node waits for a change if there is none yet */
     CompletionStage<CatalogPage> catalog(Optional<String> token, Duration wait, CallContext context);

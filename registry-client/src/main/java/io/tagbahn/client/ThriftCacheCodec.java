@@ -4,6 +4,7 @@ package io.tagbahn.client;
 import io.tagbahn.client.DiscoveryCache.CachedResult;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.Match;
+import io.tagbahn.model.QueryResult;
 import io.tagbahn.model.ServiceName;
 import io.tagbahn.model.TagPeers;
 import io.tagbahn.thrift.DiscoveryQuery;
@@ -15,6 +16,7 @@ import io.tagbahn.thrift.TagDiscoveryQuery;
 import io.tagbahn.thrift.TagDiscoveryResult;
 import io.tagbahn.wire.WireDiscovery;
 import io.tagbahn.wire.WireInstance;
+import io.tagbahn.wire.WireQuery;
 import io.tagbahn.wire.WireSemantics;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
@@ -37,6 +39,7 @@ final class ThriftCacheCodec {
     private static final int NAMED = 1;
     private static final int TAGGED = 2;
     private static final int SEMANTIC = 3;
+    private static final int RANKED = 4;
 
     /** No cached result is larger than this. */
     private static final int PART_BYTES_MAX = 256 << 20;
@@ -71,6 +74,8 @@ final class ThriftCacheCodec {
                     query,
                     toWire((SemanticAnswer) cached.result(), semantic.query().explain()),
                     out);
+        } else if (request instanceof LookupQuery.Ranked ranked) {
+            write(RANKED, WireQuery.toWire(ranked.query()), WireQuery.toWire((QueryResult) cached.result()), out);
         } else {
             throw new IllegalArgumentException("unknown query type: " + request);
         }
@@ -162,6 +167,12 @@ final class ThriftCacheCodec {
                 return new CachedResult<>(
                         new LookupQuery.Semantic(WireSemantics.fromWire(request), WireSemantics.near(request)),
                         ThriftSemantics.fromWire(part(in, new SemanticResult())),
+                        age);
+            }
+            case RANKED -> {
+                return new CachedResult<>(
+                        new LookupQuery.Ranked(WireQuery.fromWire(part(in, new io.tagbahn.thrift.InstanceQuery()))),
+                        WireQuery.fromWire(part(in, new io.tagbahn.thrift.QueryResult())),
                         age);
             }
             default -> throw new IOException("unknown cache entry kind " + kind);

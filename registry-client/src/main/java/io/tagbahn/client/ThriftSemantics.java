@@ -1,15 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client;
 
+import io.tagbahn.concurrent.Futures;
 import io.tagbahn.model.CallContext;
 import io.tagbahn.model.CatalogPage;
 import io.tagbahn.model.Freshness;
+import io.tagbahn.model.InstanceQuery;
+import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Iri;
 import io.tagbahn.model.Locality;
 import io.tagbahn.model.Match;
 import io.tagbahn.model.OntologyDocument;
 import io.tagbahn.model.OntologyInfo;
 import io.tagbahn.model.OntologyReceipt;
+import io.tagbahn.model.QueryResult;
 import io.tagbahn.model.RegistryFault;
 import io.tagbahn.semantics.MatchQuery;
 import io.tagbahn.thrift.CatalogQuery;
@@ -25,6 +29,7 @@ import io.tagbahn.wire.WireContext;
 import io.tagbahn.wire.WireDiscovery;
 import io.tagbahn.wire.WireInstance;
 import io.tagbahn.wire.WireOntology;
+import io.tagbahn.wire.WireQuery;
 import io.tagbahn.wire.WireSemantics;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -36,6 +41,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
@@ -90,6 +96,16 @@ final class ThriftSemantics implements SemanticNode {
     }
 
     @Override
+    public CompletionStage<QueryResult> query(InstanceQuery query, CallContext context) {
+        return node.call(
+                "query",
+                new Discovery.query_args(WireQuery.toWire(query).setContext(WireContext.toWire(context))),
+                Discovery.query_result::new,
+                context,
+                result -> WireQuery.fromWire(ThriftNode.present(result.getSuccess())));
+    }
+
+    @Override
     public CompletionStage<CatalogPage> catalog(Optional<String> token, Duration wait, CallContext context) {
         CatalogQuery query = new CatalogQuery().setWaitMillis(wait.toMillis()).setContext(WireContext.toWire(context));
         token.ifPresent(query::setToken);
@@ -111,13 +127,24 @@ final class ThriftSemantics implements SemanticNode {
         WatchQuery query =
                 new WatchQuery(toWire(target)).setWaitMillis(wait.toMillis()).setContext(WireContext.toWire(context));
         token.ifPresent(query::setToken);
-        return node.longPoll("watch", new Discovery.watch_args(query), Discovery.watch_result::new, context, result -> {
-            WatchResult wire = ThriftNode.present(result.getSuccess());
-            return new WatchUpdate(
-                    wire.getToken(),
-                    Optional.ofNullable(wire.getTags()).map(WireDiscovery::fromWire),
-                    Optional.ofNullable(wire.getSemantic()).map(ThriftSemantics::fromWire));
-        });
+        CompletionStage<WatchUpdate> poll = node.longPoll(
+                "watch", new Discovery.watch_args(query), Discovery.watch_result::new, context, result -> {
+                    WatchResult wire = ThriftNode.present(result.getSuccess());
+                    return new WatchUpdate(
+                            wire.getToken(),
+                            Optional.ofNullable(wire.getTags()).map(WireDiscovery::fromWire),
+                            Optional.ofNullable(wire.getSemantic()).map(ThriftSemantics::fromWire),
+                            Optional.ofNullable(wire.getQuery()).map(WireQuery::fromWire));
+                });
+        return poll.exceptionallyCompose(error -> CompletableFuture.failedFuture(unsupportedTarget(error)));
+    }
+
+    /** An older node rejects a kind of target that it does not know. Another node may support it, so that is not final. */
+    private static Throwable unsupportedTarget(Throwable error) {
+        return Futures.cause(error) instanceof InvalidArgument invalid
+                        && invalid.field().equals("target")
+                ? new RegistryFault("the node does not support watching this kind of query; upgrade it", invalid)
+                : error;
     }
 
     private static WatchTarget toWire(WatchedTarget target) {
@@ -128,6 +155,9 @@ final class ThriftSemantics implements SemanticNode {
             SemanticQuery wire = WireSemantics.toWire(semantic.query());
             semantic.near().ifPresent(place -> wire.setNear(WireInstance.toWire(place)));
             return WatchTarget.semantic(wire);
+        }
+        if (target instanceof WatchedTarget.Query query) {
+            return WatchTarget.query(WireQuery.toWire(query.query()));
         }
         throw new IllegalArgumentException("unknown watch target: " + target);
     }

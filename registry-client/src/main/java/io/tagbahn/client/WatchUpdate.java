@@ -1,12 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client;
 
+import io.tagbahn.model.QueryResult;
 import io.tagbahn.model.TagPeers;
 import java.util.Optional;
 
 /**
- * The response to a long poll. One of the two results is present if it changed, and neither if it did not.
+ * The response to a long poll. One of the results is present if it changed, and none if it did not.
  *
  * @param token identifies the result that the caller now has
  */
-record WatchUpdate(String token, Optional<TagPeers> tags, Optional<SemanticAnswer> semantic) {}
+record WatchUpdate(
+        String token, Optional<TagPeers> tags, Optional<SemanticAnswer> semantic, Optional<QueryResult> query) {}

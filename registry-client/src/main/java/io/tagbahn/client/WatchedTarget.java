@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client;
 
+import io.tagbahn.model.InstanceQuery;
 import io.tagbahn.model.Locality;
 import io.tagbahn.semantics.MatchQuery;
 import java.util.List;
@@ -19,4 +20,7 @@ sealed interface WatchedTarget {
 
     /** A semantic lookup. */
     record Semantic(MatchQuery query, Optional<Locality> near) implements WatchedTarget {}
+
+    /** A query over several terms. */
+    record Query(InstanceQuery query) implements WatchedTarget {}
 }

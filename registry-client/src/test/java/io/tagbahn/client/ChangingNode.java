@@ -3,11 +3,13 @@ package io.tagbahn.client;
 
 import io.tagbahn.model.CallContext;
 import io.tagbahn.model.CatalogPage;
+import io.tagbahn.model.InstanceQuery;
 import io.tagbahn.model.Iri;
 import io.tagbahn.model.Locality;
 import io.tagbahn.model.OntologyDocument;
 import io.tagbahn.model.OntologyInfo;
 import io.tagbahn.model.OntologyReceipt;
+import io.tagbahn.model.QueryResult;
 import io.tagbahn.model.RegistryException;
 import io.tagbahn.model.TagPeers;
 import io.tagbahn.semantics.MatchQuery;
@@ -43,7 +45,10 @@ final class ChangingNode implements SemanticNode {
         return answer(
                 token,
                 () -> new WatchUpdate(
-                        "w" + calls.size(), Optional.of(new TagPeers(Map.of(), false)), Optional.empty()));
+                        "w" + calls.size(),
+                        Optional.of(new TagPeers(Map.of(), false)),
+                        Optional.empty(),
+                        Optional.empty()));
     }
 
     /** Each page contains a new entry. */
@@ -68,6 +73,11 @@ final class ChangingNode implements SemanticNode {
     @Override
     public CompletionStage<SemanticAnswer> semanticDiscover(
             MatchQuery query, Optional<Locality> near, CallContext context) {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public CompletionStage<QueryResult> query(InstanceQuery query, CallContext context) {
         throw new UnsupportedOperationException();
     }
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client.calls;
 
+import io.tagbahn.model.InstanceQuery;
 import io.tagbahn.model.ServiceName;
 import io.tagbahn.model.TagPattern;
 import io.tagbahn.semantics.MatchQuery;
@@ -39,6 +40,23 @@ public sealed interface CallTarget {
         public String toString() {
             return query.pattern().toString();
         }
+    }
+
+    /** The instances that match a query over several terms. */
+    record Queried(InstanceQuery query) implements CallTarget {
+        @Override
+        public String toString() {
+            return query.toString();
+        }
+    }
+
+    /**
+     * Targets the instances that match a query. A {@link Caller} uses those that meet the most {@code prefer} terms,
+     * and the others only while those are failing, at capacity or already tried. Degree and distance do not steer
+     * calls, because a narrower concept serves as well as the requested one.
+     */
+    static CallTarget query(InstanceQuery query) {
+        return new Queried(query);
     }
 
     /** Targets the instances of a service. */

@@ -7,6 +7,7 @@ import io.tagbahn.concurrent.ThreadScheduler;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.NotReady;
 import io.tagbahn.model.OutcomeUnknown;
+import io.tagbahn.model.RankedInstance;
 import io.tagbahn.model.RegistryException;
 import io.tagbahn.model.Unreachable;
 import java.time.Duration;
@@ -146,6 +147,13 @@ public final class Caller implements AutoCloseable {
         public void listed(Collection<Instance> instances, boolean complete) {
             if (!closed) {
                 context.roster().listed(instances, complete);
+            }
+        }
+
+        @Override
+        public void ranked(List<RankedInstance> instances, boolean complete) {
+            if (!closed) {
+                context.roster().ranked(instances, complete);
             }
         }
 

@@ -2,8 +2,10 @@
 package io.tagbahn.client.calls;
 
 import io.tagbahn.model.Instance;
+import io.tagbahn.model.RankedInstance;
 import io.tagbahn.model.RegistryException;
 import java.util.Collection;
+import java.util.List;
 
 /** Supplies the current host list and every change, until it is closed. */
 interface HostFeed extends AutoCloseable {
@@ -13,6 +15,11 @@ interface HostFeed extends AutoCloseable {
     interface Sink {
         /** @param complete false if some hosts may be missing */
         void listed(Collection<Instance> instances, boolean complete);
+
+        /** Like {@link #listed}, for instances that are ranked by a query, best first. */
+        default void ranked(List<RankedInstance> instances, boolean complete) {
+            listed(instances.stream().map(RankedInstance::instance).toList(), complete);
+        }
 
         /** Called when a request to the registry fails. */
         default void unavailable(RegistryException why) {}

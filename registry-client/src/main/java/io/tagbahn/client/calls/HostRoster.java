@@ -4,6 +4,7 @@ package io.tagbahn.client.calls;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.Locality;
+import io.tagbahn.model.RankedInstance;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -11,10 +12,12 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
-import java.util.stream.Stream;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -39,8 +42,8 @@ final class HostRoster {
     private final CallerCounters counters;
     private final Optional<OutlierDetector> outliers;
     private final TierLatencies latencies;
-    private final List<AtomicLong> turns =
-            Stream.generate(AtomicLong::new).limit(HostSet.TIERS + 1L).toList();
+    private final Map<Integer, AtomicLong> turns = new ConcurrentHashMap<>();
+    private final AtomicLong turnOfAll = new AtomicLong();
     private final CompletableFuture<HostSet> first = new CompletableFuture<>();
     private volatile HostSet hosts = HostSet.UNKNOWN;
 
@@ -49,6 +52,10 @@ final class HostRoster {
 
     private final Map<InstanceId, Gone> gone = new LinkedHashMap<>(); // at most HOSTS_MAX, oldest first
     private Optional<Long> emptyAtNanos = Optional.empty();
+
+    /** The number of prefer terms that each host met in the newest ranked list. */
+    private Map<InstanceId, Integer> preferred = Map.of();
+
     private final RecoveryWindow recovery;
     /** The newest complete list, if it arrived too soon after an outage to remove hosts. */
     private Optional<List<Instance>> deferred = Optional.empty();
@@ -93,6 +100,24 @@ final class HostRoster {
         boolean recovering = recovery.isActive(now);
         deferred = complete && recovering ? Optional.of(List.copyOf(instances)) : Optional.empty();
         replace(instances, complete && !recovering, now);
+    }
+
+    /** Like {@link #listed}. Hosts that meet more prefer terms come before nearer ones. */
+    synchronized void ranked(List<RankedInstance> instances, boolean complete) {
+        if (!instances.isEmpty()) {
+            preferred = instances.stream()
+                    .collect(Collectors.toMap(each -> each.instance().id(), RankedInstance::preferred, Math::max));
+        }
+        listed(instances.stream().map(RankedInstance::instance).toList(), complete);
+    }
+
+    /** Returns a host's tier: lower for more prefer terms met, and then for a nearer host. */
+    private int tierOf(Instance instance) {
+        return here.distanceTo(instance.locality()) - HostSet.TIERS * preferred.getOrDefault(instance.id(), 0);
+    }
+
+    private AtomicLong turnOf(int tier) {
+        return turns.computeIfAbsent(tier, first -> new AtomicLong());
     }
 
     /**
@@ -156,8 +181,7 @@ final class HostRoster {
                 .map(each -> new CircuitBreaker(each, nanos, (from, to) -> breakerChanged(instance, from, to)));
         TrackedHost host = new TrackedHost(
                 instance, breaker, latencies, limitMax, config.spread().slowStart(), now);
-        int distance = here.distanceTo(instance.locality());
-        host.joinAt(turns.get(distance).get());
+        host.joinAt(turnOf(tierOf(instance)).get());
         if (late) {
             host.beginSlowStart(now); // hosts of the first list need no slow start
         }
@@ -228,25 +252,20 @@ final class HostRoster {
 
     private void publish() {
         List<TrackedHost> all = new ArrayList<>();
-        List<List<TrackedHost>> byDistance = Stream.generate(() -> (List<TrackedHost>) new ArrayList<TrackedHost>())
-                .limit(HostSet.TIERS)
-                .toList();
+        Map<Integer, List<TrackedHost>> byTier = new TreeMap<>();
         // If only ejected hosts are left, a bad host is better than none.
         boolean noneBetter = tracked.values().stream()
                 .allMatch(each -> each.isEjected() || each.instance().weight() == 0);
         for (TrackedHost host : tracked.values()) {
             if ((noneBetter || !host.isEjected()) && host.instance().weight() > 0) {
                 all.add(host);
-                byDistance.get(host.distance()).add(host);
+                byTier.computeIfAbsent(tierOf(host.instance()), first -> new ArrayList<>())
+                        .add(host);
             }
         }
         List<HostSet.Tier> tiers = new ArrayList<>();
-        for (int distance = 0; distance < HostSet.TIERS; distance++) {
-            if (!byDistance.get(distance).isEmpty()) {
-                tiers.add(tier(byDistance.get(distance), turns.get(distance)));
-            }
-        }
-        HostSet now = new HostSet(true, tiers, tier(all, turns.get(HostSet.TIERS)));
+        byTier.forEach((tier, members) -> tiers.add(tier(members, turnOf(tier))));
+        HostSet now = new HostSet(true, tiers, tier(all, turnOfAll));
         hosts = now;
         first.complete(now);
     }

@@ -8,7 +8,7 @@ import java.util.concurrent.atomic.AtomicLong;
  * A snapshot of the hosts that take calls. Immutable except for the turn counters, so calls read it without a lock.
  *
  * @param known whether a list has been received yet
- * @param tiers hosts by distance, nearest first; no tier is empty
+ * @param tiers hosts by prefer terms met and then by distance, best first; no tier is empty
  * @param all the hosts of all tiers
  */
 record HostSet(boolean known, List<Tier> tiers, Tier all) {
@@ -22,7 +22,7 @@ record HostSet(boolean known, List<Tier> tiers, Tier all) {
         tiers = List.copyOf(tiers);
     }
 
-    /** Hosts that are equally near. */
+    /** Hosts that are equally preferred and equally near. */
     static final class Tier {
         private final TrackedHost[] hosts;
         /** The turn of the host that got the last call. Carries over when the hosts change. */

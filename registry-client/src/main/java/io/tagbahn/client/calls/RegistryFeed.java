@@ -8,6 +8,7 @@ import io.tagbahn.client.WatchListener;
 import io.tagbahn.model.Degradable;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceId;
+import io.tagbahn.model.InstanceQuery;
 import io.tagbahn.model.RegistryException;
 import io.tagbahn.model.TagPeers;
 import io.tagbahn.model.Unauthorized;
@@ -18,7 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Function;
+import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -48,28 +49,48 @@ final class RegistryFeed implements HostFeed {
             watch = tags(tagged.tags(), sink);
         } else if (target instanceof CallTarget.Meant meant) {
             watch = semantic(meant.query(), sink);
+        } else if (target instanceof CallTarget.Queried queried) {
+            watch = query(queried.query(), sink);
         }
     }
 
     private Watch tags(List<String> tags, Sink sink) {
-        return registry.watch(tags, listener(sink, RegistryFeed::instances, () -> registry.tagDiscoverAsync(tags)));
+        return registry.watch(
+                tags,
+                listener(
+                        sink,
+                        (peers, complete) -> sink.listed(instances(peers), complete),
+                        () -> registry.tagDiscoverAsync(tags)));
     }
 
     private Watch semantic(MatchQuery query, Sink sink) {
         return registry.watch(
                 query,
                 Optional.empty(),
-                listener(sink, RegistryFeed::instances, () -> registry.semanticDiscoverAsync(query, Optional.empty())));
+                listener(
+                        sink,
+                        (answer, complete) -> sink.listed(instances(answer), complete),
+                        () -> registry.semanticDiscoverAsync(query, Optional.empty())));
     }
 
+    private Watch query(InstanceQuery query, Sink sink) {
+        return registry.watch(
+                query,
+                listener(
+                        sink,
+                        (result, complete) -> sink.ranked(result.instances(), complete),
+                        () -> registry.queryAsync(query)));
+    }
+
+    /** @param deliver passes a result, and whether it is complete, to the sink */
     private <A extends Degradable> WatchListener<A> listener(
-            Sink sink, Function<A, Collection<Instance>> instances, Supplier<CompletionStage<A>> fallback) {
+            Sink sink, BiConsumer<A, Boolean> deliver, Supplier<CompletionStage<A>> fallback) {
         return new WatchListener<>() {
             @Override
             public void changed(A answer) {
                 received = true;
                 failureLog.answered();
-                sink.listed(instances.apply(answer), !answer.mayBeIncomplete());
+                deliver.accept(answer, !answer.mayBeIncomplete());
             }
 
             @Override
@@ -88,7 +109,7 @@ final class RegistryFeed implements HostFeed {
                 // Fall back on a result in the client's cache, if there is one.
                 fallback.get().thenAccept(answer -> {
                     if (!received) {
-                        sink.listed(instances.apply(answer), false);
+                        deliver.accept(answer, false);
                     }
                 });
             }

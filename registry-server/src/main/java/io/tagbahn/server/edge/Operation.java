@@ -32,6 +32,7 @@ public enum Operation {
 
     SERVICE_NAMES("serviceNames", Criticality.SHEDDABLE, false),
     SEMANTIC_DISCOVER("semanticDiscover", Criticality.SHEDDABLE, false),
+    QUERY("query", Criticality.SHEDDABLE, false),
     CATALOG("catalog", Criticality.SHEDDABLE, false),
     WATCH("watch", Criticality.SHEDDABLE, false),
 
