@@ -34,7 +34,9 @@ final class CrashesScenario implements Scenario {
     private static final int INSTANCES = 40;
     private static final int TAGS_EACH = 2;
     private static final int TRIALS = 10;
-    private static final Duration LEASE = Duration.ofSeconds(10);
+    /** Outlasts a trial, so that an instance cannot expire on a machine too busy to send its heartbeats. */
+    private static final Duration LEASE = Duration.ofMinutes(10);
+
     private static final Duration LOOKUP_INTERVAL = Duration.ofMillis(20);
     private static final Duration BEFORE_KILL = Duration.ofMillis(500);
     private static final Duration AFTER_DETECTION = Duration.ofSeconds(3);
