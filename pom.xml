@@ -263,7 +263,7 @@
       </dependency>
       <dependency>
         <groupId>io.vertx</groupId>
-        <artifactId>vertx-http-proxy</artifactId>
+        <artifactId>vertx-core</artifactId>
         <version>${vertx.version}</version>
       </dependency>
       <dependency>

@@ -40,6 +40,8 @@ import org.jspecify.annotations.Nullable;
 public final class Caller implements AutoCloseable {
 
     private static final Duration SWEEP = Duration.ofSeconds(1);
+    private static final RandomGenerator RANDOM =
+            () -> ThreadLocalRandom.current().nextLong();
 
     private final CallerContext context;
     private final HostFeed feed;
@@ -106,7 +108,7 @@ public final class Caller implements AutoCloseable {
                 CallListener.NONE);
     }
 
-    /** The composition root: the only place where a caller gets the system clock and a random source. */
+    /** Creates a caller with its own timer thread. */
     private static Caller of(
             HostFeed feed,
             CallTarget target,
@@ -118,8 +120,13 @@ public final class Caller implements AutoCloseable {
         Objects.requireNonNull(kinds, "kinds");
         Objects.requireNonNull(listener, "listener");
         ThreadScheduler timer = new ThreadScheduler("tagbahn-caller", ThreadScheduler.OnClose.DRAIN);
-        RandomGenerator random = () -> ThreadLocalRandom.current().nextLong();
-        return started(feed, target, config, kinds, listener, timer, timer::close, System::nanoTime, random);
+        return started(feed, target, config, kinds, listener, timer, timer::close, System::nanoTime, RANDOM);
+    }
+
+    /** Creates a caller on a timer that it does not own. */
+    static Caller sharing(Scheduler timer, HostFeed feed, CallTarget target, CallerConfig config) {
+        return started(
+                feed, target, config, FailureKind::of, CallListener.NONE, timer, () -> {}, System::nanoTime, RANDOM);
     }
 
     static Caller started(
@@ -136,8 +143,8 @@ public final class Caller implements AutoCloseable {
                 isClosed -> CallerContext.of(target, config, kinds, listener, timer, nanos, random, isClosed),
                 feed,
                 end);
-        caller.sweepLater();
         feed.start(caller.new RosterSink());
+        caller.sweepLater();
         return caller;
     }
 
@@ -243,6 +250,10 @@ public final class Caller implements AutoCloseable {
     public <T> CompletionStage<T> callAsync(Duration timeout, Idempotency idempotency, AsyncHostCall<T> call) {
         Objects.requireNonNull(call, "call");
         return new GuardedCall<>(context, idempotency, timeout, call, context.timer(), false).start();
+    }
+
+    CallerContext context() {
+        return context;
     }
 
     // ------------------------------------------------------------ monitoring

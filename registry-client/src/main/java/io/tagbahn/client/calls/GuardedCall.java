@@ -38,6 +38,10 @@ final class GuardedCall<T> {
     private final CallerContext context;
     private final Idempotency idempotency;
     private final AsyncHostCall<T> function;
+    /** The function again, if a proxy makes the call. */
+    private final @Nullable RelayedCall<T> relayed;
+
+    private final Scheduler timer;
     private final Executor executor;
     private final boolean blocking;
     private final long deadlineNanos;
@@ -66,6 +70,8 @@ final class GuardedCall<T> {
         this.context = context;
         this.idempotency = idempotency;
         this.function = function;
+        this.relayed = function instanceof RelayedCall<T> call ? call : null;
+        this.timer = relayed == null ? context.timer() : relayed.loop();
         this.executor = executor;
         this.blocking = blocking;
         this.timeout = timeout;
@@ -80,7 +86,7 @@ final class GuardedCall<T> {
             reject(CallRejected.Reason.CLOSED, "the caller is closed");
         } else if (timeout.isNegative() || timeout.isZero()) {
             result.completeExceptionally(new DeadlineExceeded("deadline exceeded before the call started"));
-        } else if (context.throttle().isPresent() && !context.throttle().get().admits()) {
+        } else if (isThrottled()) {
             reject(
                     CallRejected.Reason.THROTTLE,
                     "call throttled: the hosts of " + context.target() + " are rejecting most calls");
@@ -89,6 +95,13 @@ final class GuardedCall<T> {
             enter();
         }
         return result;
+    }
+
+    /** A proxy does not throttle, because the rejections that one of its clients provokes would hit the others. */
+    private boolean isThrottled() {
+        return relayed == null
+                && context.throttle().isPresent()
+                && !context.throttle().get().admits();
     }
 
     // ------------------------------------------------------------ bulkhead
@@ -117,7 +130,7 @@ final class GuardedCall<T> {
             return;
         }
         Duration wait = shorter(context.waitMax(), left());
-        Scheduler.Scheduled over = context.timer().after(wait, () -> {
+        Scheduler.Scheduled over = timer.after(wait, () -> {
             if (!given.isDone()) {
                 reject(
                         CallRejected.Reason.BULKHEAD,
@@ -141,11 +154,10 @@ final class GuardedCall<T> {
             next();
             return;
         }
-        Scheduler.Scheduled over = context.timer()
-                .after(
-                        left(),
-                        () -> result.completeExceptionally(new NoHosts(
-                                "the registry has not returned the hosts of " + context.target() + " yet")));
+        Scheduler.Scheduled over = timer.after(
+                left(),
+                () -> result.completeExceptionally(
+                        new NoHosts("the registry has not returned the hosts of " + context.target() + " yet")));
         CompletionStage<HostSet> first = context.roster().first();
         first.thenRunAsync(
                 () -> {
@@ -240,7 +252,7 @@ final class GuardedCall<T> {
                 throw e;
             }
             stage = made;
-            Scheduler.Scheduled over = blocking ? () -> {} : context.timer().after(share, this::timedOut);
+            Scheduler.Scheduled over = blocking ? () -> {} : timer.after(share, this::timedOut);
             made.whenComplete((value, error) -> {
                 over.cancel();
                 if (error == null) {
@@ -255,7 +267,7 @@ final class GuardedCall<T> {
         }
 
         private void succeeded(T value) {
-            if (settle(Outcome.ANSWER, false)) {
+            if (settle(relayed != null && relayed.isStream() ? Outcome.STREAM : Outcome.ANSWER, false)) {
                 result.complete(value);
             }
         }
@@ -345,13 +357,13 @@ final class GuardedCall<T> {
 
     private void retryOrFail(TrackedHost host, FailureKind kind, Throwable cause) {
         RetryConfig retry = context.config().retry();
-        if (!kind.mayGoElsewhere(idempotency)
+        boolean elsewhere = tried.size() < context.roster().hosts().all().size();
+        if (!mayRetry(kind, elsewhere)
                 || made >= retry.attemptsMax()
                 || context.isClosed().getAsBoolean()) {
             result.completeExceptionally(last(kind, cause));
             return;
         }
-        boolean elsewhere = tried.size() < context.roster().hosts().all().size();
         Duration pause = elsewhere && kind != FailureKind.HOST_FAILED
                 ? Duration.ZERO
                 : context.backoff().pause(made - 1, context.random());
@@ -375,8 +387,14 @@ final class GuardedCall<T> {
         if (pause.isZero()) {
             executor.execute(this::next);
         } else {
-            context.timer().after(pause, () -> executor.execute(this::next));
+            timer.after(pause, () -> executor.execute(this::next));
         }
+    }
+
+    /** A proxy passes a rejection on instead of repeating the call on the same host; its client may retry. */
+    private boolean mayRetry(FailureKind kind, boolean elsewhere) {
+        return kind.mayGoElsewhere(idempotency)
+                && (relayed == null || ((elsewhere || kind != FailureKind.REJECTED) && relayed.mayRetry(kind)));
     }
 
     /** Fails a call that cannot continue, with the error of its last attempt if there was one. */

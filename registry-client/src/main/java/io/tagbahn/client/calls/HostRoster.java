@@ -89,7 +89,8 @@ final class HostRoster {
     synchronized void listed(Collection<Instance> instances, boolean complete) {
         long now = nanos.getAsLong();
         recovery.recordResponse(now);
-        if (instances.isEmpty() && (!complete || !tracked.isEmpty())) {
+        boolean keeps = !tracked.isEmpty() && !config.spread().keepWhenEmpty().isZero();
+        if (instances.isEmpty() && (!complete || keeps)) {
             if (complete && emptyAtNanos.isEmpty()) {
                 emptyAtNanos = Optional.of(now);
                 counters.publish(new CallEvent.HostsKept(tracked.size()));

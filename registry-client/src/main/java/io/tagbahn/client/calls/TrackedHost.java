@@ -226,7 +226,7 @@ final class TrackedHost {
         int under = pending.getAndDecrement();
         boolean recovering = isFailing();
         switch (outcome) {
-            case ANSWER -> breaker.ifPresent(each -> each.succeeded(permit));
+            case ANSWER, STREAM -> breaker.ifPresent(each -> each.succeeded(permit));
             case HOST_FAILURE -> {
                 // If it was silent throughout, the diverted calls would have failed too.
                 boolean silent = timedOut && quietSinceNanos - sentNanos <= 0;
@@ -250,7 +250,7 @@ final class TrackedHost {
                 latency = before.with(nowNanos - sentNanos, nowNanos, LATENCY_DECAY);
                 answered = true;
             }
-            if (recovering && outcome == Outcome.ANSWER) {
+            if (recovering && (outcome == Outcome.ANSWER || outcome == Outcome.STREAM)) {
                 limit.recovered();
             }
             if (outcome == Outcome.ANSWER) {
@@ -269,6 +269,8 @@ final class TrackedHost {
     /** What the outcome of an attempt says about the host. */
     enum Outcome {
         ANSWER,
+        /** The host accepted a stream, whose duration says nothing about latency. */
+        STREAM,
         HOST_FAILURE,
         REJECTION,
         NOTHING

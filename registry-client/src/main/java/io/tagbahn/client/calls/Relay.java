@@ -1,0 +1,143 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.client.calls;
+
+import io.tagbahn.client.RegistryClient;
+import io.tagbahn.concurrent.Scheduler;
+import io.tagbahn.model.Instance;
+import io.tagbahn.model.InvalidArgument;
+import io.tagbahn.model.RegistryException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
+
+/**
+ * A {@link Caller} for proxies, which serve many targets and clients. It has no thread of its own, and differs in three
+ * ways:
+ *
+ * <ul>
+ *   <li>The last host is removed as soon as it deregisters, as with {@link InstanceWatch#trustingEmptyLists}.
+ *   <li>Calls fail with {@link NoHosts} without waiting if the first request to the registry has failed.
+ *   <li>Calls are not throttled, and a rejected call is retried only if another host is left to try.
+ * </ul>
+ *
+ * <p>Thread-safe.
+ */
+public final class Relay implements AutoCloseable {
+
+    private final Feed feed;
+    private final Caller caller;
+
+    private Relay(Feed feed, Caller caller) {
+        this.feed = feed;
+        this.caller = caller;
+    }
+
+    /**
+     * Starts watching the target.
+     *
+     * @param usable selects the instances that the proxy can call
+     * @param timer runs periodic maintenance; may be shared, and is not closed with the relay
+     * @throws InvalidArgument if a tag of the target is invalid
+     */
+    public static Relay of(
+            RegistryClient registry,
+            CallTarget target,
+            CallerConfig config,
+            Predicate<Instance> usable,
+            Scheduler timer) {
+        Feed feed = new Feed(registry, target, usable);
+        // The feed already retains hosts after an outage.
+        CallerConfig trusting = config.withSpread(config.spread().withKeepWhenEmpty(Duration.ZERO));
+        return new Relay(feed, Caller.sharing(timer, feed, target, trusting));
+    }
+
+    /**
+     * Makes a call. Invoke it on the call's loop. Cancelling the future abandons the call.
+     *
+     * @return a future that fails with a {@link CallFailure}
+     */
+    public <T> CompletableFuture<T> call(Duration timeout, RelayedCall<T> call) {
+        return new GuardedCall<>(caller.context(), Idempotency.IDEMPOTENT, timeout, call, call.loop(), false).start();
+    }
+
+    /** Returns the number of hosts that take calls. */
+    public int hostCount() {
+        return caller.context().roster().hosts().all().size();
+    }
+
+    /** Returns a stage that completes when the first request to the registry has succeeded or failed. */
+    public CompletionStage<Void> firstResponse() {
+        return feed.firstResponse.minimalCompletionStage();
+    }
+
+    /** Returns whether the registry has returned a host list. */
+    public boolean isListed() {
+        return feed.listed;
+    }
+
+    /**
+     * Returns the newest error from the registry, unless the host list has changed since. After an
+     * {@link InvalidArgument}, the watch has ended.
+     */
+    public Optional<RegistryException> registryError() {
+        return feed.error;
+    }
+
+    /** Returns a snapshot of the counters. */
+    public CallCounters counters() {
+        return caller.counters();
+    }
+
+    /** Stops watching and makes no further attempts. Idempotent. */
+    @Override
+    public void close() {
+        caller.close();
+        feed.firstResponse.complete(null);
+    }
+
+    private static final class Feed implements HostFeed {
+        private final RegistryClient registry;
+        private final CallTarget target;
+        private final Predicate<Instance> usable;
+        private final CompletableFuture<Void> firstResponse = new CompletableFuture<>();
+        private volatile boolean listed;
+        private volatile Optional<RegistryException> error = Optional.empty();
+        private volatile Optional<InstanceWatch> watch = Optional.empty();
+
+        Feed(RegistryClient registry, CallTarget target, Predicate<Instance> usable) {
+            this.registry = registry;
+            this.target = target;
+            this.usable = usable;
+        }
+
+        @Override
+        public void start(Sink sink) {
+            watch = Optional.of(InstanceWatch.trustingEmptyLists(registry, target, new InstanceWatch.Listener() {
+                @Override
+                public void changed(List<Instance> instances) {
+                    error = Optional.empty();
+                    sink.listed(instances.stream().filter(usable).toList(), true);
+                    listed = true;
+                    firstResponse.complete(null);
+                }
+
+                @Override
+                public void failed(RegistryException why) {
+                    error = Optional.of(why);
+                    if (!firstResponse.isDone()) {
+                        sink.listed(List.of(), true);
+                        firstResponse.complete(null);
+                    }
+                }
+            }));
+        }
+
+        @Override
+        public void close() {
+            watch.ifPresent(InstanceWatch::close);
+        }
+    }
+}

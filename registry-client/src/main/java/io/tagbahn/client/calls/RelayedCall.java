@@ -1,0 +1,28 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.client.calls;
+
+import io.tagbahn.concurrent.Scheduler;
+
+/**
+ * A call that a proxy makes through a {@link Relay} on behalf of its client.
+ *
+ * @param <T> the result type
+ */
+public interface RelayedCall<T> extends AsyncHostCall<T> {
+
+    /** Returns the event loop that runs the call's timers and retries, so that the call stays on one thread. */
+    Scheduler loop();
+
+    /**
+     * Returns whether the attempt that has just failed may be repeated. The answer can change during a call, for example
+     * when a request body outgrows its replay buffer.
+     *
+     * @param kind {@link FailureKind#NOT_SENT}, {@link FailureKind#REJECTED} or {@link FailureKind#HOST_FAILED}
+     */
+    boolean mayRetry(FailureKind kind);
+
+    /** Returns whether the attempt that has just succeeded opened a stream, and is therefore no latency sample. */
+    default boolean isStream() {
+        return false;
+    }
+}

@@ -1,0 +1,130 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.router;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonGenerator;
+import io.micrometer.core.instrument.Counter;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.tagbahn.concurrent.Threads;
+import io.tagbahn.model.Instance;
+import io.tagbahn.net.RateLimitedLog;
+import io.tagbahn.text.Causes;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Writes one JSON line per call on its own thread. If the output is too slow, lines are dropped and counted. */
+final class AccessLog implements AutoCloseable {
+
+    private static final int QUEUED_MAX = 8192;
+    /** Bounds the memory of queued lines. */
+    private static final int PATH_CHARS_MAX = 512;
+
+    private static final Duration POLL = Duration.ofMillis(100);
+    private static final Duration CLOSE_BOUND = Duration.ofSeconds(2);
+    private static final Logger log = LoggerFactory.getLogger(AccessLog.class);
+
+    /** A call that has ended. */
+    record Entry(
+            Instant time,
+            String protocol,
+            String caller,
+            String method,
+            String path,
+            @Nullable String target,
+            @Nullable Instance instance,
+            int attempts,
+            String status,
+            long nanos,
+            @Nullable String traceParent) {
+
+        Entry {
+            path = path.substring(0, Math.min(path.length(), PATH_CHARS_MAX));
+        }
+    }
+
+    private final BlockingQueue<Entry> queue = new ArrayBlockingQueue<>(QUEUED_MAX);
+    private final OutputStream out;
+    private final Counter dropped;
+    private final Thread writer = Threads.daemon("router-access-log", this::run);
+    private volatile boolean closed;
+
+    AccessLog(OutputStream out, MeterRegistry meters) {
+        this.out = out;
+        this.dropped = Counter.builder("tagbahn.router.access.log.dropped")
+                .description("Access log lines lost because the output was slow or failed")
+                .register(meters);
+        writer.start();
+    }
+
+    void add(Entry entry) {
+        if (!queue.offer(entry)) {
+            dropped.increment();
+        }
+    }
+
+    private void run() {
+        RateLimitedLog failures = new RateLimitedLog(log, Duration.ofMinutes(1), System::nanoTime);
+        JsonFactory factory = new JsonFactory().disable(JsonGenerator.Feature.AUTO_CLOSE_TARGET);
+        List<Entry> batch = new ArrayList<>();
+        while (!closed || !queue.isEmpty()) {
+            try {
+                Entry first = queue.poll(POLL.toMillis(), TimeUnit.MILLISECONDS);
+                if (first != null) {
+                    batch.add(first);
+                    queue.drainTo(batch);
+                    write(factory, batch);
+                }
+            } catch (IOException e) {
+                dropped.increment(batch.size());
+                failures.warn("cannot write the access log: " + Causes.reason(e));
+            } catch (InterruptedException e) {
+                return;
+            }
+            batch.clear();
+        }
+    }
+
+    private void write(JsonFactory factory, List<Entry> batch) throws IOException {
+        try (JsonGenerator json = factory.createGenerator(out).setRootValueSeparator(null)) {
+            for (Entry entry : batch) {
+                Instance instance = entry.instance();
+                json.writeStartObject();
+                json.writeStringField("time", entry.time().toString());
+                json.writeStringField("protocol", entry.protocol());
+                json.writeStringField("caller", entry.caller());
+                json.writeStringField("method", entry.method());
+                json.writeStringField("path", entry.path());
+                json.writeStringField("target", entry.target());
+                json.writeStringField(
+                        "instance", instance == null ? null : instance.id().value());
+                json.writeNumberField("attempts", entry.attempts());
+                json.writeStringField("status", entry.status());
+                json.writeNumberField("micros", TimeUnit.NANOSECONDS.toMicros(entry.nanos()));
+                json.writeStringField("traceparent", entry.traceParent());
+                json.writeEndObject();
+                json.writeRaw('\n');
+            }
+        }
+    }
+
+    /** Writes the queued lines, waiting at most 2 s. */
+    @Override
+    public void close() {
+        closed = true;
+        try {
+            writer.join(CLOSE_BOUND.toMillis());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}

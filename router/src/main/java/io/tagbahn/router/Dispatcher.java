@@ -1,0 +1,169 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.router;
+
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.prometheusmetrics.PrometheusConfig;
+import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
+import io.tagbahn.client.RegistryClient;
+import io.tagbahn.client.calls.CallTarget;
+import io.tagbahn.concurrent.ThreadScheduler;
+import io.tagbahn.model.InvalidArgument;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/** The protocol-independent core that the listeners of a router share. Thread-safe; no method blocks. */
+public final class Dispatcher {
+
+    private static final Duration SWEEP_INTERVAL = Duration.ofSeconds(1);
+
+    private final RegistryClient registry;
+    private final RouterConfig config;
+    private final PrometheusMeterRegistry meters = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
+    private final ThreadScheduler timer = new ThreadScheduler("router-timer", ThreadScheduler.OnClose.DISCARD);
+    private final TargetCache targets;
+    private final RateLimiter rateLimiter;
+    private final @Nullable AccessLog accessLog;
+    private final @Nullable Spans spans;
+    private final Map<Protocol, TargetMeters> unrouted = new ConcurrentHashMap<>();
+    private final LongAdder active = new LongAdder();
+    private volatile State state = State.STARTING;
+
+    /** The stage of the router's life. */
+    public enum State {
+        STARTING,
+        READY,
+        DRAINING
+    }
+
+    Dispatcher(RegistryClient registry, RouterConfig config) {
+        this.registry = registry;
+        this.config = config;
+        this.targets = new TargetCache(registry, config.calls(), meters, timer, registry.nanos());
+        this.rateLimiter = new RateLimiter(config.rateLimit(), registry.nanos());
+        this.spans = config.tracing().map(Spans::new).orElse(null);
+        this.accessLog =
+                config.accessLog().map(out -> new AccessLog(out, meters)).orElse(null);
+        Gauge.builder("tagbahn.router.requests.active", active, LongAdder::doubleValue)
+                .description("Requests and streams in flight")
+                .register(meters);
+        Gauge.builder("tagbahn.router.targets", targets, TargetCache::size)
+                .description("Targets that are being watched")
+                .register(meters);
+        sweepLater();
+    }
+
+    private void sweepLater() {
+        timer.after(SWEEP_INTERVAL, () -> {
+            sweepLater();
+            targets.sweep();
+        });
+    }
+
+    /**
+     * Starts the record of an incoming call, which must be {@linkplain RoutedCall#end ended}.
+     *
+     * @param caller identifies the caller for rate limits
+     * @param traceParent the caller's W3C Trace Context header, if any
+     */
+    public RoutedCall begin(
+            Protocol protocol, String caller, String method, String path, @Nullable String traceParent) {
+        active.increment();
+        return new RoutedCall(
+                this, protocol, caller, method, path, spans == null ? null : spans.start(method, traceParent));
+    }
+
+    /**
+     * Tells whether a target has instances. The stage is already complete unless the target is new.
+     *
+     * @return a stage that fails with {@link TooManyTargets} or {@link InvalidArgument}
+     */
+    public CompletionStage<Boolean> hasInstances(Protocol protocol, CallTarget target) {
+        try {
+            TargetCache.Entry entry = targets.get(protocol, target);
+            entry.retain();
+            return entry.relay.firstResponse().thenApply(done -> {
+                entry.release(nanos().getAsLong());
+                return entry.relay.hostCount() > 0;
+            });
+        } catch (TooManyTargets | InvalidArgument e) {
+            return CompletableFuture.failedStage(e);
+        }
+    }
+
+    /** Watches these targets even while they are idle, instead of those that were pinned for the protocol before. */
+    public void pin(Protocol protocol, Collection<CallTarget> pinned) {
+        targets.pin(protocol, pinned);
+    }
+
+    public RegistryClient registry() {
+        return registry;
+    }
+
+    public RouterConfig config() {
+        return config;
+    }
+
+    public MeterRegistry meters() {
+        return meters;
+    }
+
+    /** Returns all metrics in Prometheus's text format. */
+    public String scrape() {
+        return meters.scrape();
+    }
+
+    public LongSupplier nanos() {
+        return registry.nanos();
+    }
+
+    /** Returns the router's rate limiter. */
+    public RateLimiter rateLimiter() {
+        return rateLimiter;
+    }
+
+    public State state() {
+        return state;
+    }
+
+    void enter(State next) {
+        state = next;
+    }
+
+    TargetCache targets() {
+        return targets;
+    }
+
+    @Nullable
+    AccessLog accessLog() {
+        return accessLog;
+    }
+
+    /** Returns the metrics of the calls that had no target. */
+    TargetMeters unrouted(Protocol protocol) {
+        return unrouted.computeIfAbsent(protocol, each -> new TargetMeters(meters, each, "none"));
+    }
+
+    void ended() {
+        active.decrement();
+    }
+
+    void close() {
+        timer.close();
+        targets.close();
+        if (accessLog != null) {
+            accessLog.close();
+        }
+        if (spans != null) {
+            spans.close();
+        }
+        meters.close();
+    }
+}

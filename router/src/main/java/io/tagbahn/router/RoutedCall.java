@@ -1,0 +1,174 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.router;
+
+import io.opentelemetry.api.trace.Span;
+import io.opentelemetry.api.trace.StatusCode;
+import io.tagbahn.client.calls.CallFailure;
+import io.tagbahn.client.calls.CallTarget;
+import io.tagbahn.client.calls.CalledHost;
+import io.tagbahn.client.calls.FailureKind;
+import io.tagbahn.client.calls.RelayedCall;
+import io.tagbahn.concurrent.Scheduler;
+import io.tagbahn.model.Instance;
+import io.tagbahn.model.InvalidArgument;
+import io.tagbahn.model.RegistryException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+
+/** One incoming call: its dispatch to an instance, and its metrics, access log line and span. Confined to one thread. */
+public final class RoutedCall {
+
+    private final Dispatcher dispatcher;
+    private final Protocol protocol;
+    private final String caller;
+    private final String method;
+    private final String path;
+    private final @Nullable Span span;
+    private final long startNanos;
+    private TargetCache.@Nullable Entry entry;
+    private @Nullable Instance instance;
+    private int attempts;
+    private boolean ended;
+
+    RoutedCall(
+            Dispatcher dispatcher, Protocol protocol, String caller, String method, String path, @Nullable Span span) {
+        this.dispatcher = dispatcher;
+        this.protocol = protocol;
+        this.caller = caller;
+        this.method = method;
+        this.path = path;
+        this.span = span;
+        this.startNanos = dispatcher.nanos().getAsLong();
+    }
+
+    /**
+     * Sends the call to an instance of the target, within the router's rate limit.
+     *
+     * @return a future that fails with {@link RateLimited}, {@link TooManyTargets}, {@link InvalidArgument} or a
+     *     {@link CallFailure}; cancel it to abandon the call
+     */
+    public <T> CompletableFuture<T> relay(CallTarget target, Duration timeout, RelayedCall<T> call) {
+        return relay(target, timeout, dispatcher.rateLimiter(), call);
+    }
+
+    /** Sends the call within another rate limit than the router's. */
+    public <T> CompletableFuture<T> relay(
+            CallTarget target, Duration timeout, RateLimiter limiter, RelayedCall<T> call) {
+        TargetCache.Entry found;
+        try {
+            found = dispatcher.targets().get(protocol, target);
+        } catch (TooManyTargets | InvalidArgument e) {
+            return CompletableFuture.failedFuture(e);
+        }
+        if (entry != null) {
+            entry.release(startNanos);
+        }
+        found.retain();
+        entry = found;
+        long waitNanos = limiter.acquire(target, caller);
+        return waitNanos > 0
+                ? CompletableFuture.failedFuture(new RateLimited(target, Duration.ofNanos(waitNanos)))
+                : found.relay.call(timeout, new Recorded<>(call));
+    }
+
+    /** Returns the registry's newest error for the target, which may explain why it has no instances. */
+    public Optional<RegistryException> registryError() {
+        return entry == null ? Optional.empty() : entry.relay.registryError();
+    }
+
+    /** Returns the W3C {@code traceparent} of the router's span, or null if the call is not traced. */
+    public @Nullable String traceParent() {
+        return span == null
+                ? null
+                : "00-" + span.getSpanContext().getTraceId() + "-"
+                        + span.getSpanContext().getSpanId() + "-01";
+    }
+
+    /**
+     * Records the end of the response. Further calls have no effect.
+     *
+     * @param status one of a small, fixed set, because it becomes a metric label
+     */
+    public void end(String status, boolean failed) {
+        if (ended) {
+            return;
+        }
+        ended = true;
+        long now = dispatcher.nanos().getAsLong();
+        String target = entry == null ? null : entry.name;
+        (entry == null ? dispatcher.unrouted(protocol) : entry.meters).record(status, now - startNanos);
+        if (entry != null) {
+            entry.release(now);
+        }
+        AccessLog log = dispatcher.accessLog();
+        if (log != null) {
+            log.add(new AccessLog.Entry(
+                    Instant.now(),
+                    protocol.name(),
+                    caller,
+                    method,
+                    path,
+                    target,
+                    instance,
+                    attempts,
+                    status,
+                    now - startNanos,
+                    traceParent()));
+        }
+        if (span != null) {
+            endSpan(span, target, status, failed);
+        }
+        dispatcher.ended();
+    }
+
+    private void endSpan(Span recorded, @Nullable String target, String status, boolean failed) {
+        recorded.setAttribute("network.protocol.name", protocol.name())
+                .setAttribute("url.path", path)
+                .setAttribute("tagbahn.caller", caller)
+                .setAttribute("tagbahn.status", status)
+                .setAttribute("tagbahn.attempts", attempts)
+                .setStatus(failed ? StatusCode.ERROR : StatusCode.UNSET);
+        if (target != null) {
+            recorded.updateName(method + " " + target).setAttribute("tagbahn.target", target);
+        }
+        if (instance != null) {
+            recorded.setAttribute("tagbahn.instance", instance.id().value());
+        }
+        recorded.end();
+    }
+
+    /** Notes the instance of each attempt. */
+    private final class Recorded<T> implements RelayedCall<T> {
+        private final RelayedCall<T> call;
+
+        Recorded(RelayedCall<T> call) {
+            this.call = call;
+        }
+
+        @Override
+        public CompletionStage<T> on(CalledHost host) throws Exception {
+            instance = host.instance();
+            attempts++;
+            return call.on(host);
+        }
+
+        @Override
+        public Scheduler loop() {
+            return call.loop();
+        }
+
+        @Override
+        public boolean mayRetry(FailureKind kind) {
+            return call.mayRetry(kind);
+        }
+
+        @Override
+        public boolean isStream() {
+            return call.isStream();
+        }
+    }
+}
