@@ -196,6 +196,14 @@ struct Copies {
   3: optional Place next
 }
 
+/** Instance counts over a range of buckets. */
+struct ServiceCounts {
+  1: required NodeView node
+  2: required list<tagbahn.ServiceInfo> services
+  /** The first bucket of the next page; absent on the last page. */
+  3: optional i32 nextBucket
+}
+
 enum HoldingKind {
   /** Some of the instance's entries. */
   POSTINGS = 1
@@ -367,6 +375,17 @@ service Peer {
    */
   Copies registrations(1: required Caller caller, 2: required Place place, 3: required list<string> among,
                        4: required i32 limit)
+    throws (1: tagbahn.Unauthorized unauthorized, 2: tagbahn.NotReady notReady, 3: tagbahn.Overloaded overloaded,
+            4: tagbahn.InvalidArgument invalidArgument)
+
+  /** Like `registrations`, but returns only the selected records. */
+  Copies selectRegistrations(1: required Caller caller, 2: required Place place, 3: required list<string> among,
+                             4: required i32 limit, 5: required tagbahn.InstanceSelection selection)
+    throws (1: tagbahn.Unauthorized unauthorized, 2: tagbahn.NotReady notReady, 3: tagbahn.Overloaded overloaded,
+            4: tagbahn.InvalidArgument invalidArgument)
+
+  /** Counts, by service, the records that `registrations` would return from a bucket onwards. */
+  ServiceCounts countServices(1: required Caller caller, 2: required i32 bucket, 3: required list<string> among)
     throws (1: tagbahn.Unauthorized unauthorized, 2: tagbahn.NotReady notReady, 3: tagbahn.Overloaded overloaded,
             4: tagbahn.InvalidArgument invalidArgument)
 

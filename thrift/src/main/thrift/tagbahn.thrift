@@ -446,6 +446,81 @@ struct QueryResult {
   6: optional DegradedReason degradedReason
 }
 
+// ---------------------------------------------------------------- services and their health
+
+/** Numbers of instances. Each instance is in exactly one of them. */
+struct HealthCounts {
+  1: required i32 up
+  /** Kept out of lookups by a failing health check. */
+  2: required i32 failing
+  3: required i32 draining
+  4: required i32 outOfService
+}
+
+struct ServiceInfo {
+  1: required string name
+  2: required HealthCounts counts
+}
+
+struct ListServicesQuery {
+  /** Text that a name must contain, ignoring case. */
+  1: optional string search
+  /**
+   * `health` (failing services first, the default), `name`, or a count, largest first: `instances`, `up`, `failing`,
+   * `draining` or `out-of-service`. A leading `-` reverses the order.
+   */
+  2: optional string sort
+  /** 1 to 10000; default 1000. */
+  3: optional i32 limit
+  4: optional string cursor
+  10: optional CallContext context
+}
+
+struct ListServicesResult {
+  1: required list<ServiceInfo> services
+  /** The number of matching services on all pages, and the sum of their counts. */
+  2: required i32 total
+  3: required HealthCounts counts
+  /** Absent on the last page. */
+  4: optional string nextCursor
+  5: optional bool degraded
+  6: optional DegradedReason degradedReason
+}
+
+/** All conditions must hold. */
+struct InstanceSelection {
+  1: optional string serviceName
+  /** The effective status, which is OUT_OF_SERVICE while a health check fails. */
+  2: optional InstanceStatus status
+  3: optional bool failingOnly
+}
+
+struct ListInstancesQuery {
+  1: optional InstanceSelection selection
+  /** 1 to 1000; default 1000. */
+  2: optional i32 limit
+  3: optional string cursor
+  10: optional CallContext context
+}
+
+struct InstanceInfo {
+  /** With its effective status. */
+  1: required Instance instance
+  2: required list<string> tags
+  /** Whether a failing health check keeps the instance out of lookups. */
+  3: required bool failing
+  /** Why the health check does not pass, or else why the status is overridden. */
+  4: optional string reason
+}
+
+struct ListInstancesResult {
+  1: required list<InstanceInfo> instances
+  /** Absent on the last page. Other pages may be short or even empty. */
+  2: optional string nextCursor
+  3: optional bool degraded
+  4: optional DegradedReason degradedReason
+}
+
 // ---------------------------------------------------------------- catalog and watches
 
 /** Reads all entries in pages, then follows changes. A client uses it to keep a local copy for inference. */
@@ -685,6 +760,15 @@ service Discovery {
   /** (T) Lists service names and tags, one page at a time. */
   ServiceNamesResult serviceNames(1: required ServiceNamesQuery query)
     throws (2: InvalidArgument invalidArgument, 3: NotReady notReady, 4: Overloaded overloaded, 5: Unauthorized unauthorized)
+
+  /** Lists services with their numbers of instances by health. Plain tags are not services. */
+  ListServicesResult listServices(1: required ListServicesQuery query)
+    throws (2: InvalidArgument invalidArgument, 3: NotReady notReady, 4: Overloaded overloaded, 5: Unauthorized unauthorized)
+
+  /** Lists registered instances, whether or not lookups return them. */
+  ListInstancesResult listInstances(1: required ListInstancesQuery query)
+    throws (1: InvalidServiceName invalidServiceName, 2: InvalidArgument invalidArgument,
+            3: NotReady notReady, 4: Overloaded overloaded, 5: Unauthorized unauthorized)
 
   /** Returns the tags that match a pattern under the cluster's ontologies, with their live instances. */
   SemanticResult semanticDiscover(1: required SemanticQuery query)

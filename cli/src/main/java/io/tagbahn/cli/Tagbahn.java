@@ -9,6 +9,7 @@ import io.tagbahn.cli.command.DeregisterCommand;
 import io.tagbahn.cli.command.DiscoverCommand;
 import io.tagbahn.cli.command.DiscoverCommand.Inference;
 import io.tagbahn.cli.command.DiscoverCommand.Mode;
+import io.tagbahn.cli.command.InstancesCommand;
 import io.tagbahn.cli.command.KeysCommand;
 import io.tagbahn.cli.command.KeysCommand.Action;
 import io.tagbahn.cli.command.MembersCommand;
@@ -18,6 +19,7 @@ import io.tagbahn.cli.command.OntologyCommand;
 import io.tagbahn.cli.command.OwnersCommand;
 import io.tagbahn.cli.command.RegisterCommand;
 import io.tagbahn.cli.command.ServeCommand;
+import io.tagbahn.cli.command.ServicesCommand;
 import io.tagbahn.cli.command.SetStatusCommand;
 import io.tagbahn.cli.command.SetStatusCommand.Status;
 import io.tagbahn.cli.command.TokenCommand;
@@ -151,6 +153,8 @@ final class Tagbahn {
                         .addSubcommand(new TokenCommand.ListTokens(environment))
                         .addSubcommand(new TokenCommand.Revoke(environment)));
         commands.put("watch", () -> new WatchCommand(environment));
+        commands.put("services", () -> new ServicesCommand(environment));
+        commands.put("instances", () -> new InstancesCommand(environment));
         commands.put("names", () -> new NamesCommand(environment));
         commands.put("node", () -> new NodeCommand(environment));
         commands.put("members", () -> new MembersCommand(environment));

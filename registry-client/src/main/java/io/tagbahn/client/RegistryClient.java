@@ -279,6 +279,11 @@ public final class RegistryClient implements AutoCloseable {
         return new RegistryTokens(runtime);
     }
 
+    /** Returns the API for listing services and instances with their health. */
+    public RegistryInventory inventory() {
+        return new RegistryInventory(runtime);
+    }
+
     /** Returns a sorter that orders instances by proximity to a locality. */
     public Nearness near(Locality here) {
         return new Nearness(here, runtime.random());

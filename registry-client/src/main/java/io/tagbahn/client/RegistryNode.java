@@ -44,6 +44,8 @@ interface RegistryNode {
     CompletionStage<NamesPage> serviceNames(
             Optional<String> prefix, OptionalInt limit, Optional<String> cursor, CallContext context);
 
+    InventoryNode inventory();
+
     CompletionStage<List<Member>> members(CallContext context);
 
     CompletionStage<List<String>> owners(String tag, CallContext context);

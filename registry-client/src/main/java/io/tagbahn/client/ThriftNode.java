@@ -166,6 +166,11 @@ final class ThriftNode implements RegistryNode {
     }
 
     @Override
+    public InventoryNode inventory() {
+        return new ThriftInventory(this);
+    }
+
+    @Override
     public CompletionStage<List<String>> owners(String tag, CallContext context) {
         return call(
                 "owners",

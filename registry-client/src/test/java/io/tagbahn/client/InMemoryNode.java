@@ -145,6 +145,11 @@ final class InMemoryNode implements RegistryNode {
     }
 
     @Override
+    public InventoryNode inventory() {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
     public AccessNode access() {
         throw new UnsupportedOperationException();
     }

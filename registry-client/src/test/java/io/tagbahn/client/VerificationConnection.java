@@ -85,6 +85,11 @@ record VerificationConnection(RegistryNode to) implements RegistryNode {
     }
 
     @Override
+    public InventoryNode inventory() {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
     public AccessNode access() {
         throw new UnsupportedOperationException();
     }

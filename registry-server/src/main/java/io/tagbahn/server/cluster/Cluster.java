@@ -3,6 +3,7 @@ package io.tagbahn.server.cluster;
 
 import io.tagbahn.concurrent.Scheduler;
 import io.tagbahn.model.InstanceId;
+import io.tagbahn.model.InstanceSelector;
 import io.tagbahn.server.changes.ChangeLogs;
 import io.tagbahn.server.cluster.ownership.Decommission;
 import io.tagbahn.server.cluster.ownership.Ownership;
@@ -17,6 +18,7 @@ import io.tagbahn.server.cluster.read.HotKeys;
 import io.tagbahn.server.cluster.read.LookupResult;
 import io.tagbahn.server.cluster.read.RecordList;
 import io.tagbahn.server.cluster.read.RecordReader;
+import io.tagbahn.server.cluster.read.ServiceCensus;
 import io.tagbahn.server.cluster.repair.AntiEntropy;
 import io.tagbahn.server.cluster.repair.AntiEntropySchedule;
 import io.tagbahn.server.cluster.repair.CopyTransfer;
@@ -221,6 +223,17 @@ public final class Cluster implements AutoCloseable {
     /** Lists up to {@code limit} records from a cursor, ordered by bucket and instance id. */
     public CompletionStage<RecordList> records(ScanCursor from, int limit, long deadlineNanos) {
         return new RecordReader(ownership, peers).page(from, limit, deadlineNanos);
+    }
+
+    /** Lists up to {@code limit} selected records from a cursor, in the order of {@link #records}. */
+    public CompletionStage<RecordList> select(
+            InstanceSelector selector, ScanCursor from, int limit, long deadlineNanos) {
+        return new RecordReader(ownership, peers).select(selector, from, limit, deadlineNanos);
+    }
+
+    /** Returns a counter of the instances of all services. */
+    public ServiceCensus census(long deadlineNanos) {
+        return new ServiceCensus(ownership, peers, deadlineNanos);
     }
 
     /** Returns the record of an instance, or empty if it is not registered. */

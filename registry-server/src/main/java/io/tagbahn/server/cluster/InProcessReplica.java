@@ -2,12 +2,14 @@
 package io.tagbahn.server.cluster;
 
 import io.tagbahn.model.InstanceId;
+import io.tagbahn.model.InstanceSelector;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.LeaseRef;
 import io.tagbahn.server.changes.ChangeLogs;
 import io.tagbahn.server.cluster.ownership.Coverage;
 import io.tagbahn.server.cluster.ownership.Ownership;
 import io.tagbahn.server.cluster.ownership.ScanScope;
+import io.tagbahn.server.cluster.read.BucketCounter;
 import io.tagbahn.server.cluster.read.RecordPage;
 import io.tagbahn.server.cluster.repair.CopyPages;
 import io.tagbahn.server.cluster.replica.LocalStore;
@@ -18,6 +20,7 @@ import io.tagbahn.server.protocol.Change;
 import io.tagbahn.server.protocol.ClockReading;
 import io.tagbahn.server.protocol.CompareResponse;
 import io.tagbahn.server.protocol.CopyPage;
+import io.tagbahn.server.protocol.CountPage;
 import io.tagbahn.server.protocol.EntryList;
 import io.tagbahn.server.protocol.InstanceDigest;
 import io.tagbahn.server.protocol.LeaseTtlResponse;
@@ -181,6 +184,19 @@ final class InProcessReplica implements Replica {
     @Override
     public CompletionStage<CopyPage> registrations(
             ScanCursor cursor, Set<String> among, int limit, long deadlineNanos) {
+        return selectRegistrations(InstanceSelector.ALL, cursor, among, limit, deadlineNanos);
+    }
+
+    @Override
+    public CompletionStage<CountPage> countServices(int bucket, Set<String> among, long deadlineNanos) {
+        ReplicaStatus node = ownership.status();
+        BucketCounter counter = new BucketCounter(ownership.view(), among, bucket, copyBytesMax);
+        return local.walk(deadlineNanos, counter).thenApply(done -> counter.page(node));
+    }
+
+    @Override
+    public CompletionStage<CopyPage> selectRegistrations(
+            InstanceSelector selector, ScanCursor cursor, Set<String> among, int limit, long deadlineNanos) {
         Optional<InvalidArgument> error = invalid(cursor);
         if (error.isPresent()) {
             return CompletableFuture.failedFuture(error.get());
@@ -189,7 +205,8 @@ final class InProcessReplica implements Replica {
         ClusterView view = ownership.view();
         return local.write(
                 deadlineNanos,
-                (store, now) -> new RecordPage(id, view, among, limit, copyBytesMax).from(cursor, node, store, now));
+                (store, now) ->
+                        new RecordPage(id, view, among, selector, limit, copyBytesMax).from(cursor, node, store, now));
     }
 
     private static Optional<InvalidArgument> invalid(ScanCursor cursor) {

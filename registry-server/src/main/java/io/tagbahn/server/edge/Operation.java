@@ -31,6 +31,8 @@ public enum Operation {
     REMOVE_ONTOLOGY("removeOntology", Criticality.NORMAL, false),
 
     SERVICE_NAMES("serviceNames", Criticality.SHEDDABLE, false),
+    LIST_SERVICES("listServices", Criticality.SHEDDABLE, false),
+    LIST_INSTANCES("listInstances", Criticality.SHEDDABLE, false),
     SEMANTIC_DISCOVER("semanticDiscover", Criticality.SHEDDABLE, false),
     QUERY("query", Criticality.SHEDDABLE, false),
     CATALOG("catalog", Criticality.SHEDDABLE, false),
@@ -40,7 +42,6 @@ public enum Operation {
 
     // The rest exist over HTTP only.
     GET_INSTANCE(null, Criticality.NORMAL, true),
-    LIST_INSTANCES(null, Criticality.SHEDDABLE, false),
 
     /** A request to a mounted resource that may be shed, such as a SPARQL query. */
     RESOURCE(null, Criticality.SHEDDABLE, false),

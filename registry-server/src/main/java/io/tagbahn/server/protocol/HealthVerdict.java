@@ -48,6 +48,11 @@ public record HealthVerdict(boolean failing, String reason, long version) {
         return failing || !reason.isEmpty() ? Result.FAILING : Result.PASSING;
     }
 
+    /** Returns true if failed probes keep the instance out of lookups. */
+    public boolean isConfirmedFailure() {
+        return failing && result() == Result.FAILING;
+    }
+
     /** Returns true if the instance asked to be hidden until its check passes, and the check has not run. */
     public boolean awaitsFirstProbe() {
         return failing && result() == Result.NOT_CHECKED;

@@ -4,14 +4,20 @@ package io.tagbahn.server.service;
 import io.tagbahn.model.CallContext;
 import io.tagbahn.model.DegradedReason;
 import io.tagbahn.model.InstanceId;
+import io.tagbahn.model.InstanceSelector;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.NotFound;
+import io.tagbahn.model.ServicesPage;
+import io.tagbahn.model.ServicesQuery;
 import io.tagbahn.server.access.Permissions;
 import io.tagbahn.server.access.Principal;
 import io.tagbahn.server.cluster.Cluster;
+import io.tagbahn.server.cluster.read.RecordList;
+import io.tagbahn.server.cluster.read.ServiceCensus;
 import io.tagbahn.server.protocol.Change;
 import io.tagbahn.server.protocol.ScanCursor;
 import io.tagbahn.server.store.Buckets;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -27,6 +33,9 @@ public final class RegistrationsService {
 
     /** The factor by which the batch grows if a limited token may see none of the previous batch. */
     private static final int READ_GROWTH = 4;
+
+    /** The default timeout of requests that may scan all registrations. */
+    private static final Duration SCAN_DEADLINE_DEFAULT = Duration.ofSeconds(10);
 
     private final RequestGuard guard;
     private final Supplier<Cluster> cluster;
@@ -46,29 +55,67 @@ public final class RegistrationsService {
      */
     public CompletionStage<RegistrationsPage> registrations(
             Optional<String> cursor, OptionalInt limit, CallContext context) {
-        return guard.admitted(
-                context, Permissions.READ, RequestGuard.READ_DEADLINE_DEFAULT, (deadlineNanos, caller) -> {
-                    int pageSize = limit.orElse(REGISTRATIONS_PER_PAGE_MAX);
-                    if (pageSize < 1 || pageSize > REGISTRATIONS_PER_PAGE_MAX) {
-                        throw new InvalidArgument(
-                                "limit", "must be between 1 and " + REGISTRATIONS_PER_PAGE_MAX + ", got " + pageSize);
-                    }
-                    ScanCursor from = cursor.map(
-                                    text -> RegistrationsCursor.parse(text).position())
-                            .orElse(ScanCursor.START);
-                    return page(caller, from, pageSize, pageSize, DegradedReason.NONE, deadlineNanos);
-                });
+        return list(
+                (from, size, deadlineNanos) -> cluster.get().records(from, size, deadlineNanos),
+                cursor,
+                limit,
+                RequestGuard.READ_DEADLINE_DEFAULT,
+                context);
+    }
+
+    /** Like {@link #registrations}, but the homes return only the selected registrations, so few pages are needed. */
+    public CompletionStage<RegistrationsPage> search(
+            InstanceSelector selector, Optional<String> cursor, OptionalInt limit, CallContext context) {
+        return list(
+                (from, size, deadlineNanos) -> cluster.get().select(selector, from, size, deadlineNanos),
+                cursor,
+                limit,
+                SCAN_DEADLINE_DEFAULT,
+                context);
+    }
+
+    /**
+     * Returns a page of the services that have instances in any status. Only instances that the caller may see are counted.
+     *
+     * @return fails with {@link InvalidArgument}
+     */
+    public CompletionStage<ServicesPage> services(ServicesQuery query, CallContext context) {
+        return guard.admitted(context, Permissions.READ, SCAN_DEADLINE_DEFAULT, (deadlineNanos, caller) -> {
+            ServiceRanking ranking = new ServiceRanking(query);
+            ServiceCensus census = cluster.get().census(deadlineNanos);
+            return (caller.isUnlimited() ? census.countAll() : census.count(record -> maySee(caller, record)))
+                    .thenApply(ranking::page);
+        });
+    }
+
+    private interface Records {
+        CompletionStage<RecordList> read(ScanCursor from, int size, long deadlineNanos);
+    }
+
+    private CompletionStage<RegistrationsPage> list(
+            Records records, Optional<String> cursor, OptionalInt limit, Duration timeout, CallContext context) {
+        return guard.admitted(context, Permissions.READ, timeout, (deadlineNanos, caller) -> {
+            int pageSize = limit.orElse(REGISTRATIONS_PER_PAGE_MAX);
+            if (pageSize < 1 || pageSize > REGISTRATIONS_PER_PAGE_MAX) {
+                throw new InvalidArgument(
+                        "limit", "must be between 1 and " + REGISTRATIONS_PER_PAGE_MAX + ", got " + pageSize);
+            }
+            ScanCursor from = cursor.map(text -> RegistrationsCursor.parse(text).position())
+                    .orElse(ScanCursor.START);
+            return page(records, caller, from, pageSize, pageSize, DegradedReason.NONE, deadlineNanos);
+        });
     }
 
     /** Builds a page. Callers can decode a cursor, so it never names an instance that the caller may not see. */
     private CompletionStage<RegistrationsPage> page(
+            Records records,
             Principal caller,
             ScanCursor from,
             int pageSize,
             int batchSize,
             DegradedReason reasonSoFar,
             long deadlineNanos) {
-        return cluster.get().records(from, batchSize, deadlineNanos).thenCompose(found -> {
+        return records.read(from, batchSize, deadlineNanos).thenCompose(found -> {
             DegradedReason reason = reasonSoFar.worst(found.degradedReason());
             List<Change.RecordCopy> visible = found.records().stream()
                     .filter(record -> maySee(caller, record))
@@ -80,7 +127,7 @@ public final class RegistrationsService {
                         && (batchSize < REGISTRATIONS_PER_PAGE_MAX
                                 || next.orElseThrow().bucket() == from.bucket())) {
                     int more = Math.min(REGISTRATIONS_PER_PAGE_MAX, READ_GROWTH * batchSize);
-                    return page(caller, next.orElseThrow(), pageSize, more, reason, deadlineNanos);
+                    return page(records, caller, next.orElseThrow(), pageSize, more, reason, deadlineNanos);
                 }
                 next = Optional.of(
                         returned.isEmpty()

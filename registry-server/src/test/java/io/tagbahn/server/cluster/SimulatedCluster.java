@@ -104,6 +104,9 @@ public final class SimulatedCluster {
     /** The nodes whose port refuses connections, because their process was killed. */
     final Set<String> refused = new HashSet<>();
 
+    /** The nodes that, like those of earlier releases, cannot count or select records. */
+    final Set<String> withoutListings = new HashSet<>();
+
     /** How far each node's wall clock is ahead. */
     final Map<String, Duration> clockSkews = new HashMap<>();
 

@@ -2,6 +2,7 @@
 package io.tagbahn.server.cluster;
 
 import io.tagbahn.model.InstanceId;
+import io.tagbahn.model.InstanceSelector;
 import io.tagbahn.model.LeaseRef;
 import io.tagbahn.model.OutcomeUnknown;
 import io.tagbahn.model.RegistryFault;
@@ -16,6 +17,7 @@ import io.tagbahn.server.protocol.ApplyResponse;
 import io.tagbahn.server.protocol.Change;
 import io.tagbahn.server.protocol.CompareResponse;
 import io.tagbahn.server.protocol.CopyPage;
+import io.tagbahn.server.protocol.CountPage;
 import io.tagbahn.server.protocol.EntryList;
 import io.tagbahn.server.protocol.LeaseTtlResponse;
 import io.tagbahn.server.protocol.LogPosition;
@@ -196,6 +198,26 @@ final class SimulatedLink implements RemoteReplica {
     @Override
     public CompletionStage<CopyPage> registrations(ScanCursor place, Set<String> among, int limit, long deadlineNanos) {
         return fitting(call(deadlineNanos, node -> node.registrations(place, among, limit, deadlineNanos)));
+    }
+
+    @Override
+    public CompletionStage<CopyPage> selectRegistrations(
+            InstanceSelector selector, ScanCursor place, Set<String> among, int limit, long deadlineNanos) {
+        return fitting(
+                listing(deadlineNanos, node -> node.selectRegistrations(selector, place, among, limit, deadlineNanos)));
+    }
+
+    @Override
+    public CompletionStage<CountPage> countServices(int bucket, Set<String> among, long deadlineNanos) {
+        return listing(deadlineNanos, node -> node.countServices(bucket, among, deadlineNanos));
+    }
+
+    private <T> CompletionStage<T> listing(long deadlineNanos, Function<Replica, CompletionStage<T>> request) {
+        return call(
+                deadlineNanos,
+                cluster.withoutListings.contains(to)
+                        ? node -> CompletableFuture.failedFuture(new RegistryFault("unknown method"))
+                        : request);
     }
 
     @Override

@@ -12,6 +12,9 @@ import io.tagbahn.thrift.HeartbeatQuery;
 import io.tagbahn.thrift.InstanceStatus;
 import io.tagbahn.thrift.LeaseGrant;
 import io.tagbahn.thrift.LeaseRef;
+import io.tagbahn.thrift.ListInstancesQuery;
+import io.tagbahn.thrift.ListServicesQuery;
+import io.tagbahn.thrift.ListServicesResult;
 import io.tagbahn.thrift.NewToken;
 import io.tagbahn.thrift.NodeStatus;
 import io.tagbahn.thrift.OntologyQuery;
@@ -192,6 +195,22 @@ final class AccessCaller implements AutoCloseable {
                 new Discovery.members_args(context()),
                 Discovery.members_result::new,
                 Discovery.members_result::getSuccess);
+    }
+
+    ListServicesResult listServices() {
+        return calls.call(
+                "listServices",
+                new Discovery.listServices_args(new ListServicesQuery().setContext(context())),
+                Discovery.listServices_result::new,
+                Discovery.listServices_result::getSuccess);
+    }
+
+    int listInstances() {
+        return calls.call(
+                "listInstances",
+                new Discovery.listInstances_args(new ListInstancesQuery().setContext(context())),
+                Discovery.listInstances_result::new,
+                result -> result.getSuccess().getInstancesSize());
     }
 
     void owners() {

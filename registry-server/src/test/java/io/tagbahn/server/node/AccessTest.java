@@ -142,6 +142,8 @@ class AccessTest {
         all.put("setStatus", caller -> caller.setStatus("known"));
         all.put("discover", caller -> caller.discover("svc"));
         all.put("tagDiscover", caller -> caller.tagDiscover("svc"));
+        all.put("listServices", AccessCaller::listServices);
+        all.put("listInstances", AccessCaller::listInstances);
         all.put("serviceNames", AccessCaller::names);
         all.put("semanticDiscover", caller -> caller.semantic(NS + "Book"));
         all.put("catalog", AccessCaller::catalog);
@@ -274,6 +276,8 @@ class AccessTest {
                 List.of(
                         "discover",
                         "tagDiscover",
+                        "listServices",
+                        "listInstances",
                         "serviceNames",
                         "semanticDiscover",
                         "catalog",
@@ -319,6 +323,23 @@ class AccessTest {
                         .getToken());
         assertDenied(Unauthorized.Reason.NOT_ALLOWED, () -> limited.create(Scope.OPERATE));
         assertDenied(Unauthorized.Reason.NOT_ALLOWED, limited::list);
+    }
+
+    @Test
+    void listingsCountOnlyTheInstancesThatATokenMaySee() {
+        Node node = node("a");
+        AccessCaller operator = operator(node);
+        operator.register("1", "shop", NS + "Book");
+        operator.register("2", "shop");
+        operator.register("3", "secret");
+        TokenQuery query =
+                new TokenQuery(List.of(Scope.READ)).setLimits(new TokenLimits().setConcepts(List.of(NS + "Book")));
+        AccessCaller books = caller(node, operator.create(query).getToken());
+
+        assertThat(books.listServices().getTotal()).isEqualTo(1);
+        assertThat(books.listServices().getCounts().getUp()).isEqualTo(1);
+        assertThat(books.listInstances()).isEqualTo(1);
+        assertThat(operator.listServices().getCounts().getUp()).isEqualTo(3);
     }
 
     @Test

@@ -2,6 +2,7 @@
 package io.tagbahn.server.cluster.read;
 
 import io.tagbahn.model.InstanceId;
+import io.tagbahn.model.InstanceSelector;
 import io.tagbahn.server.cluster.view.ClusterView;
 import io.tagbahn.server.protocol.Change;
 import io.tagbahn.server.protocol.CopyPage;
@@ -34,6 +35,7 @@ public final class RecordPage {
     private final String self;
     private final ClusterView view;
     private final Set<String> among;
+    private final InstanceSelector selector;
     private final int limit;
     private final int bytesMax;
     private final List<Change> records = new ArrayList<>();
@@ -46,10 +48,12 @@ public final class RecordPage {
      * @param among all nodes that are being asked
      * @param bytesMax bytes of records in one message
      */
-    public RecordPage(String self, ClusterView view, Set<String> among, int limit, int bytesMax) {
+    public RecordPage(
+            String self, ClusterView view, Set<String> among, InstanceSelector selector, int limit, int bytesMax) {
         this.self = self;
         this.view = view;
         this.among = among;
+        this.selector = selector;
         this.limit = Math.max(1, Math.min(RECORDS_MAX, limit));
         this.bytesMax = bytesMax;
     }
@@ -69,7 +73,10 @@ public final class RecordPage {
 
     private boolean take(InstanceSnapshot stored) {
         full = records.size() >= limit || scanned >= SCANNED_MAX;
-        if (!full && stored.home() && isResponsibleFor(stored.id())) {
+        if (!full
+                && stored.home()
+                && InstanceHealth.of(stored).isSelectedBy(selector)
+                && FirstHomes.isFirst(self, stored.id(), view, among)) {
             Change.RecordCopy record = ExpectedCopies.record(stored);
             long more = BatchLimits.bytesOf(record);
             full = !records.isEmpty() && bytes + more > bytesMax;
@@ -83,14 +90,5 @@ public final class RecordPage {
             last = Optional.of(stored.id());
         }
         return !full;
-    }
-
-    private boolean isResponsibleFor(InstanceId id) {
-        for (String home : view.homes(id)) {
-            if (among.contains(home)) {
-                return home.equals(self);
-            }
-        }
-        return false;
     }
 }

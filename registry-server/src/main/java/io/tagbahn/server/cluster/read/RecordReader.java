@@ -2,29 +2,27 @@
 package io.tagbahn.server.cluster.read;
 
 import io.tagbahn.concurrent.Futures;
+import io.tagbahn.model.DegradedReason;
 import io.tagbahn.model.InstanceId;
+import io.tagbahn.model.InstanceSelector;
 import io.tagbahn.model.NotReady;
 import io.tagbahn.server.cluster.ownership.Ownership;
-import io.tagbahn.server.cluster.replica.Replica;
 import io.tagbahn.server.cluster.replica.Replicas;
 import io.tagbahn.server.cluster.view.ClusterView;
 import io.tagbahn.server.protocol.Change;
 import io.tagbahn.server.protocol.CopyPage;
 import io.tagbahn.server.protocol.ScanCursor;
+import io.tagbahn.server.replication.BatchLimits;
 import io.tagbahn.server.store.Buckets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.HashSet;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ConcurrentHashMap;
 
 /** Reads records from their homes: all of them page by page, or one by its instance id. */
 public final class RecordReader {
@@ -32,6 +30,12 @@ public final class RecordReader {
     private static final Comparator<Change.RecordCopy> ORDER = Comparator.comparingInt(
                     (Change.RecordCopy record) -> Buckets.of(record.id()))
             .thenComparing(Change::id);
+
+    /** Maximum requests to each node for one page of selected records. */
+    private static final int SCANS_MAX = 25;
+
+    /** Maximum size of a page of selected records, well below a Thrift frame. One record always fits. */
+    private static final int SELECTED_BYTES_MAX = 4 << 20;
 
     private final Ownership ownership;
     private final Replicas peers;
@@ -43,63 +47,66 @@ public final class RecordReader {
 
     /** Reads a page from a cursor. Fails with {@link NotReady} if no node is reachable. */
     public CompletionStage<RecordList> page(ScanCursor from, int limit, long deadlineNanos) {
-        return page(from, limit, Set.of(), deadlineNanos);
+        return new FirstHomes(ownership, peers)
+                .ask((replica, among) -> replica.registrations(from, among, limit, deadlineNanos))
+                .thenApply(responses -> merged(responses, InstanceSelector.ALL, limit));
     }
 
-    private CompletionStage<RecordList> page(ScanCursor from, int limit, Set<String> failed, long deadlineNanos) {
-        ClusterView view = ownership.view();
-        Set<String> among = new LinkedHashSet<>(view.reachable().keySet());
-        among.removeIf(node -> view.isJoining(node) && !node.equals(view.self()));
-        among.removeAll(failed);
-        Map<String, CopyPage> responses = new ConcurrentHashMap<>();
-        Set<String> lost = ConcurrentHashMap.newKeySet();
-        List<CompletionStage<?>> calls = new ArrayList<>();
-        for (String node : among) {
-            Optional<Replica> replica = peers.get(node, view);
-            if (replica.isEmpty()) {
-                lost.add(node);
-                continue;
-            }
-            calls.add(replica.get()
-                    .registrations(from, among, limit, deadlineNanos)
-                    .whenComplete((copies, error) -> {
-                        if (error == null) {
-                            responses.put(node, copies);
-                        } else {
-                            lost.add(node);
-                        }
-                    }));
-        }
-        if (calls.isEmpty()) {
-            return CompletableFuture.failedFuture(ReadGap.NO_RESPONSE.error());
-        }
-        return Futures.all(calls).thenCompose(done -> {
-            if (!lost.isEmpty()) {
-                // Retry without the failed nodes, so that the next homes supply their records.
-                Set<String> out = new HashSet<>(failed);
-                out.addAll(lost);
-                return page(from, limit, out, deadlineNanos);
-            }
-            return CompletableFuture.completedFuture(merged(view, responses, limit, failed.size()));
-        });
+    /** Reads a page of the selected records. It scans on until the page is full, within {@link #SCANS_MAX}. */
+    public CompletionStage<RecordList> select(
+            InstanceSelector selector, ScanCursor from, int limit, long deadlineNanos) {
+        return select(
+                selector,
+                new RecordList(List.of(), Optional.of(from), DegradedReason.NONE),
+                limit,
+                SCANS_MAX,
+                deadlineNanos);
     }
 
-    private static RecordList merged(ClusterView view, Map<String, CopyPage> responses, int limit, int failed) {
-        boolean incomplete = failed >= view.homesWanted();
-        boolean expiryPaused = false;
+    private CompletionStage<RecordList> select(
+            InstanceSelector selector, RecordList soFar, int limit, int scansLeft, long deadlineNanos) {
+        int wanted = limit - soFar.records().size();
+        if (soFar.next().isEmpty() || wanted == 0 || scansLeft == 0) {
+            return CompletableFuture.completedFuture(soFar);
+        }
+        ScanCursor from = soFar.next().get();
+        return new FirstHomes(ownership, peers)
+                .ask((replica, among) -> FirstHomes.orIfUnknown(
+                        replica.selectRegistrations(selector, from, among, wanted, deadlineNanos),
+                        () -> replica.registrations(from, among, RecordPage.RECORDS_MAX, deadlineNanos)))
+                .thenCompose(responses -> {
+                    RecordList more = merged(responses, selector, wanted);
+                    List<Change.RecordCopy> records = new ArrayList<>(soFar.records());
+                    records.addAll(more.records());
+                    DegradedReason reason = soFar.degradedReason().worst(more.degradedReason());
+                    List<Change.RecordCopy> fitting =
+                            BatchLimits.first(records, limit, SELECTED_BYTES_MAX, BatchLimits::bytesOf);
+                    return fitting.size() < records.size()
+                            ? CompletableFuture.completedFuture(new RecordList(fitting, cursorAfter(fitting), reason))
+                            : select(
+                                    selector,
+                                    new RecordList(records, more.next(), reason),
+                                    limit,
+                                    scansLeft - 1,
+                                    deadlineNanos);
+                });
+    }
+
+    private static Optional<ScanCursor> cursorAfter(List<Change.RecordCopy> records) {
+        InstanceId last = records.get(records.size() - 1).id();
+        return Optional.of(new ScanCursor(Buckets.of(last), Optional.of(last)));
+    }
+
+    private static RecordList merged(FirstHomes.Responses<CopyPage> responses, InstanceSelector selector, int limit) {
         Optional<ScanCursor> end = Optional.empty();
-        for (CopyPage copies : responses.values()) {
-            expiryPaused |= copies.node().selfPreserving();
-            incomplete |= copies.node().ring() != view.hash()
-                    || !copies.node().bootstrapped()
-                    || copies.node().completeRings().isEmpty();
+        for (CopyPage copies : responses.all()) {
             if (copies.next().isPresent()
                     && (end.isEmpty() || isBefore(copies.next().get(), end.get()))) {
                 end = copies.next(); // beyond it, this node may have unread records that sort before those of others
             }
         }
         Map<InstanceId, Change.RecordCopy> byId = new HashMap<>();
-        for (CopyPage copies : responses.values()) {
+        for (CopyPage copies : responses.all()) {
             for (Change change : copies.changes()) {
                 if (change instanceof Change.RecordCopy record && (end.isEmpty() || isUpTo(record, end.get()))) {
                     byId.merge(record.id(), record, RecordReader::newer);
@@ -107,13 +114,13 @@ public final class RecordReader {
             }
         }
         List<Change.RecordCopy> records = new ArrayList<>(byId.values());
+        records.removeIf(record -> !InstanceHealth.of(record).isSelectedBy(selector));
         records.sort(ORDER);
         if (records.size() > limit) {
             records = records.subList(0, limit);
-            InstanceId last = records.get(limit - 1).id();
-            end = Optional.of(new ScanCursor(Buckets.of(last), Optional.of(last)));
+            end = cursorAfter(records);
         }
-        return new RecordList(records, end, ReadGap.degradedReason(incomplete, expiryPaused));
+        return new RecordList(records, end, responses.degradedReason(CopyPage::node));
     }
 
     private static boolean isBefore(ScanCursor one, ScanCursor other) {

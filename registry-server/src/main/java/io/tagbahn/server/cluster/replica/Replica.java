@@ -2,12 +2,14 @@
 package io.tagbahn.server.cluster.replica;
 
 import io.tagbahn.model.InstanceId;
+import io.tagbahn.model.InstanceSelector;
 import io.tagbahn.model.LeaseRef;
 import io.tagbahn.server.changes.ChangeLogs;
 import io.tagbahn.server.protocol.ApplyResponse;
 import io.tagbahn.server.protocol.Change;
 import io.tagbahn.server.protocol.CompareResponse;
 import io.tagbahn.server.protocol.CopyPage;
+import io.tagbahn.server.protocol.CountPage;
 import io.tagbahn.server.protocol.EntryList;
 import io.tagbahn.server.protocol.LeaseTtlResponse;
 import io.tagbahn.server.protocol.LogPosition;
@@ -69,6 +71,13 @@ public interface Replica {
      * instance id.
      */
     CompletionStage<CopyPage> registrations(ScanCursor cursor, Set<String> among, int limit, long deadlineNanos);
+
+    /** Like {@link #registrations}, but returns only the selected records. */
+    CompletionStage<CopyPage> selectRegistrations(
+            InstanceSelector selector, ScanCursor cursor, Set<String> among, int limit, long deadlineNanos);
+
+    /** Counts, by service, the records that {@link #registrations} would return from a bucket onwards. */
+    CompletionStage<CountPage> countServices(int bucket, Set<String> among, long deadlineNanos);
 
     /** Returns a page of the data that the requesting node should have, for state transfer. */
     CompletionStage<CopyPage> copies(String requester, ScanCursor cursor, long deadlineNanos);

@@ -3,6 +3,7 @@ package io.tagbahn.server.edge.peer;
 
 import io.tagbahn.concurrent.Futures;
 import io.tagbahn.model.InstanceId;
+import io.tagbahn.model.InstanceSelector;
 import io.tagbahn.model.LeaseRef;
 import io.tagbahn.model.OutcomeUnknown;
 import io.tagbahn.model.RegistryException;
@@ -16,6 +17,7 @@ import io.tagbahn.server.protocol.ApplyResponse;
 import io.tagbahn.server.protocol.Change;
 import io.tagbahn.server.protocol.CompareResponse;
 import io.tagbahn.server.protocol.CopyPage;
+import io.tagbahn.server.protocol.CountPage;
 import io.tagbahn.server.protocol.EntryList;
 import io.tagbahn.server.protocol.LeaseTtlResponse;
 import io.tagbahn.server.protocol.LogPosition;
@@ -35,6 +37,7 @@ import io.tagbahn.thrift.peer.Caller;
 import io.tagbahn.thrift.peer.Peer;
 import io.tagbahn.wire.WireErrors;
 import io.tagbahn.wire.WireInstance;
+import io.tagbahn.wire.WireInventory;
 import io.tagbahn.wire.WireLease;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -214,6 +217,28 @@ public final class PeerClient implements RemoteReplica {
                 deadlineNanos,
                 from -> new Peer.registrations_args(from, WirePeer.toWire(cursor), List.copyOf(among), limit),
                 Peer.registrations_result::new,
+                result -> WirePeer.fromWire(result.getSuccess()));
+    }
+
+    @Override
+    public CompletionStage<CopyPage> selectRegistrations(
+            InstanceSelector selector, ScanCursor cursor, Set<String> among, int limit, long deadlineNanos) {
+        return call(
+                "selectRegistrations",
+                deadlineNanos,
+                from -> new Peer.selectRegistrations_args(
+                        from, WirePeer.toWire(cursor), List.copyOf(among), limit, WireInventory.toWire(selector)),
+                Peer.selectRegistrations_result::new,
+                result -> WirePeer.fromWire(result.getSuccess()));
+    }
+
+    @Override
+    public CompletionStage<CountPage> countServices(int bucket, Set<String> among, long deadlineNanos) {
+        return call(
+                "countServices",
+                deadlineNanos,
+                from -> new Peer.countServices_args(from, bucket, List.copyOf(among)),
+                Peer.countServices_result::new,
                 result -> WirePeer.fromWire(result.getSuccess()));
     }
 

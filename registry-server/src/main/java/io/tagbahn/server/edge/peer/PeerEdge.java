@@ -11,6 +11,7 @@ import io.tagbahn.thrift.ServicePeer;
 import io.tagbahn.thrift.peer.Caller;
 import io.tagbahn.thrift.peer.Peer;
 import io.tagbahn.wire.EncodedServicePeer;
+import io.tagbahn.wire.WireInventory;
 import io.tagbahn.wire.WireLease;
 import java.time.Duration;
 import java.util.List;
@@ -156,19 +157,7 @@ public final class PeerEdge {
                                 arguments.getLimit(),
                                 deadline)
                         .thenApply(WirePeer::toWire));
-        method(
-                "registrations",
-                Peer.registrations_args::new,
-                Peer.registrations_args::getCaller,
-                Peer.registrations_result::new,
-                Peer.registrations_result::setSuccess,
-                (local, arguments, deadline) -> local.replica()
-                        .registrations(
-                                WirePeer.fromWire(arguments.getPlace()),
-                                Set.copyOf(arguments.getAmong()),
-                                arguments.getLimit(),
-                                deadline)
-                        .thenApply(WirePeer::toWire));
+        addListings();
         method(
                 "changes",
                 Peer.changes_args::new,
@@ -184,6 +173,45 @@ public final class PeerEdge {
                                         Math.max(0, Math.min(CHANGES_WAIT_MILLIS_MAX, arguments.getWaitMillis()))),
                                 deadline)
                         .thenApply(WireLog::toWire));
+    }
+
+    private void addListings() {
+        method(
+                "registrations",
+                Peer.registrations_args::new,
+                Peer.registrations_args::getCaller,
+                Peer.registrations_result::new,
+                Peer.registrations_result::setSuccess,
+                (local, arguments, deadline) -> local.replica()
+                        .registrations(
+                                WirePeer.fromWire(arguments.getPlace()),
+                                Set.copyOf(arguments.getAmong()),
+                                arguments.getLimit(),
+                                deadline)
+                        .thenApply(WirePeer::toWire));
+        method(
+                "selectRegistrations",
+                Peer.selectRegistrations_args::new,
+                Peer.selectRegistrations_args::getCaller,
+                Peer.selectRegistrations_result::new,
+                Peer.selectRegistrations_result::setSuccess,
+                (local, arguments, deadline) -> local.replica()
+                        .selectRegistrations(
+                                WireInventory.fromWire(arguments.getSelection()),
+                                WirePeer.fromWire(arguments.getPlace()),
+                                Set.copyOf(arguments.getAmong()),
+                                arguments.getLimit(),
+                                deadline)
+                        .thenApply(WirePeer::toWire));
+        method(
+                "countServices",
+                Peer.countServices_args::new,
+                Peer.countServices_args::getCaller,
+                Peer.countServices_result::new,
+                Peer.countServices_result::setSuccess,
+                (local, arguments, deadline) -> local.replica()
+                        .countServices(arguments.getBucket(), Set.copyOf(arguments.getAmong()), deadline)
+                        .thenApply(WirePeer::toWire));
     }
 
     private void addRepair() {

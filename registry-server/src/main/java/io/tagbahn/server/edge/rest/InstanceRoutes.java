@@ -4,10 +4,13 @@ package io.tagbahn.server.edge.rest;
 import io.tagbahn.model.CallContext;
 import io.tagbahn.model.DegradedReason;
 import io.tagbahn.model.InstanceId;
+import io.tagbahn.model.InstanceSelector;
 import io.tagbahn.model.InvalidArgument;
+import io.tagbahn.model.InvalidServiceName;
 import io.tagbahn.model.LeaseRef;
 import io.tagbahn.model.NotFound;
 import io.tagbahn.model.RegisterRequest;
+import io.tagbahn.model.ServiceName;
 import io.tagbahn.model.StaleGeneration;
 import io.tagbahn.model.Tag;
 import io.tagbahn.server.edge.Operation;
@@ -56,7 +59,7 @@ final class InstanceRoutes {
                 new Route(
                         "GET",
                         INSTANCES,
-                        InstanceFilter.and("service", "tag", "limit", "cursor"),
+                        InstanceFilter.and("service", "tag", "failing", "limit", "cursor"),
                         Operation.LIST_INSTANCES,
                         this::instances),
                 new Route("POST", INSTANCES, Set.of(), Operation.REGISTER, this::registerNew),
@@ -149,8 +152,10 @@ final class InstanceRoutes {
         Optional<String> service = call.parameter("service");
         Set<String> tags =
                 call.parameters("tag").stream().map(InstanceRoutes::canonical).collect(Collectors.toSet());
+        InstanceSelector selector = new InstanceSelector(
+                service.flatMap(InstanceRoutes::serviceName), filter.status(), call.flag("failing"));
         return registrations
-                .registrations(call.nonEmpty("cursor"), call.integer("limit"), call.context())
+                .search(selector, call.nonEmpty("cursor"), call.integer("limit"), call.context())
                 .thenApply(page -> HttpReply.json(json -> {
                     json.writeStartObject();
                     JsonViews.list(json, "instances", filtered(page, filter, service, tags), JsonViews::registered);
@@ -158,6 +163,15 @@ final class InstanceRoutes {
                     JsonViews.degraded(json, page);
                     json.writeEndObject();
                 }));
+    }
+
+    /** An invalid name is no error here: {@link #filtered} finds no instance that has it. */
+    private static Optional<ServiceName> serviceName(String text) {
+        try {
+            return Optional.of(new ServiceName(text));
+        } catch (InvalidServiceName | InvalidArgument e) {
+            return Optional.empty();
+        }
     }
 
     private static String canonical(String tag) {

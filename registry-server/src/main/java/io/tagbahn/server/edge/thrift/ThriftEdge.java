@@ -63,6 +63,7 @@ public final class ThriftEdge {
         edge.addWrites(service);
         edge.addReads(service);
         edge.addCluster(service);
+        service.all(InventoryEdge.serviceOf(services.registrations(), admission));
         return service.all(SemanticEdge.serviceOf(services.semantic(), services.ontologies(), admission))
                 .all(WatchEdge.serviceOf(services.watches(), admission))
                 .all(AccessEdge.serviceOf(services.access(), admission))

@@ -1,0 +1,142 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.cli.command;
+
+import com.google.gson.JsonArray;
+import com.google.gson.JsonObject;
+import io.tagbahn.cli.console.Environment;
+import io.tagbahn.cli.console.ExitCode;
+import io.tagbahn.cli.console.JsonOption;
+import io.tagbahn.cli.console.Table;
+import io.tagbahn.client.RegistryClient;
+import io.tagbahn.model.DegradedReason;
+import io.tagbahn.model.Instance;
+import io.tagbahn.model.InstanceSelector;
+import io.tagbahn.model.InstanceStatus;
+import io.tagbahn.model.InstancesPage;
+import io.tagbahn.model.InvalidArgument;
+import io.tagbahn.model.ListedInstance;
+import io.tagbahn.model.ServiceName;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** {@code tagbahn instances}. */
+@Command(
+        name = "instances",
+        description = "List instances with their status, failing ones first. Includes those that lookups omit.",
+        footer = {"", "Examples:", "  tagbahn instances --service cards", "  tagbahn instances --status failing --json"
+        })
+public final class InstancesCommand implements Callable<Integer> {
+
+    private static final String FAILING = "failing";
+
+    private static final Comparator<ListedInstance> ORDER = Comparator.comparing(
+                    (ListedInstance each) -> !each.failing())
+            .thenComparing(each -> each.instance().status() == InstanceStatus.UP)
+            .thenComparing(each -> each.instance().serviceName().value())
+            .thenComparing(each -> each.instance().id());
+
+    private final Environment environment;
+
+    @Mixin
+    private RegistryOptions registry = new RegistryOptions();
+
+    @Mixin
+    private JsonOption json = new JsonOption();
+
+    @Option(names = "--service", paramLabel = "NAME", description = "List only instances of this service.")
+    private @Nullable String service;
+
+    @Option(
+            names = "--status",
+            paramLabel = "STATUS",
+            description =
+                    "List only instances that are up, draining, failing (their health check) or out-of-service, which includes failing ones.")
+    private @Nullable String status;
+
+    public InstancesCommand(Environment environment) {
+        this.environment = environment;
+    }
+
+    @Override
+    public Integer call() {
+        InstanceSelector selector = selector();
+        List<ListedInstance> instances = new ArrayList<>();
+        DegradedReason reason = DegradedReason.NONE;
+        try (RegistryClient client = registry.connect(environment)) {
+            Optional<String> cursor = Optional.empty();
+            do {
+                InstancesPage page = client.inventory().instances(selector, cursor);
+                instances.addAll(page.instances());
+                reason = reason.worst(page.degradedReason());
+                cursor = page.nextCursor();
+            } while (cursor.isPresent());
+        }
+        instances.sort(ORDER);
+        if (json.isEnabled()) {
+            JsonArray array = new JsonArray();
+            instances.forEach(listed -> array.add(toJson(listed)));
+            environment.out().json(array);
+        } else if (instances.isEmpty()) {
+            environment.printStatus(
+                    selector.equals(InstanceSelector.ALL) ? "no instances are registered" : "no instance matches");
+        } else {
+            List<List<String>> rows = new ArrayList<>();
+            rows.add(List.of("SERVICE", "ID", "ADDRESS", "ZONE", "STATUS", "REASON"));
+            instances.forEach(listed -> rows.add(toRow(listed)));
+            Table.print(environment.out(), rows);
+        }
+        DiscoveryReport.warnIfDegraded(environment, reason);
+        return instances.isEmpty() ? ExitCode.NOTHING_FOUND : ExitCode.DONE;
+    }
+
+    private InstanceSelector selector() {
+        Optional<String> word = Optional.ofNullable(status)
+                .map(text -> text.toLowerCase(Locale.ROOT).replace('_', '-'));
+        return new InstanceSelector(
+                Optional.ofNullable(service).map(ServiceName::new),
+                word.filter(text -> !text.equals(FAILING)).map(InstancesCommand::parse),
+                word.filter(FAILING::equals).isPresent());
+    }
+
+    private static InstanceStatus parse(String word) {
+        return Stream.of(InstanceStatus.values())
+                .filter(each -> word(each).equals(word))
+                .findFirst()
+                .orElseThrow(() -> new InvalidArgument(
+                        "--status", "must be one of up, draining, failing, out-of-service, got '" + word + "'"));
+    }
+
+    private static String word(InstanceStatus status) {
+        return status.name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+
+    private static List<String> toRow(ListedInstance listed) {
+        Instance instance = listed.instance();
+        return List.of(
+                instance.serviceName().value(),
+                instance.id().value(),
+                instance.address().toString(),
+                instance.locality().zone().orElse("-"),
+                listed.failing() ? FAILING : word(instance.status()),
+                listed.reason().orElse(""));
+    }
+
+    private static JsonObject toJson(ListedInstance listed) {
+        JsonObject document = JsonOutput.of(listed.instance());
+        document.addProperty("node", listed.instance().locality().node().orElse(null));
+        document.addProperty("region", listed.instance().locality().region().orElse(null));
+        document.addProperty(FAILING, listed.failing());
+        document.addProperty("reason", listed.reason().orElse(null));
+        document.add("tags", JsonOutput.strings(listed.tags()));
+        return document;
+    }
+}

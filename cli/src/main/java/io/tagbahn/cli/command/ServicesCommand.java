@@ -1,0 +1,116 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.cli.command;
+
+import com.google.gson.JsonArray;
+import com.google.gson.JsonObject;
+import io.tagbahn.cli.console.Environment;
+import io.tagbahn.cli.console.ExitCode;
+import io.tagbahn.cli.console.JsonOption;
+import io.tagbahn.cli.console.Table;
+import io.tagbahn.client.RegistryClient;
+import io.tagbahn.model.DegradedReason;
+import io.tagbahn.model.InstanceCounts;
+import io.tagbahn.model.ServiceSummary;
+import io.tagbahn.model.ServicesPage;
+import io.tagbahn.model.ServicesQuery;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.concurrent.Callable;
+import java.util.stream.Stream;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
+
+/** {@code tagbahn services}. */
+@Command(
+        name = "services",
+        description = "List services with their numbers of instances by health, failing ones first.",
+        footer = {"", "Examples:", "  tagbahn services", "  tagbahn services pay --json"})
+public final class ServicesCommand implements Callable<Integer> {
+
+    private static final int PAGE_SERVICES = 10_000;
+
+    private final Environment environment;
+
+    @Mixin
+    private RegistryOptions registry = new RegistryOptions();
+
+    @Mixin
+    private JsonOption json = new JsonOption();
+
+    @Parameters(
+            paramLabel = "[TEXT]",
+            arity = "0..1",
+            description = "List only services whose name contains this text, ignoring case.")
+    private String search = "";
+
+    public ServicesCommand(Environment environment) {
+        this.environment = environment;
+    }
+
+    @Override
+    public Integer call() {
+        // A service whose health changes between two pages may be on both.
+        Map<String, ServiceSummary> services = new LinkedHashMap<>();
+        DegradedReason reason = DegradedReason.NONE;
+        try (RegistryClient client = registry.connect(environment)) {
+            Optional<String> cursor = Optional.empty();
+            do {
+                ServicesPage page = client.inventory()
+                        .services(new ServicesQuery(
+                                search, ServicesQuery.ALL.sort(), OptionalInt.of(PAGE_SERVICES), cursor));
+                page.services().forEach(service -> services.put(service.name(), service));
+                reason = reason.worst(page.degradedReason());
+                cursor = page.nextCursor();
+            } while (cursor.isPresent());
+        }
+        if (json.isEnabled()) {
+            JsonArray array = new JsonArray();
+            services.values().forEach(service -> array.add(toJson(service)));
+            environment.out().json(array);
+        } else if (services.isEmpty()) {
+            environment.printStatus(
+                    search.isEmpty() ? "no services are registered" : "no service name contains '" + search + "'");
+        } else {
+            List<List<String>> rows = new ArrayList<>();
+            rows.add(List.of("SERVICE", "HEALTH", "INSTANCES", "UP", "FAILING", "DRAINING", "OUT-OF-SERVICE"));
+            services.values().forEach(service -> rows.add(toRow(service)));
+            Table.print(environment.out(), rows);
+        }
+        DiscoveryReport.warnIfDegraded(environment, reason);
+        return services.isEmpty() ? ExitCode.NOTHING_FOUND : ExitCode.DONE;
+    }
+
+    private static List<String> toRow(ServiceSummary service) {
+        InstanceCounts counts = service.counts();
+        return Stream.of(
+                        service.name(),
+                        service.health().name().toLowerCase(Locale.ROOT),
+                        counts.total(),
+                        counts.up(),
+                        counts.failing(),
+                        counts.draining(),
+                        counts.outOfService())
+                .map(String::valueOf)
+                .toList();
+    }
+
+    private static JsonObject toJson(ServiceSummary service) {
+        JsonObject counts = new JsonObject();
+        counts.addProperty("instances", service.counts().total());
+        counts.addProperty("up", service.counts().up());
+        counts.addProperty("failing", service.counts().failing());
+        counts.addProperty("draining", service.counts().draining());
+        counts.addProperty("outOfService", service.counts().outOfService());
+        JsonObject document = new JsonObject();
+        document.addProperty("name", service.name());
+        document.addProperty("health", service.health().name());
+        document.add("counts", counts);
+        return document;
+    }
+}

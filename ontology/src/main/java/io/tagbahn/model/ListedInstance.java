@@ -1,0 +1,20 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.model;
+
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * A registered instance, whether or not lookups return it.
+ *
+ * @param instance the instance, with its effective status
+ * @param tags sorted, without the service name
+ * @param failing whether a failing health check keeps the instance out of lookups
+ * @param reason why the health check does not pass or else why the status is overridden, if either is known
+ */
+public record ListedInstance(Instance instance, List<String> tags, boolean failing, Optional<String> reason) {
+
+    public ListedInstance {
+        tags = List.copyOf(tags);
+    }
+}

@@ -1,0 +1,18 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.client;
+
+import io.tagbahn.model.CallContext;
+import io.tagbahn.model.InstanceSelector;
+import io.tagbahn.model.InstancesPage;
+import io.tagbahn.model.ServicesPage;
+import io.tagbahn.model.ServicesQuery;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+
+/** The listings of one registry node. Follows the contract of {@link RegistryNode}. */
+interface InventoryNode {
+
+    CompletionStage<ServicesPage> services(ServicesQuery query, CallContext context);
+
+    CompletionStage<InstancesPage> instances(InstanceSelector selector, Optional<String> cursor, CallContext context);
+}

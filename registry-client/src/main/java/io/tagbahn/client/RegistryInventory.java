@@ -1,0 +1,57 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.client;
+
+import io.tagbahn.model.InstanceSelector;
+import io.tagbahn.model.InstancesPage;
+import io.tagbahn.model.RegistryException;
+import io.tagbahn.model.ServicesPage;
+import io.tagbahn.model.ServicesQuery;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * Lists services and instances with their health, including those that lookups omit. Obtain it from {@link RegistryClient#inventory}. Thread-safe.
+ *
+ * <p>Methods without {@code Async} block for at most {@code call.readTimeout} and throw a {@link RegistryException} on failure.
+ */
+public final class RegistryInventory {
+
+    private final ClientRuntime runtime;
+
+    RegistryInventory(ClientRuntime runtime) {
+        this.runtime = runtime;
+    }
+
+    /** Returns a page of services with their numbers of instances. Plain tags are not services. */
+    public ServicesPage services(ServicesQuery query) {
+        return runtime.awaitRead(readServices(query));
+    }
+
+    /** Asynchronous version of {@link #services}. */
+    public CompletionStage<ServicesPage> servicesAsync(ServicesQuery query) {
+        return runtime.callbacks().on(readServices(query));
+    }
+
+    private CompletableFuture<ServicesPage> readServices(ServicesQuery query) {
+        return runtime.calls().read((node, context) -> node.inventory().services(query, context));
+    }
+
+    /**
+     * Returns a page of at most 1,000 selected instances.
+     *
+     * @param cursor the {@code nextCursor} of the previous page
+     */
+    public InstancesPage instances(InstanceSelector selector, Optional<String> cursor) {
+        return runtime.awaitRead(readInstances(selector, cursor));
+    }
+
+    /** Asynchronous version of {@link #instances}. */
+    public CompletionStage<InstancesPage> instancesAsync(InstanceSelector selector, Optional<String> cursor) {
+        return runtime.callbacks().on(readInstances(selector, cursor));
+    }
+
+    private CompletableFuture<InstancesPage> readInstances(InstanceSelector selector, Optional<String> cursor) {
+        return runtime.calls().read((node, context) -> node.inventory().instances(selector, cursor, context));
+    }
+}

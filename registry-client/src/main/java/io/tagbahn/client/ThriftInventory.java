@@ -1,0 +1,43 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.client;
+
+import io.tagbahn.model.CallContext;
+import io.tagbahn.model.InstanceSelector;
+import io.tagbahn.model.InstancesPage;
+import io.tagbahn.model.ServicesPage;
+import io.tagbahn.model.ServicesQuery;
+import io.tagbahn.thrift.Discovery;
+import io.tagbahn.thrift.ListInstancesQuery;
+import io.tagbahn.wire.WireContext;
+import io.tagbahn.wire.WireInventory;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+
+/** {@link InventoryNode} over Thrift. */
+record ThriftInventory(ThriftNode node) implements InventoryNode {
+
+    @Override
+    public CompletionStage<ServicesPage> services(ServicesQuery query, CallContext context) {
+        return node.call(
+                "listServices",
+                new Discovery.listServices_args(WireInventory.toWire(query).setContext(WireContext.toWire(context))),
+                Discovery.listServices_result::new,
+                context,
+                result -> WireInventory.fromWire(ThriftNode.present(result.getSuccess())));
+    }
+
+    @Override
+    public CompletionStage<InstancesPage> instances(
+            InstanceSelector selector, Optional<String> cursor, CallContext context) {
+        ListInstancesQuery query = new ListInstancesQuery()
+                .setSelection(WireInventory.toWire(selector))
+                .setContext(WireContext.toWire(context));
+        cursor.ifPresent(query::setCursor);
+        return node.call(
+                "listInstances",
+                new Discovery.listInstances_args(query),
+                Discovery.listInstances_result::new,
+                context,
+                result -> WireInventory.fromWire(ThriftNode.present(result.getSuccess())));
+    }
+}

@@ -1,0 +1,110 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.server.cluster.read;
+
+import io.tagbahn.concurrent.Futures;
+import io.tagbahn.model.DegradedReason;
+import io.tagbahn.model.InstanceId;
+import io.tagbahn.model.RegistryFault;
+import io.tagbahn.server.cluster.ownership.Ownership;
+import io.tagbahn.server.cluster.replica.Replica;
+import io.tagbahn.server.cluster.replica.Replicas;
+import io.tagbahn.server.cluster.view.ClusterView;
+import io.tagbahn.server.protocol.ReplicaStatus;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/**
+ * Reads every record once: all reachable nodes are asked, and each answers for the records whose first home among them it is. If a node
+ * fails, the others are asked again without it, so that the next homes supply its records.
+ */
+final class FirstHomes {
+
+    /** @param failed the number of nodes that did not respond */
+    record Responses<A>(ClusterView view, List<A> all, int failed) {
+
+        DegradedReason degradedReason(Function<A, ReplicaStatus> statusOf) {
+            boolean incomplete = failed >= view.homesWanted();
+            boolean expiryPaused = false;
+            for (A response : all) {
+                ReplicaStatus node = statusOf.apply(response);
+                expiryPaused |= node.selfPreserving();
+                incomplete |= node.ring() != view.hash()
+                        || !node.bootstrapped()
+                        || node.completeRings().isEmpty();
+            }
+            return ReadGap.degradedReason(incomplete, expiryPaused);
+        }
+    }
+
+    private final Ownership ownership;
+    private final Replicas peers;
+
+    FirstHomes(Ownership ownership, Replicas peers) {
+        this.ownership = ownership;
+        this.peers = peers;
+    }
+
+    /** Returns true if this node is the first of the instance's homes among the nodes asked. */
+    static boolean isFirst(String self, InstanceId id, ClusterView view, Set<String> among) {
+        for (String home : view.homes(id)) {
+            if (among.contains(home)) {
+                return home.equals(self);
+            }
+        }
+        return false;
+    }
+
+    /** Sends a request that receives a node and the ids of all nodes asked. Fails if no node responds. */
+    <A> CompletionStage<Responses<A>> ask(BiFunction<Replica, Set<String>, CompletionStage<A>> request) {
+        return ask(request, Set.of());
+    }
+
+    private <A> CompletionStage<Responses<A>> ask(
+            BiFunction<Replica, Set<String>, CompletionStage<A>> request, Set<String> failedBefore) {
+        ClusterView view = ownership.view();
+        Set<String> failed = new HashSet<>(failedBefore);
+        Map<String, Replica> asked = new LinkedHashMap<>();
+        for (String node : view.reachable().keySet()) {
+            if (!failed.contains(node) && (!view.isJoining(node) || node.equals(view.self()))) {
+                // A stalled node would use up the deadline, and leave no time to ask the next homes.
+                peers.get(node, view)
+                        .filter(replica -> !replica.isStalled())
+                        .ifPresentOrElse(replica -> asked.put(node, replica), () -> failed.add(node));
+            }
+        }
+        if (asked.isEmpty()) {
+            return CompletableFuture.failedFuture(ReadGap.NO_RESPONSE.error());
+        }
+        Map<String, CompletableFuture<A>> calls = new LinkedHashMap<>();
+        asked.forEach((node, replica) ->
+                calls.put(node, request.apply(replica, asked.keySet()).toCompletableFuture()));
+        return Futures.all(List.copyOf(calls.values())).thenCompose(done -> {
+            List<A> responses = new ArrayList<>();
+            calls.forEach((node, call) -> {
+                if (call.isCompletedExceptionally()) {
+                    failed.add(node);
+                } else {
+                    responses.add(call.join());
+                }
+            });
+            return responses.size() < calls.size()
+                    ? ask(request, failed)
+                    : CompletableFuture.completedFuture(new Responses<>(view, responses, failed.size()));
+        });
+    }
+
+    /** Falls back to another call if a node does not know the first, because it runs an earlier release. */
+    static <A> CompletionStage<A> orIfUnknown(CompletionStage<A> call, Supplier<CompletionStage<A>> fallback) {
+        return call.exceptionallyCompose(error ->
+                Futures.cause(error) instanceof RegistryFault ? fallback.get() : CompletableFuture.failedFuture(error));
+    }
+}

@@ -1,0 +1,85 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.server.cluster.read;
+
+import io.tagbahn.model.DegradedReason;
+import io.tagbahn.model.InstanceCounts;
+import io.tagbahn.server.cluster.ownership.Ownership;
+import io.tagbahn.server.cluster.replica.Replica;
+import io.tagbahn.server.cluster.replica.Replicas;
+import io.tagbahn.server.protocol.Change;
+import io.tagbahn.server.protocol.ReplicaStatus;
+import io.tagbahn.server.protocol.ScanCursor;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
+
+/** Counts the instances of every service by health. Each node counts its own share, so no records are sent. */
+public final class ServiceCensus {
+
+    /** The counts of all services, by name. */
+    public record Result(Map<String, InstanceCounts> byService, DegradedReason degradedReason) {}
+
+    private record Share(ReplicaStatus node, Map<String, InstanceCounts> byService) {}
+
+    private final FirstHomes homes;
+    private final long deadlineNanos;
+
+    public ServiceCensus(Ownership ownership, Replicas peers, long deadlineNanos) {
+        this.homes = new FirstHomes(ownership, peers);
+        this.deadlineNanos = deadlineNanos;
+    }
+
+    /** Counts all instances. The records of a node that cannot count, because it runs an earlier release, are counted here. */
+    public CompletionStage<Result> countAll() {
+        return homes.ask((replica, among) -> FirstHomes.orIfUnknown(
+                        countThere(replica, among, 0, new HashMap<>()),
+                        () -> countHere(replica, among, record -> true, ScanCursor.START, new HashMap<>())))
+                .thenApply(ServiceCensus::sum);
+    }
+
+    /** Counts the instances whose records pass a test. This reads all records, so it is slower. */
+    public CompletionStage<Result> count(Predicate<Change.RecordCopy> counted) {
+        return homes.ask((replica, among) -> countHere(replica, among, counted, ScanCursor.START, new HashMap<>()))
+                .thenApply(ServiceCensus::sum);
+    }
+
+    private CompletionStage<Share> countThere(
+            Replica replica, Set<String> among, int bucket, Map<String, InstanceCounts> soFar) {
+        return replica.countServices(bucket, among, deadlineNanos).thenCompose(page -> {
+            page.services().forEach(service -> soFar.merge(service.name(), service.counts(), InstanceCounts::plus));
+            return page.nextBucket().isEmpty()
+                    ? CompletableFuture.completedFuture(new Share(page.node(), soFar))
+                    : countThere(replica, among, page.nextBucket().getAsInt(), soFar);
+        });
+    }
+
+    private CompletionStage<Share> countHere(
+            Replica replica,
+            Set<String> among,
+            Predicate<Change.RecordCopy> counted,
+            ScanCursor from,
+            Map<String, InstanceCounts> soFar) {
+        return replica.registrations(from, among, RecordPage.RECORDS_MAX, deadlineNanos)
+                .thenCompose(page -> {
+                    for (Change change : page.changes()) {
+                        if (change instanceof Change.RecordCopy record && counted.test(record)) {
+                            InstanceHealth.of(record).countIn(soFar);
+                        }
+                    }
+                    return page.next().isEmpty()
+                            ? CompletableFuture.completedFuture(new Share(page.node(), soFar))
+                            : countHere(replica, among, counted, page.next().get(), soFar);
+                });
+    }
+
+    private static Result sum(FirstHomes.Responses<Share> shares) {
+        Map<String, InstanceCounts> sum = shares.all().get(0).byService();
+        for (Share share : shares.all().subList(1, shares.all().size())) {
+            share.byService().forEach((name, counts) -> sum.merge(name, counts, InstanceCounts::plus));
+        }
+        return new Result(sum, shares.degradedReason(Share::node));
+    }
+}

@@ -1,0 +1,70 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.server.edge.thrift;
+
+import io.tagbahn.model.CallContext;
+import io.tagbahn.model.InstancesPage;
+import io.tagbahn.model.ListedInstance;
+import io.tagbahn.rpc.RpcService;
+import io.tagbahn.server.edge.ThriftMethods;
+import io.tagbahn.server.service.RegistrationView;
+import io.tagbahn.server.service.RegistrationsService;
+import io.tagbahn.thrift.Discovery;
+import io.tagbahn.thrift.ListInstancesQuery;
+import io.tagbahn.wire.WireInventory;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.concurrent.CompletionStage;
+
+/** The Thrift methods that list services and instances with their health. */
+final class InventoryEdge {
+
+    private InventoryEdge() {}
+
+    static RpcService serviceOf(RegistrationsService registrations, ThriftAdmission admission) {
+        ThriftMethods service = new ThriftMethods();
+        service.method(
+                "listServices",
+                Discovery.listServices_args::new,
+                Discovery.listServices_result::new,
+                Discovery.listServices_result::setSuccess,
+                (arguments, call) -> registrations
+                        .services(
+                                WireInventory.fromWire(arguments.getQuery()),
+                                admission.admitted(arguments.getQuery().getContext(), call))
+                        .thenApply(WireInventory::toWire));
+        service.method(
+                "listInstances",
+                Discovery.listInstances_args::new,
+                Discovery.listInstances_result::new,
+                Discovery.listInstances_result::setSuccess,
+                (arguments, call) -> instances(
+                                registrations,
+                                arguments.getQuery(),
+                                admission.admitted(arguments.getQuery().getContext(), call))
+                        .thenApply(WireInventory::toWire));
+        return service.build();
+    }
+
+    private static CompletionStage<InstancesPage> instances(
+            RegistrationsService registrations, ListInstancesQuery query, CallContext context) {
+        OptionalInt limit = query.isSetLimit() ? OptionalInt.of(query.getLimit()) : OptionalInt.empty();
+        return registrations
+                .search(
+                        WireInventory.fromWire(query.getSelection()),
+                        Optional.ofNullable(query.getCursor()),
+                        limit,
+                        context)
+                .thenApply(page -> new InstancesPage(
+                        page.registrations().stream().map(InventoryEdge::listed).toList(),
+                        page.nextCursor(),
+                        page.degradedReason()));
+    }
+
+    private static ListedInstance listed(RegistrationView registration) {
+        return new ListedInstance(
+                registration.instance().withStatus(registration.status()),
+                registration.tags(),
+                registration.health().isConfirmedFailure(),
+                registration.failing().or(registration::operatorReason));
+    }
+}

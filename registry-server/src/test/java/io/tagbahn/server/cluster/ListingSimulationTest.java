@@ -1,0 +1,137 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.server.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tagbahn.model.DegradedReason;
+import io.tagbahn.model.HealthCheck;
+import io.tagbahn.model.HealthProbe;
+import io.tagbahn.model.HostPort;
+import io.tagbahn.model.Instance;
+import io.tagbahn.model.InstanceCounts;
+import io.tagbahn.model.InstanceId;
+import io.tagbahn.model.InstanceSelector;
+import io.tagbahn.model.InstanceStatus;
+import io.tagbahn.model.ServiceName;
+import io.tagbahn.server.cluster.SimulatedCluster.SimulatedNode;
+import io.tagbahn.server.cluster.read.RecordList;
+import io.tagbahn.server.cluster.read.ServiceCensus;
+import io.tagbahn.server.protocol.Change;
+import io.tagbahn.server.protocol.HealthVerdict;
+import io.tagbahn.server.protocol.ScanCursor;
+import io.tagbahn.server.protocol.StatusOverride;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Counts and selections over a simulated cluster equal those over the list of all records. */
+final class ListingSimulationTest {
+
+    private static final int INSTANCES = 600;
+    private static final int LEASE_MILLIS = 3_600_000;
+
+    private final Map<String, InstanceCounts> counts = new HashMap<>();
+    private final List<InstanceId> failing = new ArrayList<>();
+    private final List<InstanceId> drainingOfFirstService = new ArrayList<>();
+
+    @ParameterizedTest(name = "seed {0}, {1} nodes, old: {2}, crashed: {3}")
+    @CsvSource({"1, 1, '', ''", "2, 5, '', ''", "3, 4, n1 n2, ''", "4, 4, n1, n3"})
+    void everyInstanceIsCountedAndSelectedOnce(long seed, int nodes, String old, String crashed) {
+        SimulatedCluster cluster = new SimulatedCluster(seed, 2);
+        cluster.frameBytesMax = 8 * 1024; // so that counts take several pages
+        cluster.withoutListings.addAll(List.of(old.split(" ")));
+        cluster.startAll(nodes);
+        fill(cluster, new SplittableRandom(seed));
+        if (!crashed.isEmpty()) {
+            cluster.kill(crashed);
+        }
+        Cluster coordinator = cluster.node("n0").cluster;
+
+        ServiceCensus.Result census =
+                await(cluster, coordinator.census(deadline(cluster)).countAll());
+
+        assertThat(census.byService()).isEqualTo(counts);
+        if (crashed.isEmpty()) {
+            assertThat(census.degradedReason()).isEqualTo(DegradedReason.NONE);
+        }
+        assertThat(select(cluster, new InstanceSelector(Optional.empty(), Optional.empty(), true)))
+                .containsExactlyInAnyOrderElementsOf(failing);
+        assertThat(select(
+                        cluster,
+                        new InstanceSelector(
+                                Optional.of(new ServiceName("s0")), Optional.of(InstanceStatus.DRAINING), false)))
+                .containsExactlyInAnyOrderElementsOf(drainingOfFirstService);
+    }
+
+    private void fill(SimulatedCluster cluster, SplittableRandom random) {
+        for (int i = 0; i < INSTANCES; i++) {
+            String service = "s" + (random.nextBoolean() ? 0 : random.nextInt(INSTANCES));
+            InstanceId id = new InstanceId("i" + i);
+            Instance instance = Instance.of(new ServiceName(service), HostPort.parse("10.0.0.1:80"))
+                    .withId(id);
+            HealthVerdict verdict = HealthVerdict.NONE;
+            InstanceCounts one = new InstanceCounts(1, 0, 0, 0);
+            int kind = random.nextInt(6);
+            if (kind == 0) {
+                verdict = new HealthVerdict(true, "connection refused", 1);
+                one = new InstanceCounts(0, 1, 0, 0);
+                failing.add(id);
+            } else if (kind == 1) {
+                verdict = HealthVerdict.initial(true, 1);
+                one = new InstanceCounts(0, 0, 0, 1);
+            } else if (kind == 2) {
+                verdict = new HealthVerdict(false, "not confirmed yet", 1);
+            } else if (kind == 3) {
+                instance = instance.withStatus(InstanceStatus.DRAINING);
+                one = new InstanceCounts(0, 0, 1, 0);
+                if (service.equals("s0")) {
+                    drainingOfFirstService.add(id);
+                }
+            }
+            counts.merge(service, one, InstanceCounts::plus);
+            Change record = new Change.RecordCopy(
+                    instance.withCheck(HealthCheck.of(new HealthProbe.Tcp())),
+                    List.of("prod", service),
+                    1,
+                    LEASE_MILLIS,
+                    LEASE_MILLIS,
+                    StatusOverride.NONE,
+                    0,
+                    verdict);
+            for (String home : cluster.node("n0").cluster.view().homes(id)) {
+                SimulatedNode node = cluster.node(home);
+                node.store.apply(record, cluster.now());
+            }
+        }
+    }
+
+    private static List<InstanceId> select(SimulatedCluster cluster, InstanceSelector selector) {
+        List<InstanceId> ids = new ArrayList<>();
+        for (Optional<ScanCursor> from = Optional.of(ScanCursor.START); from.isPresent(); ) {
+            RecordList page =
+                    await(cluster, cluster.node("n0").cluster.select(selector, from.get(), 20, deadline(cluster)));
+            assertThat(page.records()).hasSizeLessThanOrEqualTo(20);
+            page.records().forEach(record -> ids.add(record.id()));
+            from = page.next();
+        }
+        return ids;
+    }
+
+    private static long deadline(SimulatedCluster cluster) {
+        return cluster.nowNanos() + Duration.ofSeconds(10).toNanos();
+    }
+
+    private static <T> T await(SimulatedCluster cluster, CompletionStage<T> stage) {
+        CompletableFuture<T> result = stage.toCompletableFuture();
+        assertThat(cluster.runUntil(result::isDone, Duration.ofSeconds(20))).isTrue();
+        return result.join();
+    }
+}

@@ -1,0 +1,123 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.wire;
+
+import io.tagbahn.model.InstanceCounts;
+import io.tagbahn.model.InstanceSelector;
+import io.tagbahn.model.InstancesPage;
+import io.tagbahn.model.ListedInstance;
+import io.tagbahn.model.ServiceName;
+import io.tagbahn.model.ServiceSummary;
+import io.tagbahn.model.ServicesPage;
+import io.tagbahn.model.ServicesQuery;
+import io.tagbahn.thrift.HealthCounts;
+import io.tagbahn.thrift.InstanceInfo;
+import io.tagbahn.thrift.InstanceSelection;
+import io.tagbahn.thrift.ListInstancesResult;
+import io.tagbahn.thrift.ListServicesQuery;
+import io.tagbahn.thrift.ListServicesResult;
+import io.tagbahn.thrift.ServiceInfo;
+import java.util.Optional;
+import java.util.OptionalInt;
+import org.jspecify.annotations.Nullable;
+
+/** Maps the listings of services and instances to and from their Thrift types. */
+public final class WireInventory {
+
+    private WireInventory() {}
+
+    public static ListServicesQuery toWire(ServicesQuery query) {
+        ListServicesQuery wire =
+                new ListServicesQuery().setSearch(query.search()).setSort(query.sort());
+        query.limit().ifPresent(wire::setLimit);
+        query.cursor().ifPresent(wire::setCursor);
+        return wire;
+    }
+
+    public static ServicesQuery fromWire(ListServicesQuery wire) {
+        return new ServicesQuery(
+                wire.isSetSearch() ? wire.getSearch() : ServicesQuery.ALL.search(),
+                wire.isSetSort() ? wire.getSort() : ServicesQuery.ALL.sort(),
+                wire.isSetLimit() ? OptionalInt.of(wire.getLimit()) : OptionalInt.empty(),
+                Optional.ofNullable(wire.getCursor()));
+    }
+
+    public static ListServicesResult toWire(ServicesPage page) {
+        return new ListServicesResult(
+                        page.services().stream().map(WireInventory::toWire).toList(),
+                        page.total(),
+                        toWire(page.counts()))
+                .setNextCursor(page.nextCursor().orElse(null))
+                .setDegraded(page.degraded())
+                .setDegradedReason(WireDiscovery.toWire(page.degradedReason()));
+    }
+
+    public static ServicesPage fromWire(ListServicesResult wire) {
+        return new ServicesPage(
+                wire.getServices().stream().map(WireInventory::fromWire).toList(),
+                wire.getTotal(),
+                fromWire(wire.getCounts()),
+                Optional.ofNullable(wire.getNextCursor()),
+                WireDiscovery.fromWire(wire.isDegraded(), wire.getDegradedReason()));
+    }
+
+    public static ServiceInfo toWire(ServiceSummary service) {
+        return new ServiceInfo(service.name(), toWire(service.counts()));
+    }
+
+    public static ServiceSummary fromWire(ServiceInfo wire) {
+        return new ServiceSummary(wire.getName(), fromWire(wire.getCounts()));
+    }
+
+    private static HealthCounts toWire(InstanceCounts counts) {
+        return new HealthCounts(counts.up(), counts.failing(), counts.draining(), counts.outOfService());
+    }
+
+    private static InstanceCounts fromWire(HealthCounts wire) {
+        return new InstanceCounts(wire.getUp(), wire.getFailing(), wire.getDraining(), wire.getOutOfService());
+    }
+
+    public static InstanceSelection toWire(InstanceSelector selector) {
+        InstanceSelection wire = new InstanceSelection().setFailingOnly(selector.failingOnly());
+        selector.service().map(ServiceName::value).ifPresent(wire::setServiceName);
+        selector.status().map(WireInstance::toWire).ifPresent(wire::setStatus);
+        return wire;
+    }
+
+    public static InstanceSelector fromWire(@Nullable InstanceSelection wire) {
+        if (wire == null) {
+            return InstanceSelector.ALL;
+        }
+        return new InstanceSelector(
+                Optional.ofNullable(wire.getServiceName()).map(ServiceName::new),
+                Optional.ofNullable(wire.getStatus()).map(WireInstance::fromWire),
+                wire.isFailingOnly());
+    }
+
+    public static ListInstancesResult toWire(InstancesPage page) {
+        return new ListInstancesResult(
+                        page.instances().stream().map(WireInventory::toWire).toList())
+                .setNextCursor(page.nextCursor().orElse(null))
+                .setDegraded(page.degraded())
+                .setDegradedReason(WireDiscovery.toWire(page.degradedReason()));
+    }
+
+    public static InstancesPage fromWire(ListInstancesResult wire) {
+        return new InstancesPage(
+                wire.getInstances().stream().map(WireInventory::fromWire).toList(),
+                Optional.ofNullable(wire.getNextCursor()),
+                WireDiscovery.fromWire(wire.isDegraded(), wire.getDegradedReason()));
+    }
+
+    private static InstanceInfo toWire(ListedInstance listed) {
+        return new InstanceInfo(WireInstance.toWire(listed.instance()), listed.tags(), listed.failing())
+                .setReason(listed.reason().orElse(null));
+    }
+
+    private static ListedInstance fromWire(InstanceInfo wire) {
+        return new ListedInstance(
+                WireInstance.fromWire(wire.getInstance()),
+                wire.getTags(),
+                wire.isFailing(),
+                Optional.ofNullable(wire.getReason()));
+    }
+}
