@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.bench.chaos;
 
+import io.tagbahn.bench.harness.Ports;
 import io.tagbahn.client.LeaseConfig;
 import io.tagbahn.client.Registration;
 import io.tagbahn.client.RegistryClient;

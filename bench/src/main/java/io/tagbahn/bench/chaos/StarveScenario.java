@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.bench.chaos;
 
+import io.tagbahn.bench.harness.Ports;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

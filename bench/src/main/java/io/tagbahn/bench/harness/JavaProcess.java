@@ -76,15 +76,19 @@ public final class JavaProcess implements AutoCloseable {
     public static JavaProcess start(
             List<String> jvmArguments, Class<?> main, List<String> arguments, ProcessBuilder.Redirect log)
             throws IOException {
+        ProcessBuilder builder = new ProcessBuilder(command(jvmArguments, main, arguments)).redirectError(log);
+        builder.environment().putIfAbsent("MALLOC_ARENA_MAX", "2"); // as the launcher does
+        builder.environment().putIfAbsent("MALLOC_MMAP_THRESHOLD_", "1048576");
+        return new JavaProcess(main.getSimpleName(), builder.start());
+    }
+
+    static List<String> command(List<String> jvmArguments, Class<?> main, List<String> arguments) {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.addAll(JvmDefaults.notSetIn(System.getenv(), jvmArguments));
         command.addAll(List.of("-cp", System.getProperty("java.class.path"), main.getName()));
         command.addAll(arguments);
-        ProcessBuilder builder = new ProcessBuilder(command).redirectError(log);
-        builder.environment().putIfAbsent("MALLOC_ARENA_MAX", "2"); // as the launcher does
-        builder.environment().putIfAbsent("MALLOC_MMAP_THRESHOLD_", "1048576");
-        return new JavaProcess(main.getSimpleName(), builder.start());
+        return command;
     }
 
     public long pid() {

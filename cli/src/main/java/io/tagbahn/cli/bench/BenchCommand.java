@@ -22,6 +22,7 @@ public final class BenchCommand {
         return new CommandLine(this)
                 .addSubcommand(new BenchThesisCommand(environment))
                 .addSubcommand(new BenchLoadCommand(environment))
+                .addSubcommand(new BenchPeersCommand(environment))
                 .addSubcommand(new BenchScaleCommand(environment))
                 .addSubcommand(new BenchOverloadCommand(environment))
                 .addSubcommand(new BenchChaosCommand(environment))

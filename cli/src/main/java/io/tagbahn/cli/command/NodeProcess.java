@@ -81,7 +81,7 @@ public final class NodeProcess {
     }
 
     /** Finds this distribution's launcher. It execs the JVM, so its pid is the node's pid. */
-    private static Path script() {
+    public static Path script() {
         try {
             Path library = Path.of(NodeProcess.class
                     .getProtectionDomain()

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.tagbahn.bench.chaos;
+package io.tagbahn.bench.harness;
 
 import java.io.IOException;
 import java.net.DatagramSocket;
@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 
 /** Finds free pairs of consecutive loopback ports. */
-final class Ports {
+public final class Ports {
 
     /** Below the ephemeral range, where an outgoing connection could take a restarting node's port. */
     private static final int FIRST = 12_000;
@@ -21,7 +21,7 @@ final class Ports {
     private Ports() {}
 
     /** Returns the lower port of each pair. The ports are not reserved. */
-    static List<Integer> free(int nodes) {
+    public static List<Integer> free(int nodes) {
         List<Integer> found = new ArrayList<>();
         int port = FIRST + 2 * ThreadLocalRandom.current().nextInt((LAST - FIRST) / 2);
         for (int tried = FIRST; tried < LAST && found.size() < nodes; tried += 2, port += 2) {
@@ -33,7 +33,8 @@ final class Ports {
             }
         }
         if (found.size() < nodes) {
-            throw new ScenarioFailure("cannot find " + nodes + " free port pairs between " + FIRST + " and " + LAST);
+            throw new IllegalStateException(
+                    "cannot find " + nodes + " free port pairs between " + FIRST + " and " + LAST);
         }
         return found;
     }

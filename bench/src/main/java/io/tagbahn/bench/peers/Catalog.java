@@ -1,0 +1,70 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.bench.peers;
+
+import io.tagbahn.bench.harness.ChildProcesses;
+import io.tagbahn.bench.harness.HttpConnection;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+
+/** The registrations that every registry holds: services of three instances, with names of equal length. */
+record Catalog(int services) {
+
+    static final int INSTANCES = 3;
+
+    /** The instances of a service have the hosts 127.0.0.1, 127.0.0.2 and so on, and ports from this one. */
+    static final int FIRST_PORT = 8080;
+
+    private static final int CONNECTIONS = 16;
+
+    String service(int number) {
+        return "svc-%06d".formatted(number % services);
+    }
+
+    List<String> names() {
+        return IntStream.range(0, services).mapToObj(this::service).toList();
+    }
+
+    /** Registers everything, and checks the lookup of every service. */
+    void load(Registry registry, ChildProcesses children) throws IOException, InterruptedException {
+        List<Integer> ports = registry.httpPorts();
+        for (int instance = 0; instance < INSTANCES; instance++) {
+            List<HttpConnection.Request> registrations = new ArrayList<>();
+            for (String service : names()) {
+                registrations.add(registry.api().register(service, service + "-" + instance, instance));
+            }
+            sendAll(ports, registrations, registry.api().registered());
+        }
+        List<HttpConnection.Request> lookups =
+                names().stream().map(registry.api()::lookup).toList();
+        children.await(registry.name() + " to return all instances", registry.processes(), () -> {
+            sendAll(ports, lookups, registry.api().found());
+            return true;
+        });
+    }
+
+    /** Sends in concurrent batches, so that a registry can commit several writes with one fsync. */
+    private static void sendAll(List<Integer> ports, List<HttpConnection.Request> requests, List<String> expected)
+            throws IOException {
+        List<HttpConnection> connections = new ArrayList<>();
+        try {
+            for (int i = 0; i < CONNECTIONS; i++) {
+                connections.add(new HttpConnection(ports.get(i % ports.size())));
+            }
+            for (int first = 0; first < requests.size(); first += CONNECTIONS) {
+                int count = Math.min(CONNECTIONS, requests.size() - first);
+                for (int i = 0; i < count; i++) {
+                    connections.get(i).send(requests.get(first + i));
+                }
+                for (int i = 0; i < count; i++) {
+                    connections.get(i).receive().require(expected);
+                }
+            }
+        } finally {
+            for (HttpConnection connection : connections) {
+                connection.close();
+            }
+        }
+    }
+}

@@ -1,0 +1,26 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.bench.peers;
+
+import java.util.Locale;
+
+/** A measurement of the comparison with other registries, in the order in which they run. */
+public enum PeerRow {
+    /** DNS lookups per second. */
+    DNS,
+    /** HTTP lookups per second. */
+    HTTP,
+    /** Resident memory per node: empty, and after each turn of {@link #HTTP}, which it implies. */
+    MEMORY,
+    /** HTTP lookups per second through Consul's API. */
+    CONSUL_API,
+    /** Time from sending a registration until a watcher has the change. */
+    WATCH,
+    /** Registrations of new instances per second. */
+    REGISTER;
+
+    /** The name used in reports and on the command line. */
+    @Override
+    public String toString() {
+        return name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+}

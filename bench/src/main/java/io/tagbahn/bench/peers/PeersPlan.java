@@ -1,0 +1,27 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.bench.peers;
+
+import io.tagbahn.bench.harness.Program;
+import io.tagbahn.bench.paired.PairedRounds;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * Parameters of the comparison with other registries.
+ *
+ * @param peers Consul, etcd or both; one that is not installed is left out with a note
+ * @param nodes the cluster sizes, measured in turn
+ * @param services each has three instances
+ * @param connections concurrent HTTP requests
+ * @param launchers the {@code tagbahn} script of each build by name, starting with this build
+ */
+public record PeersPlan(
+        List<Program> peers,
+        Set<PeerRow> rows,
+        List<Integer> nodes,
+        int services,
+        int connections,
+        PairedRounds rounds,
+        Map<String, Path> launchers) {}

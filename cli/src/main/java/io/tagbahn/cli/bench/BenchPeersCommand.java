@@ -1,0 +1,120 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.cli.bench;
+
+import io.tagbahn.bench.harness.Program;
+import io.tagbahn.bench.paired.ComparisonReport;
+import io.tagbahn.bench.paired.PairedRounds;
+import io.tagbahn.bench.peers.PeerRow;
+import io.tagbahn.bench.peers.PeersBench;
+import io.tagbahn.bench.peers.PeersPlan;
+import io.tagbahn.cli.command.NodeProcess;
+import io.tagbahn.cli.console.Environment;
+import io.tagbahn.cli.console.ExitCode;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** {@code tagbahn bench peers}. */
+@Command(
+        name = "peers",
+        description = {
+            "Compare Tagbahn with Consul and etcd.",
+            "",
+            "Measures lookups, watches, registrations and memory in paired rounds, against the peers that are on "
+                    + "the PATH. Uses wrk, dnsperf and HAProxy."
+        },
+        footer = {
+            "",
+            "A round lasts 1s and the warm-up 6s by default. The memory row includes the http row.",
+            "",
+            "Examples:",
+            "  tagbahn bench peers --out results",
+            "  tagbahn bench peers --row http,dns --nodes 1 --peer consul --build /opt/tagbahn-1.0"
+        })
+final class BenchPeersCommand implements Callable<Integer> {
+
+    private static final PairedRounds FULL = new PairedRounds(5, Duration.ofSeconds(1), Duration.ofSeconds(6));
+
+    private final Environment environment;
+
+    @Option(
+            names = "--row",
+            paramLabel = "ROW",
+            split = ",",
+            description = "Measure these rows (comma-separated): dns, http, memory, consul-api, watch, register. "
+                    + "Default: all.")
+    private List<String> rows = List.of();
+
+    @Option(
+            names = "--peer",
+            paramLabel = "NAME",
+            split = ",",
+            description = "Compare with these peers (comma-separated): consul, etcd; or none. Default: both.")
+    private List<String> peers = List.of();
+
+    @Option(
+            names = "--nodes",
+            paramLabel = "N",
+            split = ",",
+            description = "Use these cluster sizes (comma-separated). Default: 1,3, or 1 with --quick.")
+    private @Nullable List<Integer> nodes;
+
+    @Option(
+            names = "--services",
+            paramLabel = "N",
+            description = "Register this many services of three instances. Default: 1000.")
+    private int services = 1_000;
+
+    @Option(
+            names = "--build",
+            paramLabel = "DIR",
+            description = "Also measure this unpacked distribution, under the name 'other'.")
+    private @Nullable Path build;
+
+    @Mixin
+    private RoundOptions rounds = new RoundOptions();
+
+    @Mixin
+    private ResultFiles resultFiles = new ResultFiles();
+
+    BenchPeersCommand(Environment environment) {
+        this.environment = environment;
+    }
+
+    @Override
+    public Integer call() {
+        List<Integer> sizes = nodes != null ? nodes : rounds.isQuick() ? List.of(1) : List.of(1, 3);
+        sizes.forEach(size -> RoundOptions.requireBetween("--nodes", size, 1, 7));
+        PeersPlan plan = new PeersPlan(
+                peers.equals(List.of("none"))
+                        ? List.of()
+                        : Choices.select("--peer", peers, List.of(Program.CONSUL, Program.ETCD)),
+                Set.copyOf(Choices.select("--row", rows, List.of(PeerRow.values()))),
+                sizes.stream().distinct().toList(),
+                RoundOptions.requireBetween("--services", services, 10, 10_000),
+                rounds.connections(),
+                rounds.rounds(FULL),
+                launchers());
+        ComparisonReport report =
+                ProcessBenchmark.execute(environment, (children, progress) -> PeersBench.run(plan, children, progress));
+        resultFiles.publish("peers", ComparisonJson.document(report), report, environment);
+        return ExitCode.DONE;
+    }
+
+    private Map<String, Path> launchers() {
+        Optional<Path> other = Optional.ofNullable(build).map(NodeProcess::script);
+        Map<String, Path> launchers = new LinkedHashMap<>();
+        launchers.put("tagbahn", NodeProcess.script());
+        other.ifPresent(launcher -> launchers.put("other", launcher));
+        return launchers;
+    }
+}

@@ -1,0 +1,33 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.cli.bench;
+
+import io.tagbahn.bench.harness.ChildProcesses;
+import io.tagbahn.bench.harness.Progress;
+import io.tagbahn.cli.console.Environment;
+import io.tagbahn.cli.console.Folders;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+
+/** A benchmark that starts its programs through {@link ChildProcesses}. */
+interface ProcessBenchmark<T> {
+
+    T run(ChildProcesses children, Progress progress) throws IOException, InterruptedException;
+
+    /** Runs a benchmark in a temporary directory. Its processes and files are removed afterwards, also on a signal. */
+    static <T> T execute(Environment environment, ProcessBenchmark<T> benchmark) {
+        environment.stop().enableGracefulStop();
+        Path folder = Folders.temporary();
+        try (ChildProcesses children = new ChildProcesses(folder, environment.stop()::check)) {
+            return benchmark.run(children, new ProgressLine(environment)::at);
+        } catch (IOException e) {
+            environment.stop().check(); // Ctrl-C reaches the child processes too
+            throw new UncheckedIOException(e.getMessage(), e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IllegalStateException("interrupted", e);
+        } finally {
+            Folders.remove(folder);
+        }
+    }
+}
