@@ -4,7 +4,7 @@ package io.tagbahn.model;
 import java.util.Optional;
 
 /** The pattern of a semantic query: a concept, or a statement with optional wildcards. */
-public sealed interface TagPattern permits TagPattern.Concept, TagPattern.Shape {
+public sealed interface TagPattern permits TagPattern.Concept, TagPattern.Name, TagPattern.Shape {
 
     /** Matches tags that advertise a concept: the IRI itself, or a statement {@code S a C}. */
     record Concept(Iri concept) implements TagPattern {
@@ -12,6 +12,22 @@ public sealed interface TagPattern permits TagPattern.Concept, TagPattern.Shape 
         @Override
         public String spelling() {
             return concept.spelling();
+        }
+    }
+
+    /** A concept given by its short name, such as {@code payment}. The ontologies in force resolve it for each query. */
+    record Name(String name) implements TagPattern {
+
+        /** @throws InvalidArgument with field {@code pattern} if the text is an IRI, a statement or not one word */
+        public Name {
+            if (!TagText.isShortName(name)) {
+                throw new InvalidArgument("pattern", "a short name must be one word of at most 255 characters");
+            }
+        }
+
+        @Override
+        public String spelling() {
+            return name;
         }
     }
 
@@ -35,7 +51,7 @@ public sealed interface TagPattern permits TagPattern.Concept, TagPattern.Shape 
         }
     }
 
-    /** Returns the canonical form. {@link #parse} turns it into an equal pattern. */
+    /** Returns the canonical form. {@link #parseQuery} turns it into an equal pattern. */
     String spelling();
 
     /**
@@ -46,5 +62,14 @@ public sealed interface TagPattern permits TagPattern.Concept, TagPattern.Shape 
      */
     static TagPattern parse(String text) {
         return TagText.pattern(text);
+    }
+
+    /**
+     * Like {@link #parse}, but also accepts the short name of a concept.
+     *
+     * @throws InvalidArgument with field {@code pattern} if the text is not a valid pattern
+     */
+    static TagPattern parseQuery(String text) {
+        return TagText.isShortName(text) ? new Name(text) : parse(text);
     }
 }

@@ -2,12 +2,19 @@
 package io.tagbahn.model;
 
 import java.util.Optional;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Parses tags and patterns. */
 final class TagText {
 
+    private static final Pattern SHORT_NAME = Pattern.compile("(?!_:)[^\\p{C}\\p{Z}<>\"{}|\\\\^`*]{1,255}");
+
     private TagText() {}
+
+    static boolean isShortName(String text) {
+        return Iri.schemeEnd(text) < 0 && SHORT_NAME.matcher(text).matches();
+    }
 
     /**
      * @param before the previous statement in a list, whose subject and predicate are often repeated and can be reused

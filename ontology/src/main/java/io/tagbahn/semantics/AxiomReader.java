@@ -72,21 +72,14 @@ final class AxiomReader {
     private boolean isForeign(Axiom axiom) {
         boolean subjectIsOwn = axiom.narrows(axiom.subject()) && isOwn(axiom.subject());
         boolean objectIsOwn = axiom.narrows(axiom.object()) && isOwn(axiom.object());
-        return !subjectIsOwn && !objectIsOwn;
+        // Plain names belong to no document, so each may place them under its own concepts.
+        boolean placesName =
+                PlainNames.isTerm(axiom.subject()) && !axiom.narrows(axiom.object()) && isOwn(axiom.object());
+        return !subjectIsOwn && !objectIsOwn && !placesName;
     }
 
     boolean isOwn(String name) {
-        if (Axiom.isBlank(name)) {
-            return true;
-        }
-        String base = ontology.iri().value();
-        if (base.endsWith("#")) {
-            base = base.substring(0, base.length() - 1);
-        }
-        if (!name.startsWith(base)) {
-            return false;
-        }
-        return name.length() == base.length() || base.endsWith("/") || "#/".indexOf(name.charAt(base.length())) >= 0;
+        return Axiom.isBlank(name) || ontology.owns(name);
     }
 
     /** @param definedElsewhere whether another document describes a term */

@@ -2,6 +2,7 @@
 package io.tagbahn.semantics;
 
 import io.tagbahn.model.InvalidArgument;
+import io.tagbahn.text.BadTextFile;
 
 /**
  * A document error. It has its own type so that it passes through parsers, which catch the exceptions that they know.
@@ -40,6 +41,12 @@ final class BadDocument extends RuntimeException {
             }
         }
         return at(line, column, reason);
+    }
+
+    /** Converts an error in a file whose name has no colon. */
+    static BadDocument of(BadTextFile error) {
+        int colon = error.location().indexOf(':');
+        return at(colon < 0 ? 0 : Long.parseLong(error.location().substring(colon + 1)), 0, error.reason());
     }
 
     static BadDocument anywhere(String reason) {

@@ -53,6 +53,9 @@ public final class Closure {
     private final boolean hasSwaps;
     private final BitSet namedSwapped;
     private final TermSuggester suggester;
+    private final PlainNames plainNames;
+    private final Segment plainNameTerms;
+    private final Concepts concepts;
     private final Map<String, Set<String>> domains = new HashMap<>();
     private final Map<String, Set<String>> ranges = new HashMap<>();
 
@@ -105,7 +108,25 @@ public final class Closure {
         this.terms = new Hierarchy(edges.broader(), edges.types());
         this.predicates = terms.withTypes(edges.noTypes());
         this.namedSwapped = hasSwaps ? predicates.classesUnder(this::isNamedSwapped) : new BitSet();
-        this.suggester = new TermSuggester(mentioned);
+        this.suggester = new TermSuggester(
+                mentioned.stream().filter(term -> !PlainNames.isTerm(term)).toList());
+        this.plainNames = new PlainNames(names);
+        this.plainNameTerms = new Segment(this, plainNames.sortedTerms());
+        this.concepts = new Concepts(this, ordered);
+    }
+
+    /** Returns the concepts, with their short names and prefixes. */
+    public Concepts concepts() {
+        return concepts;
+    }
+
+    /** Returns the service names and plain tags that the ontologies mention. */
+    public PlainNames plainNames() {
+        return plainNames;
+    }
+
+    Segment plainNameTerms() {
+        return plainNameTerms;
     }
 
     /** Suggests the known term that an unknown one is probably a misspelling of. */
@@ -335,6 +356,7 @@ public final class Closure {
     /** Returns all query terms that any term of the tag matches, in any position, in N-Triples syntax. */
     public Set<String> termsAnswered(Tag tag) {
         Set<String> found = new HashSet<>();
+        plainNames.terms(tag.spelling()).forEach(term -> found.addAll(matchedBy(term)));
         if (tag instanceof Iri iri) {
             found.addAll(matchedBy(iri));
             matchedByPredicate(iri).forEach(term -> found.add(term.replace(EXCHANGED, "")));

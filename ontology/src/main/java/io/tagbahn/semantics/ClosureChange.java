@@ -35,6 +35,9 @@ public record ClosureChange(int tagsGaining, int tagsLosing, List<String> exampl
         List<String> examples = new ArrayList<>();
         for (Tag tag : tags) {
             List<Difference> differences = new ArrayList<>();
+            Stream.of(before, after)
+                    .flatMap(closure -> closure.plainNames().terms(tag.spelling()).stream())
+                    .forEach(term -> differences.add(Difference.ofTerm(before, after, term)));
             if (tag instanceof Iri iri) {
                 differences.add(terms.computeIfAbsent(iri, term -> Difference.ofTerm(before, after, term)));
             } else if (tag instanceof Statement statement) {

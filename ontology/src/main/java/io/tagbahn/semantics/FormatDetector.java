@@ -28,10 +28,17 @@ final class FormatDetector {
 
     private static final Pattern TURTLE = Pattern.compile("(?i)[@<\\[({]|(prefix|base|graph|version)\\b|[\\w.-]*+:");
 
+    private static final Pattern RDF_START = Pattern.compile("(?i)[@<]|(prefix|base)\\s++[\\w.-]*+:?+\\s*+<");
+
     private static final String NODE = "(?:<[^<>\\n]*+>|_:[\\w-]++)[ \\t]*+";
     private static final String LITERAL = "\"(?:[^\"\\\\\\n]++|\\\\.)*+\"(?:@[\\w-]++|\\^\\^<[^<>\\n]*+>)?+[ \\t]*+";
     private static final Pattern QUAD =
             Pattern.compile("(?m)^[ \\t]*+" + NODE + NODE + "(?:" + NODE + "|" + LITERAL + ")" + NODE + "\\.");
+
+    /** A document marker, or a key. No RDF syntax can start with one, because its prefix would be undeclared. */
+    private static final Pattern YAML = Pattern.compile("---|%YAML|[\"']?+[\\w-]++[\"']?+[ \\t]*+:(\\s|$)");
+
+    private static final Pattern CONCEPTS_KEY = Pattern.compile("(?im)^[ \\t]*+[\"']?+concepts[\"']?+[ \\t]*+:");
 
     private final String text;
     private final int start;
@@ -48,6 +55,18 @@ final class FormatDetector {
      */
     static Optional<SourceFormat> detect(String text) {
         return new FormatDetector(text).format();
+    }
+
+    /** Returns whether the text is a taxonomy in YAML, and not OBO or Manchester Syntax, which start alike. */
+    static boolean isTaxonomy(String text) {
+        return new FormatDetector(text).startsWith(YAML)
+                && CONCEPTS_KEY.matcher(text).find();
+    }
+
+    /** Returns whether the text starts as only RDF does, whatever its name or media type says. */
+    static boolean isPlainlyRdf(String text) {
+        FormatDetector detector = new FormatDetector(text);
+        return detector.startsWith(RDF_START) || (detector.startsWith(JSON) && text.contains("\"@context\""));
     }
 
     /** Returns the error for JSON that has no JSON-LD meaning. */

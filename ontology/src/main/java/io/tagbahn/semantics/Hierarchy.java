@@ -100,6 +100,15 @@ final class Hierarchy {
         return classOf[node];
     }
 
+    /** Returns the edges from each class to the classes directly above it. */
+    IntGraph broaderClasses() {
+        return broaderClasses;
+    }
+
+    IntGraph narrowerClasses() {
+        return narrowerClasses;
+    }
+
     /** Returns the classes broader than a class. */
     ReachableClasses broader(int of) {
         ReachableClasses known = broaderReaches.get(of);

@@ -29,6 +29,20 @@ public record MatchQuery(TagPattern pattern, MatchMode mode, boolean subjects, b
         return new MatchQuery(pattern, MatchMode.SPECIALISE, false, false, LIMIT_DEFAULT);
     }
 
+    /**
+     * Returns the {@linkplain #of default query} for a concept, given by IRI, {@code prefix:name} or short name, or for a
+     * statement whose terms may be {@code *}.
+     *
+     * @throws InvalidArgument with field {@code pattern} if the text is malformed
+     */
+    public static MatchQuery parse(String pattern) {
+        return of(TagPattern.parseQuery(pattern));
+    }
+
+    public MatchQuery withPattern(TagPattern other) {
+        return new MatchQuery(other, mode, subjects, explain, limit);
+    }
+
     public MatchQuery inMode(MatchMode other) {
         return new MatchQuery(pattern, other, subjects, explain, limit);
     }

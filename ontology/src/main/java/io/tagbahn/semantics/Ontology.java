@@ -5,6 +5,7 @@ import io.tagbahn.model.Iri;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -46,6 +47,7 @@ public final class Ontology {
     private final @Nullable Graph graph;
     private final int triples;
     private final StatedAxioms stated;
+    private final ConceptNotes notes;
     private final Set<String> informalNamespaces;
     private final int concepts;
     private final int properties;
@@ -53,12 +55,13 @@ public final class Ontology {
     private final List<String> names;
     private final List<String> warnings;
 
-    Ontology(Iri iri, String contentHash, Graph graph, List<String> parserWarnings) {
+    Ontology(Iri iri, String contentHash, Graph graph, Map<String, String> prefixes, List<String> parserWarnings) {
         this.iri = iri;
         this.contentHash = contentHash;
         this.graph = graph;
         this.triples = graph.size();
         this.stated = StatedAxioms.of(graph);
+        this.notes = ConceptNotes.of(graph, prefixes, usedConcepts(graph));
         this.informalNamespaces =
                 CONCEPT_TYPES.stream().anyMatch(type -> !named(graph, type).isEmpty())
                         ? Set.of()
@@ -89,7 +92,19 @@ public final class Ontology {
                 .filter(term -> (stated.subjects().contains(term) || introduces(term)) && !Vocabulary.isReserved(term))
                 .filter(term -> !source.contains(Vocabulary.node(term), RDF.type.asNode(), Node.ANY))
                 .forEach(terms::add);
+        terms.removeIf(PlainNames::isTerm);
         return terms.size();
+    }
+
+    private Set<String> usedConcepts(Graph source) {
+        Stream<String> declared = CONCEPT_TYPES.stream().flatMap(type -> named(source, type).stream());
+        Stream<String> used = stated.axioms().stream()
+                .flatMap(axiom -> CONCEPT_AXIOMS.contains(axiom.kind())
+                        ? Stream.of(axiom.subject(), axiom.object())
+                        : Stream.of(axiom.object()).filter(object -> PlainNames.isTerm(axiom.subject())));
+        return Stream.concat(used, declared)
+                .filter(term -> !Axiom.isBlank(term) && !Vocabulary.isReserved(term) && !PlainNames.isTerm(term))
+                .collect(Collectors.toUnmodifiableSet());
     }
 
     private Ontology(Ontology of) {
@@ -98,6 +113,7 @@ public final class Ontology {
         this.graph = null;
         this.triples = of.triples;
         this.stated = of.stated;
+        this.notes = of.notes;
         this.informalNamespaces = of.informalNamespaces;
         this.concepts = of.concepts;
         this.properties = of.properties;
@@ -153,6 +169,22 @@ public final class Ontology {
     /** A document that declares no class introduces the terms of its own namespaces just by using them. */
     boolean introduces(String term) {
         return informalNamespaces.contains(Vocabulary.namespace(term));
+    }
+
+    /** Returns whether a term is in the namespace of the document's IRI. */
+    boolean owns(String term) {
+        String base = iri.value();
+        if (base.endsWith("#")) {
+            base = base.substring(0, base.length() - 1);
+        }
+        if (!term.startsWith(base)) {
+            return false;
+        }
+        return term.length() == base.length() || base.endsWith("/") || "#/".indexOf(term.charAt(base.length())) >= 0;
+    }
+
+    ConceptNotes notes() {
+        return notes;
     }
 
     StatedAxioms stated() {

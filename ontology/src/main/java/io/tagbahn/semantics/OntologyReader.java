@@ -5,8 +5,10 @@ import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Iri;
 import io.tagbahn.text.BadTextFile;
 import io.tagbahn.text.TextFile;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.function.BiFunction;
 
 /**
  * Reads ontology files as people save them: in any {@link SourceFormat}, which it recognises from the content, in any
@@ -16,15 +18,22 @@ import java.util.Optional;
  * Ontology shop = new OntologyReader().read(Path.of("shop.ttl")).ontology();
  * }</pre>
  *
+ * <p>A taxonomy in YAML is compiled to Turtle. This needs SnakeYAML on the class path.
+ *
  * <p>Named graphs are merged. A malformed term is an error in an axiom, and a warning in any other triple. Truncated
  * documents and documents without triples are rejected. Nothing that a document refers to is fetched or opened.
  */
 public final class OntologyReader {
 
+    /** The media type of a taxonomy. */
+    public static final String YAML = "application/yaml";
+
     private final OntologyLimits limits;
     private final Optional<Iri> iri;
     private final Optional<SourceFormat> expected;
     private final Optional<SourceFormat> forced;
+    private final boolean expectsYaml;
+    private final Optional<Closure> loaded;
 
     /** @throws IllegalStateException if Jena is not on the class path */
     public OntologyReader() {
@@ -33,31 +42,53 @@ public final class OntologyReader {
 
     /** @throws IllegalStateException if Jena is not on the class path */
     public OntologyReader(OntologyLimits limits) {
-        this(limits, Optional.empty(), Optional.empty(), Optional.empty());
+        this(limits, Optional.empty(), Optional.empty(), Optional.empty(), false, Optional.empty());
         Jena.require();
     }
 
     private OntologyReader(
-            OntologyLimits limits, Optional<Iri> iri, Optional<SourceFormat> expected, Optional<SourceFormat> forced) {
+            OntologyLimits limits,
+            Optional<Iri> iri,
+            Optional<SourceFormat> expected,
+            Optional<SourceFormat> forced,
+            boolean expectsYaml,
+            Optional<Closure> loaded) {
         this.limits = limits;
         this.iri = iri;
         this.expected = expected;
         this.forced = forced;
+        this.expectsYaml = expectsYaml;
+        this.loaded = loaded;
     }
 
     /** Sets the ontology's IRI, which is also the base of relative IRIs. By default, it is taken from the document. */
     public OntologyReader withIri(Iri newIri) {
-        return new OntologyReader(limits, Optional.of(newIri), expected, forced);
+        return new OntologyReader(limits, Optional.of(newIri), expected, forced, expectsYaml, loaded);
     }
 
     /** Sets the format to try if the content shows none, or cannot be read in the one that it shows. */
     public OntologyReader expecting(SourceFormat format) {
-        return new OntologyReader(limits, iri, Optional.of(format), forced);
+        return new OntologyReader(limits, iri, Optional.of(format), forced, expectsYaml, loaded);
+    }
+
+    /**
+     * Sets the format to expect from a media type, which may also be {@link #YAML} or unspecific.
+     *
+     * @throws InvalidArgument with field {@code mediaType} if no ontology has this type
+     */
+    public OntologyReader expectingMediaType(String mediaType) {
+        return new OntologyReader(
+                limits, iri, SourceFormat.ofMediaType(mediaType), forced, SourceFormat.isYaml(mediaType), loaded);
+    }
+
+    /** Lets a taxonomy use the prefixes that the ontologies of a closure declare. */
+    public OntologyReader withPrefixesOf(Closure closure) {
+        return new OntologyReader(limits, iri, expected, forced, expectsYaml, Optional.of(closure));
     }
 
     /** Sets the format, and turns its detection off. */
     public OntologyReader withFormat(SourceFormat format) {
-        return new OntologyReader(limits, iri, expected, Optional.of(format));
+        return new OntologyReader(limits, iri, expected, Optional.of(format), expectsYaml, loaded);
     }
 
     /**
@@ -66,17 +97,46 @@ public final class OntologyReader {
      * @throws InvalidArgument as {@link #read(byte[])} does, but with the file's name instead of {@code document}
      */
     public StorableOntology read(Path file) {
+        return onFile(file, OntologyReader::read);
+    }
+
+    /**
+     * Returns the IRI of the taxonomy in a file, or empty if the file is not YAML. The concepts are not checked, because
+     * they may use prefixes that only a registry knows.
+     *
+     * @throws InvalidArgument as {@link #read(Path)} does
+     */
+    public Optional<Iri> taxonomyIri(Path file) {
+        return onFile(file, (reader, bytes) -> {
+            try {
+                String text = SavedBytes.text(SavedBytes.uncompressed(bytes, limits.bytesMax()));
+                return reader.isTaxonomy(text)
+                        ? Optional.of(iri.orElse(reader.taxonomy(text).iri()))
+                        : Optional.empty();
+            } catch (BadDocument e) {
+                throw e.asInvalidArgument();
+            } catch (BadTextFile e) {
+                throw BadDocument.of(e).asInvalidArgument();
+            }
+        });
+    }
+
+    private <T> T onFile(Path file, BiFunction<OntologyReader, byte[], T> action) {
         byte[] bytes;
         try {
             bytes = TextFile.readBytes(file, limits.bytesMax());
         } catch (BadTextFile e) {
             throw new InvalidArgument(file.toString(), e.reason());
         }
+        OntologyReader reader = new OntologyReader(
+                limits,
+                iri,
+                expected.or(() -> SourceFormat.ofFileName(file.toString())),
+                forced,
+                expectsYaml || file.toString().matches("(?is).*\\.ya?ml(\\.gz)?"),
+                loaded);
         try {
-            return expected.or(() -> SourceFormat.ofFileName(file.toString()))
-                    .map(this::expecting)
-                    .orElse(this)
-                    .read(bytes);
+            return action.apply(reader, bytes);
         } catch (InvalidArgument e) {
             throw e.field().equals("iri") ? e : e.at(file.toString());
         }
@@ -96,11 +156,31 @@ public final class OntologyReader {
             if (text.isBlank()) {
                 throw BadDocument.anywhere("is empty");
             }
+            if (isTaxonomy(text)) {
+                return compile(taxonomy(text));
+            }
             return ParserStack.run(
                     limits, () -> forced.isPresent() ? read(bytes, text, forced.get()) : detectAndRead(bytes, text));
         } catch (BadDocument e) {
             throw e.asInvalidArgument();
+        } catch (BadTextFile e) {
+            throw BadDocument.of(e).asInvalidArgument();
         }
+    }
+
+    private boolean isTaxonomy(String text) {
+        return forced.isEmpty() && (expectsYaml ? !FormatDetector.isPlainlyRdf(text) : FormatDetector.isTaxonomy(text));
+    }
+
+    private Taxonomy taxonomy(String text) throws BadTextFile {
+        return new Taxonomy(TextFile.decode("document", text.getBytes(StandardCharsets.UTF_8)), iri);
+    }
+
+    private StorableOntology compile(Taxonomy taxonomy) throws BadTextFile {
+        byte[] turtle = taxonomy.compile(loaded.orElseGet(Closure::empty), limits.bytesMax())
+                .getBytes(StandardCharsets.UTF_8);
+        Ontology ontology = new OntologyParser(limits).parse(iri.orElse(taxonomy.iri()), RdfFormat.TURTLE, turtle);
+        return new StorableOntology(ontology, RdfFormat.TURTLE, turtle, false);
     }
 
     private StorableOntology detectAndRead(byte[] bytes, String text) {

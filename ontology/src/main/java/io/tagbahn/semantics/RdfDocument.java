@@ -136,7 +136,7 @@ final class RdfDocument {
         List<String> all = new ArrayList<>(otherWarnings);
         all.addAll(warnings.list());
         all.addAll(VocabularyLint.of(graph));
-        return new Ontology(iri, OntologyParser.sha256(document), graph, all);
+        return new Ontology(iri, OntologyParser.sha256(document), graph, prefixes, all);
     }
 
     private RdfDocument parse(Iri base, String source) {

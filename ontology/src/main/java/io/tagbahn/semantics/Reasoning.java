@@ -227,6 +227,10 @@ public final class Reasoning {
                 copy.stream().mapToLong(triple -> triple.toString().hashCode()).sum();
         String content = copy.size() + " " + hash;
         return new Ontology(
-                new Iri(iri), OntologyParser.sha256(content.getBytes(StandardCharsets.UTF_8)), copy, List.of());
+                new Iri(iri),
+                OntologyParser.sha256(content.getBytes(StandardCharsets.UTF_8)),
+                copy,
+                source.getPrefixMapping().getNsPrefixMap(),
+                List.of());
     }
 }

@@ -67,17 +67,26 @@ public enum SourceFormat {
      * @throws InvalidArgument with field {@code mediaType} if no ontology has this type
      */
     public static Optional<SourceFormat> ofMediaType(String mediaType) {
-        String bare = mediaType.split(";", 2)[0].strip().toLowerCase(Locale.ROOT);
+        String bare = bare(mediaType);
         Optional<SourceFormat> found = Arrays.stream(values())
                 .filter(format -> format.mediaTypes.contains(bare))
                 .findFirst();
-        if (found.isEmpty() && !UNSPECIFIC.contains(bare)) {
+        if (found.isEmpty() && !UNSPECIFIC.contains(bare) && !isYaml(mediaType)) {
             throw new InvalidArgument(
                     "mediaType",
-                    "must be an RDF type such as text/turtle, application/rdf+xml or application/ld+json, or"
-                            + " application/octet-stream to detect the format, got '" + mediaType + "'");
+                    "must be an RDF type such as text/turtle, application/rdf+xml or application/ld+json,"
+                            + " application/yaml, or application/octet-stream to detect the format, got '" + mediaType
+                            + "'");
         }
         return found;
+    }
+
+    private static String bare(String mediaType) {
+        return mediaType.split(";", 2)[0].strip().toLowerCase(Locale.ROOT);
+    }
+
+    static boolean isYaml(String mediaType) {
+        return bare(mediaType).matches("(application|text)/(x-)?yaml");
     }
 
     /** Returns the format that a file name's extension suggests, if any. A final {@code .gz} is skipped. */

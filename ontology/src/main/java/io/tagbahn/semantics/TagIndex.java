@@ -11,7 +11,12 @@ import io.tagbahn.model.TagPattern;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -19,7 +24,7 @@ import java.util.stream.Stream;
  * An index that matches a set of tags against a {@link Closure}. Immutable and thread-safe.
  *
  * <p>An update returns a new index that shares the unchanged parts. Its cost is proportional to the change and
- * logarithmic in the total size. Plain service names are omitted, because no semantic query matches them.
+ * logarithmic in the total size. Plain names are not stored; see {@link #withNames}.
  */
 public final class TagIndex {
 
@@ -30,17 +35,34 @@ public final class TagIndex {
     /** Largest first. Each was at least twice the size of the next when that one was created. */
     private final List<Segment> segments;
 
-    private TagIndex(Closure closure, List<Segment> segments) {
+    private final Predicate<String> isRegistered;
+
+    private TagIndex(Closure closure, List<Segment> segments, Predicate<String> isRegistered) {
+        this.isRegistered = isRegistered;
         this.closure = closure;
         this.segments = List.copyOf(segments);
     }
 
     public static TagIndex empty(Closure closure) {
-        return new TagIndex(closure, List.of());
+        return new TagIndex(closure, List.of(), name -> false);
     }
 
     public static TagIndex of(Closure closure, Collection<? extends Tag> tags) {
-        return empty(closure).with(tags, List.of());
+        Set<String> names = tags.stream()
+                .map(Tag::spelling)
+                .filter(name -> !closure.plainNames().terms(name).isEmpty())
+                .collect(Collectors.toSet());
+        return empty(closure).with(tags, List.of()).withNames(names::contains);
+    }
+
+    /**
+     * Returns an index that also matches the {@linkplain PlainNames service names and plain tags} that the closure
+     * mentions.
+     *
+     * @param registered tells whether a name is in use; called during each query, for the names that match it
+     */
+    public TagIndex withNames(Predicate<String> registered) {
+        return new TagIndex(closure, segments, registered);
     }
 
     public Closure closure() {
@@ -63,7 +85,7 @@ public final class TagIndex {
             addLive(segment, all);
         }
         all.sort(Tag.SPELLING_ORDER);
-        return new TagIndex(other, all.isEmpty() ? List.of() : List.of(new Segment(other, all)));
+        return new TagIndex(other, all.isEmpty() ? List.of() : List.of(new Segment(other, all)), isRegistered);
     }
 
     /**
@@ -110,36 +132,50 @@ public final class TagIndex {
                 addLive(segment, loose);
             }
         }
-        return new TagIndex(closure, merged(next, loose));
+        return new TagIndex(closure, merged(next, loose), isRegistered);
     }
 
-    /** Returns the matching tags, best first. */
+    /**
+     * Returns the matching tags, best first.
+     *
+     * @throws io.tagbahn.model.InvalidArgument if the pattern is a short name that is unknown or ambiguous
+     */
     public MatchResult match(MatchQuery query) {
+        Concepts concepts = closure.concepts();
+        List<TagPattern> patterns = concepts.resolve(query.pattern());
         List<String> diagnostics = new ArrayList<>();
-        terms(query.pattern())
+        List<Iri> candidates = concepts.candidates(query.pattern().spelling());
+        if (candidates.size() > 1) {
+            diagnostics.add(concepts.ambiguity(query.pattern().spelling(), candidates));
+        }
+        terms(patterns.get(0))
                 .filter(term -> !closure.knows(term))
                 .distinct()
                 .forEach(term -> diagnostics.add(closure.unknown(term)));
-        List<Match> matches = bestFirst(query);
-        List<String> nearMisses = matches.isEmpty() ? nearMisses(query) : List.of();
+        Set<String> serviceNames = new HashSet<>();
+        List<Match> matches = bestFirst(query, patterns, serviceNames);
+        List<String> nearMisses = matches.isEmpty() ? nearMisses(query, patterns) : List.of();
         diagnostics.addAll(nearMisses);
-        return new MatchResult(matches, diagnostics, nearMisses);
+        return new MatchResult(matches, diagnostics, nearMisses, serviceNames);
     }
 
-    /** Returns whether any tag matches. */
+    /** Returns whether any tag matches. An unknown or ambiguous short name matches nothing. */
     public boolean hasMatch(MatchQuery query) {
-        return segments.stream().anyMatch(segment -> segment.match(query).length > 0);
+        return closure.concepts().resolveOrNothing(query.pattern()).stream()
+                .map(query::withPattern)
+                .anyMatch(resolved -> segments.stream().anyMatch(segment -> segment.match(resolved).length > 0)
+                        || !nameMatches(resolved, new HashSet<>()).isEmpty());
     }
 
     /** Describes what a query without matches would find in other modes. */
-    private List<String> nearMisses(MatchQuery query) {
+    private List<String> nearMisses(MatchQuery query, List<TagPattern> patterns) {
         List<String> found = new ArrayList<>();
         for (MatchMode other : MatchMode.values()) {
             if (other == query.mode() || (other == MatchMode.ANY && !found.isEmpty())) {
                 continue;
             }
-            List<Match> near =
-                    bestFirst(new MatchQuery(query.pattern(), other, query.subjects(), false, NEAR_MISSES_MAX));
+            MatchQuery relaxed = new MatchQuery(query.pattern(), other, query.subjects(), false, NEAR_MISSES_MAX);
+            List<Match> near = bestFirst(relaxed, patterns, new HashSet<>());
             if (!near.isEmpty()) {
                 found.add("nothing matches in mode " + query.mode() + "; mode " + other + " would match "
                         + near.stream()
@@ -151,16 +187,49 @@ public final class TagIndex {
         return found;
     }
 
-    private List<Match> bestFirst(MatchQuery query) {
-        if (segments.size() == 1) {
-            return matches(segments.get(0), query);
+    /** @param serviceNames receives the matched names that stand for a service only */
+    private List<Match> bestFirst(MatchQuery query, List<TagPattern> patterns, Set<String> serviceNames) {
+        List<Match> names = nameMatches(query.withPattern(patterns.get(0)), serviceNames);
+        if (segments.size() == 1 && patterns.size() == 1 && names.isEmpty()) {
+            return matches(segments.get(0), query.withPattern(patterns.get(0)));
         }
-        List<Match> all = new ArrayList<>();
-        for (Segment segment : segments) {
-            all.addAll(matches(segment, query));
+        List<Match> all = new ArrayList<>(names);
+        for (TagPattern pattern : patterns) {
+            for (Segment segment : segments) {
+                for (Match match : matches(segment, query.withPattern(pattern))) {
+                    serviceNames.remove(match.tag()); // a name with a colon is also an IRI, and has matched as one
+                    all.add(match);
+                }
+            }
         }
         all.sort(Match.BEST_FIRST);
+        if (patterns.size() > 1 || !names.isEmpty()) {
+            Set<String> seen = new HashSet<>();
+            all.removeIf(match -> !seen.add(match.tag()));
+        }
         return all.size() <= query.limit() ? all : all.subList(0, query.limit());
+    }
+
+    /** Returns one match per registered name. Its term as a tag wins over that as a service, which finds less. */
+    private List<Match> nameMatches(MatchQuery query, Set<String> serviceNames) {
+        Segment terms = closure.plainNameTerms();
+        if (terms.slotsUsed() == 0) {
+            return List.of();
+        }
+        Map<String, Match> byName = new HashMap<>();
+        for (long score : terms.match(query)) {
+            String term = terms.tag(Score.tag(score));
+            String name = PlainNames.name(term);
+            if (PlainNames.isService(term)) {
+                if (!byName.containsKey(name) && isRegistered.test(name)) {
+                    byName.put(name, match(name, term, score, query));
+                    serviceNames.add(name);
+                }
+            } else if (serviceNames.remove(name) || (!byName.containsKey(name) && isRegistered.test(name))) {
+                byName.put(name, match(name, term, score, query));
+            }
+        }
+        return List.copyOf(byName.values());
     }
 
     private List<Match> matches(Segment segment, MatchQuery query) {
@@ -169,13 +238,18 @@ public final class TagIndex {
         List<Match> matches = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {
             String tag = segment.tag(Score.tag(scores[i]));
-            Degree degree = Score.degree(scores[i]);
-            List<String> explanation = query.explain()
-                    ? Explanation.of(closure, query.pattern(), Tag.parse(tag), degree, Score.isOtherWay(scores[i]))
-                    : List.of();
-            matches.add(new Match(tag, degree, Score.steps(scores[i]), explanation));
+            matches.add(match(tag, tag, scores[i], query));
         }
         return matches;
+    }
+
+    /** @param indexed the tag itself, or the term that stands for it */
+    private Match match(String tag, String indexed, long score, MatchQuery query) {
+        Degree degree = Score.degree(score);
+        List<String> explanation = query.explain()
+                ? Explanation.of(closure, query.pattern(), Tag.parse(indexed), degree, Score.isOtherWay(score))
+                : List.of();
+        return new Match(tag, degree, Score.steps(score), explanation);
     }
 
     private static Stream<Iri> terms(TagPattern pattern) {

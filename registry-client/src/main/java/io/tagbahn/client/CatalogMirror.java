@@ -4,12 +4,12 @@ package io.tagbahn.client;
 import io.tagbahn.model.CatalogPage;
 import io.tagbahn.model.RegistryException;
 import java.time.Duration;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -35,7 +35,7 @@ final class CatalogMirror {
     private final PollingContext polling;
     private final int entriesMax;
     private final Listener listener;
-    private Set<String> entries = new HashSet<>();
+    private volatile Set<String> entries = ConcurrentHashMap.newKeySet();
     /** A new snapshot that is still loading. */
     private Optional<Set<String>> loading = Optional.empty();
 
@@ -53,6 +53,11 @@ final class CatalogMirror {
 
     void start() {
         read(Duration.ZERO);
+    }
+
+    /** Returns whether an entry is registered. The listener may not have been notified yet. Thread-safe. */
+    boolean contains(String entry) {
+        return entries.contains(entry);
     }
 
     private void read(Duration wait) {
@@ -112,7 +117,7 @@ final class CatalogMirror {
     private CompletionStage<Void> applyPage(CatalogPage page) {
         token = Optional.of(page.token());
         if (page.reset()) {
-            loading = Optional.of(new HashSet<>());
+            loading = Optional.of(ConcurrentHashMap.newKeySet());
         }
         if (loading.isPresent()) {
             Set<String> snapshot = loading.get();

@@ -165,6 +165,8 @@ final class LiveQuery {
             if (!closed) {
                 infer(index);
             }
+        } catch (InvalidArgument e) {
+            refuse(e); // the concept's name does not resolve at the moment
         } catch (RuntimeException e) {
             log.warn("cannot update the result of a semantic query", e);
             refuse(Failures.of(e));

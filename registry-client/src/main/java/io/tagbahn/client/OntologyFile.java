@@ -2,6 +2,7 @@
 package io.tagbahn.client;
 
 import io.tagbahn.model.Iri;
+import io.tagbahn.semantics.OntologyReader;
 import io.tagbahn.semantics.RdfFormat;
 import io.tagbahn.semantics.SourceFormat;
 import io.tagbahn.text.Causes;
@@ -15,6 +16,7 @@ public final class OntologyFile {
 
     private final Iri iri;
     private final RdfFormat format;
+    private final String mediaType;
     private final byte[] document;
 
     /**
@@ -24,9 +26,23 @@ public final class OntologyFile {
      * @param document not copied; must not be modified afterwards
      */
     public OntologyFile(Iri iri, RdfFormat format, byte[] document) {
+        this(iri, format, format.mediaType(), document);
+    }
+
+    private OntologyFile(Iri iri, RdfFormat format, String mediaType, byte[] document) {
+        this.mediaType = mediaType;
         this.iri = iri;
         this.format = format;
         this.document = document;
+    }
+
+    /** Creates a taxonomy in YAML, which the registry compiles to Turtle. */
+    public static OntologyFile taxonomy(Iri iri, byte[] yaml) {
+        return new OntologyFile(iri, RdfFormat.TURTLE, OntologyReader.YAML, yaml);
+    }
+
+    String mediaType() {
+        return mediaType;
     }
 
     public Iri iri() {
@@ -43,7 +59,7 @@ public final class OntologyFile {
     }
 
     /**
-     * Reads a document from a file, which may be gzip. The registry detects the format from the content; the extension
+     * Reads RDF or a YAML taxonomy from a file, which may be gzip. The registry detects the format from the content; the extension
      * only sets {@link #format}, which it tries if that fails. A missing or unknown extension means Turtle.
      *
      * @throws UncheckedIOException if the file cannot be read
@@ -61,6 +77,6 @@ public final class OntologyFile {
 
     @Override
     public String toString() {
-        return iri + ", " + document.length + " bytes of " + format.mediaType();
+        return iri + ", " + document.length + " bytes of " + mediaType;
     }
 }

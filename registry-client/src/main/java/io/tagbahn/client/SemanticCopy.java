@@ -6,7 +6,6 @@ import io.tagbahn.concurrent.Threads;
 import io.tagbahn.model.DegradedReason;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.RegistryException;
-import io.tagbahn.model.TagPattern;
 import io.tagbahn.semantics.Closure;
 import io.tagbahn.semantics.Jena;
 import io.tagbahn.semantics.MatchQuery;
@@ -82,12 +81,12 @@ public final class SemanticCopy implements AutoCloseable {
 
     private SemanticCopy(ClientRuntime runtime, Optional<Closure> given, Optional<Reasoning> reasoning) {
         this.runtime = runtime;
-        this.index = TagIndex.empty(given.orElseGet(Closure::empty));
         this.hasOntologies = given.isPresent();
         this.entries = new CatalogMirror(
                 runtime.polling(),
                 runtime.config().inference().entriesMax(),
                 (added, removed) -> CompletableFuture.runAsync(() -> changed(added, removed), thread));
+        this.index = TagIndex.empty(given.orElseGet(Closure::empty)).withNames(entries::contains);
         this.ontologies = given.isPresent()
                 ? Optional.empty()
                 : Optional.of(new OntologyMirror(
@@ -154,10 +153,10 @@ public final class SemanticCopy implements AutoCloseable {
     /**
      * Finds the instances whose tags match a pattern or specialise it, with explanations.
      *
-     * @param pattern a concept IRI, or a statement whose terms may be {@code *}
+     * @param pattern a concept by IRI, {@code prefix:name} or short name, or a statement whose terms may be {@code *}
      */
     public SemanticAnswer discover(String pattern) {
-        return discover(MatchQuery.of(TagPattern.parse(pattern)).explained());
+        return discover(MatchQuery.parse(pattern).explained());
     }
 
     /**

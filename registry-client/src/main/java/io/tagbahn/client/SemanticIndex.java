@@ -10,7 +10,6 @@ import io.tagbahn.model.NamesPage;
 import io.tagbahn.model.OntologyDocument;
 import io.tagbahn.model.RegistryException;
 import io.tagbahn.model.Tag;
-import io.tagbahn.model.TagPattern;
 import io.tagbahn.model.TagPeers;
 import io.tagbahn.semantics.Closure;
 import io.tagbahn.semantics.Jena;
@@ -154,11 +153,11 @@ public final class SemanticIndex {
     /**
      * Finds the instances whose tags match a pattern or specialise it, with explanations.
      *
-     * @param pattern a concept IRI, or a statement whose terms may be {@code *}
+     * @param pattern a concept by IRI, {@code prefix:name} or short name, or a statement whose terms may be {@code *}
      * @throws InvalidArgument if the pattern is malformed
      */
     public SemanticAnswer discover(String pattern) {
-        return discover(MatchQuery.of(TagPattern.parse(pattern)).explained());
+        return discover(MatchQuery.parse(pattern).explained());
     }
 
     /**
@@ -225,7 +224,8 @@ public final class SemanticIndex {
         Set<String> before = base.map(Snapshot::entries).orElse(Set.of());
         TagIndex index = base.map(Snapshot::index)
                 .orElseGet(() -> TagIndex.empty(closure))
-                .with(tagsOf(entries, before), tagsOf(before, entries));
+                .with(tagsOf(entries, before), tagsOf(before, entries))
+                .withNames(entries::contains);
         return new Snapshot(index, entries, page.degradedReason(), now);
     }
 
@@ -263,7 +263,9 @@ public final class SemanticIndex {
     static SemanticAnswer answer(MatchResult result, TagPeers hosts, String ontologyVersion, DegradedReason ofEntries) {
         List<SemanticMatch> matches = new ArrayList<>();
         for (Match match : result.matches()) {
-            List<Instance> instances = hosts.instances().getOrDefault(match.tag(), List.of());
+            List<Instance> instances = hosts.instances().getOrDefault(match.tag(), List.of()).stream()
+                    .filter(instance -> result.admits(match, instance))
+                    .toList();
             if (!instances.isEmpty()) {
                 matches.add(new SemanticMatch(
                         match.tag(), match.degree(), match.distance(), match.explanation(), instances));

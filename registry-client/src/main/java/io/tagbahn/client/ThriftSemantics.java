@@ -168,7 +168,7 @@ final class ThriftSemantics implements SemanticNode {
         PutOntologyQuery query = new PutOntologyQuery(
                         file.iri().value(),
                         ByteBuffer.wrap(compressed ? compress(file.document()) : file.document()),
-                        file.format().mediaType())
+                        file.mediaType())
                 .setContext(WireContext.toWire(context));
         if (compressed) {
             query.setContentEncoding(GZIP);

@@ -112,7 +112,8 @@ public final class Watch implements AutoCloseable {
 
     private void failed(RegistryException error) {
         observer.onError(error);
-        if (error instanceof InvalidArgument) {
+        // The client has parsed the pattern, so the node rejects it only while the concept's name does not resolve.
+        if (error instanceof InvalidArgument invalid && !invalid.field().equals("pattern")) {
             closed = true; // a retry would fail the same way
             return;
         }

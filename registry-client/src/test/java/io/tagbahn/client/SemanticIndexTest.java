@@ -257,7 +257,7 @@ class SemanticIndexTest {
     void badPatternAndClosedClientGiveDifferentErrors() {
         SemanticIndex index = SemanticIndex.over(client, obras);
         assertThatThrownBy(() -> index.discover("* * *")).isInstanceOf(InvalidArgument.class);
-        assertThatThrownBy(() -> index.discover("Obra")).isInstanceOf(InvalidArgument.class);
+        assertThatThrownBy(() -> index.discover("NoSuchConcept")).isInstanceOf(InvalidArgument.class);
         client.close();
         assertThatThrownBy(() -> index.discover(HORROR_WORKS)).isInstanceOf(Unreachable.class);
     }

@@ -30,7 +30,7 @@ public final class WireSemantics {
     /** @throws InvalidArgument if the pattern is invalid or the limit is out of range */
     public static MatchQuery fromWire(SemanticQuery wire) {
         return new MatchQuery(
-                TagPattern.parse(wire.getPattern()),
+                TagPattern.parseQuery(wire.getPattern()),
                 wire.isSetMode() ? fromWire(wire.getMode()) : MatchMode.SPECIALISE,
                 wire.isSetSubjects() && wire.isSubjects(),
                 wire.isSetExplain() && wire.isExplain(),

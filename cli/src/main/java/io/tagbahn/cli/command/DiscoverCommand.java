@@ -20,7 +20,6 @@ import io.tagbahn.model.MatchMode;
 import io.tagbahn.model.NoPeersAvailable;
 import io.tagbahn.model.ServiceName;
 import io.tagbahn.model.Tag;
-import io.tagbahn.model.TagPattern;
 import io.tagbahn.model.TagPeers;
 import io.tagbahn.semantics.MatchQuery;
 import io.tagbahn.semantics.Ontology;
@@ -262,8 +261,7 @@ public final class DiscoverCommand implements Callable<Integer> {
 
     private MatchQuery query(String option, String pattern) {
         try {
-            MatchQuery query =
-                    MatchQuery.of(TagPattern.parse(pattern)).inMode(mode.mode).limitedTo(MatchQuery.LIMIT_MAX);
+            MatchQuery query = MatchQuery.parse(pattern).inMode(mode.mode).limitedTo(MatchQuery.LIMIT_MAX);
             query = explain ? query.explained() : query;
             return subjects ? query.withSubjects() : query;
         } catch (InvalidArgument e) {

@@ -31,6 +31,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -43,7 +44,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "ontology",
         description = "Manage the ontologies that the registry uses for inference.",
-        footer = {"", "Example:", "  tagbahn ontology put shop.ttl"})
+        footer = {"", "Example:", "  tagbahn ontology put shop.yaml"})
 public final class OntologyCommand implements Callable<Integer> {
 
     @Override
@@ -105,7 +106,9 @@ public final class OntologyCommand implements Callable<Integer> {
             footer = {"", "Example:", "  tagbahn ontology put shop.ttl --dry-run"})
     public static final class Put extends Subcommand {
 
-        @Parameters(paramLabel = "FILE", description = "Upload this RDF file, which may be compressed with gzip.")
+        @Parameters(
+                paramLabel = "FILE",
+                description = "Upload this YAML taxonomy or RDF file, which may be compressed with gzip.")
         private Path file = Path.of("");
 
         @Option(
@@ -131,18 +134,9 @@ public final class OntologyCommand implements Callable<Integer> {
 
         @Override
         int run(RegistryOntologies ontologies) {
-            // Converting here, and not on the node, also works with a registry of an older release.
-            StorableOntology read = read();
-            Ontology ontology = read.ontology();
-            if (read.isIriGuessed() && !dryRun) {
-                checkReplacesNothing(ontologies, ontology);
-            }
-            OntologyFile put = new OntologyFile(ontology.iri(), read.format(), read.document());
-            OntologyReceipt answer = dryRun ? ontologies.dryRun(put) : ontologies.put(put);
-            List<String> warnings = Stream.concat(ontology.warnings().stream(), answer.warnings().stream())
-                    .distinct()
-                    .toList();
-            OntologyReceipt receipt = new OntologyReceipt(answer.info(), warnings, answer.effect());
+            Optional<Iri> taxonomy = format == null ? reader().taxonomyIri(file) : Optional.empty();
+            OntologyReceipt receipt =
+                    taxonomy.isPresent() ? putTaxonomy(ontologies, taxonomy.get()) : putRdf(ontologies);
             if (wantsJson()) {
                 environment().out().json(json(receipt));
             } else {
@@ -151,11 +145,46 @@ public final class OntologyCommand implements Callable<Integer> {
             return ExitCode.DONE;
         }
 
-        private StorableOntology read() {
-            OntologyReader reader = new OntologyReader();
-            if (iri != null) {
-                reader = reader.withIri(iri(iri));
+        /** Lets the node compile the taxonomy, because it knows the prefixes of the other ontologies. */
+        private OntologyReceipt putTaxonomy(RegistryOntologies ontologies, Iri name) {
+            try {
+                return send(
+                        ontologies,
+                        OntologyFile.taxonomy(
+                                name, OntologyFile.read(name, file).document()));
+            } catch (InvalidArgument e) {
+                if (e.field().equals("mediaType")) {
+                    return putRdf(ontologies); // a node of an older release
+                }
+                throw e.field().equals("document") ? e.at(file.toString()) : e;
             }
+        }
+
+        private OntologyReceipt send(RegistryOntologies ontologies, OntologyFile put) {
+            return dryRun ? ontologies.dryRun(put) : ontologies.put(put);
+        }
+
+        private OntologyReceipt putRdf(RegistryOntologies ontologies) {
+            // Converting here, and not on the node, also works with a registry of an older release.
+            StorableOntology read = read();
+            Ontology ontology = read.ontology();
+            if (read.isIriGuessed() && !dryRun) {
+                checkReplacesNothing(ontologies, ontology);
+            }
+            OntologyFile put = new OntologyFile(ontology.iri(), read.format(), read.document());
+            OntologyReceipt answer = send(ontologies, put);
+            List<String> warnings = Stream.concat(ontology.warnings().stream(), answer.warnings().stream())
+                    .distinct()
+                    .toList();
+            return new OntologyReceipt(answer.info(), warnings, answer.effect());
+        }
+
+        private OntologyReader reader() {
+            return iri == null ? new OntologyReader() : new OntologyReader().withIri(iri(iri));
+        }
+
+        private StorableOntology read() {
+            OntologyReader reader = reader();
             try {
                 return (format == null ? reader : reader.withFormat(SourceFormat.named(format))).read(file);
             } catch (InvalidArgument e) {

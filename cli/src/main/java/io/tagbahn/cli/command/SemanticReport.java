@@ -5,12 +5,14 @@ import io.tagbahn.cli.command.DiscoveryReport.Found;
 import io.tagbahn.client.RegistryClient;
 import io.tagbahn.client.SemanticAnswer;
 import io.tagbahn.client.SemanticIndex;
+import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Locality;
 import io.tagbahn.model.Match;
 import io.tagbahn.semantics.MatchQuery;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /** Runs a semantic query and converts its result for printing. */
 final class SemanticReport {
@@ -19,12 +21,20 @@ final class SemanticReport {
 
     /** Infers in the client. */
     static DiscoveryReport of(SemanticIndex index, MatchQuery query) {
-        return of(index.discover(query), query);
+        return run(() -> index.discover(query), query);
     }
 
     /** Infers in the registry. */
     static DiscoveryReport of(RegistryClient client, MatchQuery query, Optional<Locality> near) {
-        return of(client.semanticDiscover(query, near), query);
+        return run(() -> client.semanticDiscover(query, near), query);
+    }
+
+    private static DiscoveryReport run(Supplier<SemanticAnswer> lookup, MatchQuery query) {
+        try {
+            return of(lookup.get(), query);
+        } catch (InvalidArgument e) {
+            throw e.field().equals("pattern") ? e.at("--concept") : e; // a name that does not resolve
+        }
     }
 
     static DiscoveryReport of(SemanticAnswer answer, MatchQuery query) {

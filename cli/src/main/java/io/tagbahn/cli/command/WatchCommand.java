@@ -17,7 +17,6 @@ import io.tagbahn.client.Watch;
 import io.tagbahn.client.WatchListener;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.RegistryException;
-import io.tagbahn.model.TagPattern;
 import io.tagbahn.model.TagPeers;
 import io.tagbahn.model.Unauthorized;
 import io.tagbahn.semantics.MatchQuery;
@@ -135,7 +134,7 @@ public final class WatchCommand implements Callable<Integer> {
 
     private MatchQuery query(String option, String pattern) {
         try {
-            MatchQuery query = MatchQuery.of(TagPattern.parse(pattern)).inMode(mode.mode());
+            MatchQuery query = MatchQuery.parse(pattern).inMode(mode.mode());
             return explain ? query.explained() : query;
         } catch (InvalidArgument e) {
             throw e.at(option);

@@ -132,8 +132,8 @@ public record TagbahnTarget(Optional<HostPort> registry, CallTarget hosts, Strin
         if (given.get(0).equals("tag")) {
             return new CallTarget.Tagged(parameters.getOrDefault("tag", List.of()));
         }
-        MatchQuery query =
-                MatchQuery.of(TagPattern.parse(one(parameters, given.get(0)).orElseThrow()));
+        MatchQuery query = MatchQuery.of(
+                TagPattern.parseQuery(one(parameters, given.get(0)).orElseThrow()));
         Optional<String> mode = one(parameters, "mode");
         if (mode.isPresent()) {
             query = query.inMode(mode(mode.get()));

@@ -3,7 +3,6 @@ package io.tagbahn.client.calls;
 
 import io.tagbahn.model.InstanceQuery;
 import io.tagbahn.model.ServiceName;
-import io.tagbahn.model.TagPattern;
 import io.tagbahn.semantics.MatchQuery;
 import java.util.List;
 
@@ -38,7 +37,7 @@ public sealed interface CallTarget {
     record Meant(MatchQuery query) implements CallTarget {
         @Override
         public String toString() {
-            return query.pattern().toString();
+            return query.pattern().spelling();
         }
     }
 
@@ -70,11 +69,20 @@ public sealed interface CallTarget {
     }
 
     /**
+     * Targets the instances that offer a concept or a narrower one.
+     *
+     * @param concept an IRI, {@code prefix:name} or a short name; a name follows changes to the registry's ontologies
+     */
+    static CallTarget concept(String concept) {
+        return meaning(concept);
+    }
+
+    /**
      * Targets the instances whose tags match a pattern or something more specific.
      *
-     * @param pattern a concept IRI, or a statement whose terms may be {@code *}
+     * @param pattern a concept by IRI, {@code prefix:name} or short name, or a statement whose terms may be {@code *}
      */
     static CallTarget meaning(String pattern) {
-        return new Meant(MatchQuery.of(TagPattern.parse(pattern)));
+        return new Meant(MatchQuery.parse(pattern));
     }
 }

@@ -239,6 +239,21 @@ public final class Permissions {
         return caller.isUnlimited() || new TokenReach(caller.limits(), closure.get()).reads(Tag.parse(entry));
     }
 
+    /**
+     * Like {@link #mayRead}, for an instance that a semantic query found. A limit to a concept also covers the plain names
+     * that an ontology places under it. It grants no right to register them.
+     */
+    public static boolean mayReadMatch(Principal caller, String entry, Instance instance, Supplier<Closure> closure) {
+        if (caller.isUnlimited()) {
+            return true;
+        }
+        Closure current = closure.get();
+        TokenReach reach = new TokenReach(caller.limits(), current);
+        return reach.reads(Tag.parse(entry))
+                || current.plainNames().terms(entry, instance.serviceName().value()).stream()
+                        .anyMatch(reach::covers);
+    }
+
     /** Describes the limits as a phrase that follows the word "limited" in a message. */
     public static String describe(TokenLimits limits) {
         StringBuilder text = new StringBuilder();

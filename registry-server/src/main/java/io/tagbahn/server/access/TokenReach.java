@@ -8,6 +8,7 @@ import io.tagbahn.model.Tag;
 import io.tagbahn.model.TagPattern;
 import io.tagbahn.model.TokenLimits;
 import io.tagbahn.semantics.Closure;
+import java.util.List;
 
 /**
  * Evaluates a token's limits against the ontologies.
@@ -62,8 +63,13 @@ final class TokenReach {
                         && !iri.value().regionMatches(true, 0, URN, 0, URN.length()));
     }
 
-    /** Returns whether everything that a query can match is within the limits. */
+    /** Returns whether a query is within the limits. One that stands for nothing can reveal nothing. */
     boolean covers(TagPattern pattern) {
+        List<TagPattern> resolved = closure.concepts().resolveOrNothing(pattern);
+        return resolved.isEmpty() || resolved.stream().anyMatch(this::coversResolved);
+    }
+
+    private boolean coversResolved(TagPattern pattern) {
         if (pattern instanceof TagPattern.Concept concept) {
             return coversTerm(concept.concept());
         }

@@ -2,10 +2,17 @@
 package io.tagbahn.server.inference;
 
 import io.tagbahn.concurrent.Scheduler;
+import io.tagbahn.model.DegradedReason;
+import io.tagbahn.model.InvalidArgument;
+import io.tagbahn.model.TagPattern;
 import io.tagbahn.semantics.Closure;
+import io.tagbahn.semantics.Concepts;
 import io.tagbahn.semantics.MatchQuery;
 import io.tagbahn.server.cluster.ownership.Ownership;
 import io.tagbahn.server.cluster.replica.PeerLookup;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.LongSupplier;
 
@@ -37,8 +44,27 @@ public final class ClusterInference {
         return engine.closure();
     }
 
-    /** Finds the tags that match a query, and the instances that carry them. */
+    /**
+     * Finds the tags that match a query, and the instances that carry them. An unknown short name matches nothing, so
+     * that a watch outlives its concept.
+     *
+     * @return fails with {@link InvalidArgument} if a short name is ambiguous
+     */
     public CompletionStage<SemanticLookupResult> match(MatchQuery query, long deadlineNanos) {
+        if (query.pattern() instanceof TagPattern.Name name) {
+            Closure closure = closure();
+            Concepts concepts = closure.concepts();
+            if (concepts.candidates(name.name()).isEmpty()) {
+                List<String> why = List.of(concepts.unknown(name.name()).reason());
+                return CompletableFuture.completedFuture(
+                        new SemanticLookupResult(List.of(), closure.version(), DegradedReason.NONE, why, Set.of()));
+            }
+            try {
+                return match(query.withPattern(concepts.resolve(name).get(0)), deadlineNanos);
+            } catch (InvalidArgument e) {
+                return CompletableFuture.failedFuture(e);
+            }
+        }
         return new SemanticLookup(query, engine, ownership, peers, timer, ticker, deadlineNanos).find();
     }
 }

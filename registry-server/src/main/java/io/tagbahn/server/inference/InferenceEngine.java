@@ -239,7 +239,7 @@ public final class InferenceEngine implements AutoCloseable {
     /** Collects the result for each matching tag. */
     interface Visitor {
         /** @return true if the tag counts towards the query's limit */
-        boolean visit(Match match);
+        boolean visit(Match match, MatchResult result);
     }
 
     /**
@@ -253,13 +253,13 @@ public final class InferenceEngine implements AutoCloseable {
         while (true) {
             List<Match> matches = result.matches();
             for (; seen < matches.size() && counted.size() < query.limit(); seen++) {
-                if (visitor.visit(matches.get(seen))) {
+                if (visitor.visit(matches.get(seen), result)) {
                     counted.add(matches.get(seen));
                 }
             }
             boolean more = matches.size() == asked && asked < MatchQuery.LIMIT_MAX;
             if (counted.size() == query.limit() || !more) {
-                return new MatchResult(counted, result.diagnostics(), result.nearMisses());
+                return new MatchResult(counted, result.diagnostics(), result.nearMisses(), result.serviceNames());
             }
             asked = (int) Math.min(MatchQuery.LIMIT_MAX, 4L * asked);
             result = index.match(query.limitedTo(asked));

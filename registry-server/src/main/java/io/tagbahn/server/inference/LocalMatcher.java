@@ -15,7 +15,9 @@ import io.tagbahn.server.store.InstanceView;
 import io.tagbahn.server.store.Utf8;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -63,19 +65,22 @@ public final class LocalMatcher implements InferencePeer {
         ReplicaStatus node = scope.status();
         // No coordinator has a version with this suffix. It therefore retries, and then marks the result as degraded.
         String suffix = ontologiesCurrent.getAsBoolean() ? "" : "-outdated";
-        TagIndex index = engine.index();
+        // Each name is checked once, so that repeating the match with a higher limit keeps the order.
+        Map<String, Boolean> registered = new HashMap<>();
+        TagIndex index = engine.index().withNames(name -> registered.computeIfAbsent(name, local::hasEntry));
         String version = index.closure().version() + suffix;
         if (!request.accepts(version)) {
             return new MatchResponse<>(node, version, List.of(), List.of(), List.of());
         }
         List<MatchResponse.Found<InstanceView>> found = new ArrayList<>();
         long[] bytes = new long[1];
-        MatchResult result = InferenceEngine.counting(index, request.query(), match -> {
+        MatchResult result = InferenceEngine.counting(index, request.query(), (match, all) -> {
             if (!scope.reportable().test(match.tag())) {
                 return false;
             }
             List<InstanceView> peers = new ArrayList<>(1);
             local.forEachInstance(match.tag(), peers::add);
+            peers.removeIf(peer -> !all.admits(match, peer.instance()));
             if (peers.isEmpty()) {
                 return false;
             }

@@ -15,7 +15,6 @@ import io.tagbahn.semantics.Ontology;
 import io.tagbahn.semantics.OntologyParser;
 import io.tagbahn.semantics.OntologyReader;
 import io.tagbahn.semantics.RdfFormat;
-import io.tagbahn.semantics.SourceFormat;
 import io.tagbahn.semantics.StorableOntology;
 import io.tagbahn.server.protocol.OntologyHead;
 import io.tagbahn.text.Causes;
@@ -137,16 +136,18 @@ public final class OntologyRepository {
     /**
      * Reads an uploaded file and compiles it with the active documents, without storing or activating it.
      *
-     * @param expected the format that the caller stated, if any; the content takes precedence
+     * @param mediaType the type that the caller stated; the content takes precedence
      * @return a stage that fails with {@link InvalidArgument} if the document is invalid or would exceed a limit
      */
-    public CompletionStage<OntologyDraft> draft(Iri iri, Optional<SourceFormat> expected, Supplier<byte[]> file) {
+    public CompletionStage<OntologyDraft> draft(Iri iri, String mediaType, Supplier<byte[]> file) {
         return submit(() -> {
             checkLimits(iri, 0);
             Jena.startOffline();
-            OntologyReader reader = new OntologyReader(config.document()).withIri(iri);
-            StorableOntology read =
-                    expected.map(reader::expecting).orElse(reader).read(file.get());
+            StorableOntology read = new OntologyReader(config.document())
+                    .withIri(iri)
+                    .expectingMediaType(mediaType)
+                    .withPrefixesOf(active.closure())
+                    .read(file.get());
             checkLimits(iri, read.document().length);
             Ontology ontology = read.ontology().condensed();
             OntologySet before = active;

@@ -125,7 +125,7 @@ public final class OntologyService {
         CompletionStage<OntologyReceipt> done =
                 guard.admitted(context, Permissions.CHANGE_ONTOLOGIES, PUT_DEADLINE_DEFAULT, deadlineNanos -> {
                     Compression.check(put.contentEncoding());
-                    Optional<SourceFormat> format = SourceFormat.ofMediaType(put.mediaType());
+                    SourceFormat.ofMediaType(put.mediaType()); // rejects an unknown type before it takes a permit
                     OntologyRepository repository = repository();
                     check(put.iri(), condition); // also here, to save parsing the document
                     if (!drafts.tryAcquire()) {
@@ -136,11 +136,10 @@ public final class OntologyService {
                                 Optional.of(DRAFTS_RETRY));
                     }
                     long version = nextVersion(put.iri());
-                    return withCleanup(
-                            () -> put(put, condition, format, repository, version, details, deadlineNanos), () -> {
-                                changing.remove(put.iri(), version);
-                                drafts.release();
-                            });
+                    return withCleanup(() -> put(put, condition, repository, version, details, deadlineNanos), () -> {
+                        changing.remove(put.iri(), version);
+                        drafts.release();
+                    });
                 });
         return put.dryRun() ? done : guard.audited("putOntology", details, context, done);
     }
@@ -160,14 +159,13 @@ public final class OntologyService {
     private CompletionStage<OntologyReceipt> put(
             OntologyPut put,
             Condition condition,
-            Optional<SourceFormat> format,
             OntologyRepository repository,
             long version,
             Map<String, String> details,
             long deadlineNanos) {
         int bytesMax = repository.config().document().bytesMax();
         return repository
-                .draft(put.iri(), format, () -> {
+                .draft(put.iri(), put.mediaType(), () -> {
                     guard.checkDeadline(deadlineNanos);
                     return Compression.decompress(put.document(), put.contentEncoding(), bytesMax);
                 })

@@ -3,10 +3,12 @@ package io.tagbahn.server.service;
 
 import io.tagbahn.concurrent.Futures;
 import io.tagbahn.model.CallContext;
+import io.tagbahn.model.Instance;
 import io.tagbahn.model.NotReady;
 import io.tagbahn.model.Overloaded;
 import io.tagbahn.model.RegistryException;
 import io.tagbahn.model.Signal;
+import io.tagbahn.model.TagPattern;
 import io.tagbahn.model.Unauthorized;
 import io.tagbahn.semantics.Closure;
 import io.tagbahn.server.access.Access;
@@ -199,6 +201,16 @@ public final class RequestGuard {
     /** Returns true if the caller may see the entry in a listing. */
     boolean mayRead(Principal caller, String entry) {
         return Permissions.mayRead(caller, entry, closure);
+    }
+
+    /** Returns true if the caller may see an instance that a semantic query found under the entry. */
+    boolean mayReadMatch(Principal caller, String entry, Instance instance) {
+        return Permissions.mayReadMatch(caller, entry, instance, closure);
+    }
+
+    /** @throws io.tagbahn.model.InvalidArgument if the pattern is a short name that is unknown or ambiguous */
+    void checkResolves(TagPattern pattern) {
+        closure.get().concepts().resolve(pattern);
     }
 
     /** Runs a check and counts it if it denies the caller. */

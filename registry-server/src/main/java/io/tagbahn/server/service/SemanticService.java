@@ -4,6 +4,7 @@ package io.tagbahn.server.service;
 import io.tagbahn.model.CallContext;
 import io.tagbahn.model.Locality;
 import io.tagbahn.semantics.Closure;
+import io.tagbahn.semantics.Concepts;
 import io.tagbahn.semantics.MatchQuery;
 import io.tagbahn.server.access.Permissions;
 import io.tagbahn.server.access.Principal;
@@ -33,6 +34,7 @@ public final class SemanticService {
      * Returns the tags that match a query, with their live instances.
      *
      * @param near sorts instances by distance from this locality
+     * @return fails with {@link io.tagbahn.model.InvalidArgument} if the concept's name is unknown or ambiguous
      */
     public CompletionStage<SemanticDiscoverResult> semanticDiscover(
             MatchQuery query, Optional<Locality> near, CallContext context) {
@@ -40,10 +42,26 @@ public final class SemanticService {
                 context,
                 Permissions.readPattern(query.pattern()),
                 RequestGuard.READ_DEADLINE_DEFAULT,
-                (deadlineNanos, caller) -> inference
-                        .get()
-                        .match(query, deadlineNanos)
-                        .thenApply(found -> ordered(found, near, guard, caller)));
+                (deadlineNanos, caller) -> {
+                    Concepts concepts = inference.get().closure().concepts();
+                    concepts.resolve(query.pattern());
+                    return inference.get().match(query, deadlineNanos).thenApply(found -> {
+                        if (found.found().isEmpty()) {
+                            // An ambiguous prefix is an error only now, because a tag may have that very spelling.
+                            concepts.find(query.pattern().spelling());
+                        }
+                        return ordered(found, near, guard, caller);
+                    });
+                });
+    }
+
+    /** Returns the concepts of this node's current ontologies. */
+    public CompletionStage<Concepts> concepts(CallContext context) {
+        return guard.read(
+                context,
+                Permissions.READ_ONTOLOGIES,
+                deadlineNanos -> CompletableFuture.completedFuture(
+                        inference.get().closure().concepts()));
     }
 
     /** Returns this node's current closure. Requires a token that may read all entries. */
@@ -64,10 +82,15 @@ public final class SemanticService {
         List<SemanticDiscoverResult.Found> matches =
                 new ArrayList<>(found.found().size());
         for (SemanticLookupResult.Found each : found.found()) {
-            if (!guard.mayRead(caller, each.match().tag())) {
+            String tag = each.match().tag();
+            List<InstanceView> peers = guard.mayRead(caller, tag)
+                    ? each.peers()
+                    : each.peers().stream()
+                            .filter(peer -> guard.mayReadMatch(caller, tag, peer.instance()))
+                            .toList();
+            if (peers.isEmpty()) {
                 continue;
             }
-            List<InstanceView> peers = each.peers();
             if (near.isPresent() && peers.size() > 1) {
                 peers = new ArrayList<>(peers);
                 peers.sort(Comparator.comparingInt(

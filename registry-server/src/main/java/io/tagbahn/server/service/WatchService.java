@@ -156,19 +156,24 @@ public final class WatchService {
                 context,
                 Permissions.readPattern(query.pattern()),
                 time.plus(DEADLINE_MARGIN),
-                (deadlineNanos, caller) -> hub.get()
-                        .watch(
-                                new WatchTarget.Semantic(query, Optional.empty()),
-                                token,
-                                left(time, deadlineNanos),
-                                left(WAIT_MAX, deadlineNanos))
-                        .thenApply(update -> {
-                            guard.recheck(caller);
-                            return new Update(
-                                    update.token(),
-                                    Optional.empty(),
-                                    update.answer().map(answer -> semanticResult(answer, near, caller)));
-                        }));
+                (deadlineNanos, caller) -> {
+                    if (token.isEmpty()) {
+                        guard.checkResolves(query.pattern()); // a running watch outlives its concept
+                    }
+                    return hub.get()
+                            .watch(
+                                    new WatchTarget.Semantic(query, Optional.empty()),
+                                    token,
+                                    left(time, deadlineNanos),
+                                    left(WAIT_MAX, deadlineNanos))
+                            .thenApply(update -> {
+                                guard.recheck(caller);
+                                return new Update(
+                                        update.token(),
+                                        Optional.empty(),
+                                        update.answer().map(answer -> semanticResult(answer, near, caller)));
+                            });
+                });
     }
 
     private SemanticDiscoverResult semanticResult(WatchAnswer answer, Optional<Locality> near, Principal caller) {

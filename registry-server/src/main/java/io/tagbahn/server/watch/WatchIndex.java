@@ -67,7 +67,13 @@ final class WatchIndex {
     }
 
     private void file(WatchTarget.Semantic semantic, boolean in) {
-        Optional<Iri> term = term(semantic.query().pattern());
+        for (TagPattern pattern :
+                closure.concepts().resolveOrNothing(semantic.query().pattern())) {
+            file(semantic, term(pattern), in);
+        }
+    }
+
+    private void file(WatchTarget.Semantic semantic, Optional<Iri> term, boolean in) {
         if (term.isEmpty()) {
             if (in) {
                 byNothing.add(semantic);
@@ -140,6 +146,7 @@ final class WatchIndex {
             parsed(entry).ifPresent(tag -> {
                 tags.add(tag);
                 addCandidates(tag, candidates);
+                closure.plainNames().terms(entry).forEach(term -> addCandidates(term, candidates));
             });
         }
         if (!candidates.isEmpty()) {

@@ -10,7 +10,6 @@ import io.tagbahn.server.inference.InferenceEngine;
 import io.tagbahn.server.node.NodeConfig;
 import io.tagbahn.server.ontology.OntologyFiles;
 import java.time.Duration;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -44,8 +43,7 @@ class JvmErrorsTest {
 
     @Test
     void documentThatOverflowsTheStackFails() {
-        assertThat(failure(meaning.repository()
-                        .draft(new Iri("http://example.org/o"), Optional.empty(), JvmErrorsTest::overflow)))
+        assertThat(failure(meaning.repository().draft(new Iri("http://example.org/o"), "", JvmErrorsTest::overflow)))
                 .isInstanceOf(RegistryFault.class);
     }
 

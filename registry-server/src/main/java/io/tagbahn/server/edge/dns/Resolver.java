@@ -9,11 +9,15 @@ import io.tagbahn.model.Host;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.InvalidServiceName;
+import io.tagbahn.model.Iri;
 import io.tagbahn.model.NoPeersAvailable;
+import io.tagbahn.model.NotFound;
 import io.tagbahn.model.NotReady;
 import io.tagbahn.model.RegistryException;
 import io.tagbahn.model.Tag;
+import io.tagbahn.model.TagPattern;
 import io.tagbahn.model.Unauthorized;
+import io.tagbahn.semantics.MatchQuery;
 import io.tagbahn.server.service.DiscoveryService;
 import io.tagbahn.server.service.PeersByTag;
 import io.tagbahn.server.service.SemanticDiscoverResult;
@@ -143,9 +147,7 @@ final class Resolver {
     private CompletionStage<Resolution> instances(Target.Instances target, Question question, int max) {
         CompletionStage<Collection<Instance>> lookup;
         try {
-            lookup = target.source() instanceof Target.Service service
-                    ? ofService(service)
-                    : ofConcept((Target.Concept) target.source());
+            lookup = of(target.source());
         } catch (InvalidArgument | InvalidServiceName e) {
             return CompletableFuture.completedFuture(Resolution.NO_SUCH_NAME);
         }
@@ -153,6 +155,24 @@ final class Resolver {
                 (found, error) -> error == null ? toResolution(found, target, question, max) : failed(error, target);
         // A local lookup is already complete, so there is no need to switch threads.
         return lookup.toCompletableFuture().isDone() ? lookup.handle(handler) : lookup.handleAsync(handler, executor);
+    }
+
+    private CompletionStage<Collection<Instance>> of(Target.Source source) {
+        if (source instanceof Target.ShortName name) {
+            return ofShortName(name.folded());
+        }
+        return source instanceof Target.Service service
+                ? ofService(service)
+                : ofConcept(((Target.Concept) source).query());
+    }
+
+    private CompletionStage<Collection<Instance>> ofShortName(String name) {
+        return semantic.concepts(CallContext.NONE).thenCompose(concepts -> {
+            List<Iri> found = concepts.candidates(name);
+            return found.size() == 1
+                    ? ofConcept(MatchQuery.of(new TagPattern.Concept(found.get(0))))
+                    : CompletableFuture.failedFuture(new NotFound("no single concept is named " + name));
+        });
     }
 
     private CompletionStage<Collection<Instance>> ofService(Target.Service service) {
@@ -178,8 +198,8 @@ final class Resolver {
         return instances.values();
     }
 
-    private CompletionStage<Collection<Instance>> ofConcept(Target.Concept concept) {
-        return semantic.semanticDiscover(concept.query(), Optional.empty(), CallContext.NONE)
+    private CompletionStage<Collection<Instance>> ofConcept(MatchQuery query) {
+        return semantic.semanticDiscover(query, Optional.empty(), CallContext.NONE)
                 .thenApply(Resolver::distinct);
     }
 
@@ -202,6 +222,9 @@ final class Resolver {
         Throwable cause = Futures.cause(error);
         if (cause instanceof NoPeersAvailable) {
             return noInstances(target);
+        }
+        if (cause instanceof NotFound) {
+            return Resolution.NO_SUCH_NAME;
         }
         if (cause instanceof Unauthorized) {
             return Resolution.REFUSED;

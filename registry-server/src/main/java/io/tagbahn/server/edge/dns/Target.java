@@ -50,6 +50,9 @@ sealed interface Target {
     /** The instances that offer a concept. */
     record Concept(MatchQuery query) implements Source {}
 
+    /** The instances that offer the concept with this short name, in lower case, if exactly one concept has it. */
+    record ShortName(String folded) implements Source {}
+
     /** The syntactic form of a name, which determines the records it has. */
     enum Form {
         /** {@code NAME}: addresses or an alias, or the main port with SRV. */

@@ -25,7 +25,7 @@ final class Zone {
     private final DomainName domain;
     private final Map<String, MatchQuery> concepts;
 
-    /** @param concepts semantic queries by lower-case label */
+    /** @param concepts configured queries by lower-case label, which take precedence over short names */
     Zone(DomainName domain, Map<String, MatchQuery> concepts) {
         this.domain = domain;
         this.concepts = Map.copyOf(concepts);
@@ -89,9 +89,8 @@ final class Zone {
             return new Target.Instances(new Target.Service(queried, folded), form, port);
         }
         MatchQuery concept = concepts.get(folded);
-        return concept == null
-                ? new Target.Nonexistent()
-                : new Target.Instances(new Target.Concept(concept), form, port);
+        return new Target.Instances(
+                concept == null ? new Target.ShortName(folded) : new Target.Concept(concept), form, port);
     }
 
     private static Target address(List<String> labels) {

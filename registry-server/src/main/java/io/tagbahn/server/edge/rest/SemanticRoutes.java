@@ -67,7 +67,9 @@ final class SemanticRoutes {
         String field = call.parameters("concept").isEmpty() ? "statement" : "concept";
         try {
             return new MatchQuery(
-                    TagPattern.parse(patterns.get(0)),
+                    field.equals("concept")
+                            ? TagPattern.parseQuery(patterns.get(0))
+                            : TagPattern.parse(patterns.get(0)),
                     call.parameter("mode").map(SemanticRoutes::mode).orElse(MatchMode.SPECIALISE),
                     call.flag("subjects"),
                     call.flag("explain"),
@@ -75,6 +77,15 @@ final class SemanticRoutes {
         } catch (InvalidArgument e) {
             throw e.field().equals("pattern") ? e.at(field) : e;
         }
+    }
+
+    /** Reports a name that does not resolve under the parameter that held it. */
+    static <T> CompletionStage<T> atConcept(Throwable error) {
+        return CompletableFuture.failedFuture(
+                Futures.cause(error) instanceof InvalidArgument invalid
+                                && invalid.field().equals("pattern")
+                        ? invalid.at("concept")
+                        : error);
     }
 
     private static MatchMode mode(String text) {
@@ -90,6 +101,7 @@ final class SemanticRoutes {
     private CompletionStage<HttpReply> matches(HttpCall call) {
         MatchQuery query = query(call);
         return semantic.semanticDiscover(query, call.near(), call.context())
+                .exceptionallyCompose(SemanticRoutes::atConcept)
                 .thenApply(found -> HttpReply.json(json -> {
                     json.writeStartObject();
                     JsonViews.matches(json, found, query.explain());

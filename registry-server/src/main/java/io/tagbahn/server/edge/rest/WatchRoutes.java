@@ -61,7 +61,8 @@ final class WatchRoutes {
             Optional<Locality> near = call.near();
             return reply(
                     call,
-                    (token, wait, context) -> watches.watchSemantic(query, near, token, wait, context),
+                    (token, wait, context) -> watches.watchSemantic(query, near, token, wait, context)
+                            .exceptionallyCompose(SemanticRoutes::atConcept),
                     query.explain());
         }
         for (String name : SemanticRoutes.QUERY) {

@@ -7,7 +7,6 @@ import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.MatchMode;
 import io.tagbahn.model.NoPeersAvailable;
 import io.tagbahn.model.RegistryException;
-import io.tagbahn.model.TagPattern;
 import io.tagbahn.semantics.MatchQuery;
 import io.tagbahn.server.service.SemanticDiscoverResult;
 import io.tagbahn.server.service.SemanticService;
@@ -77,8 +76,7 @@ final class InferredMatches {
 
     private List<Node> lookUp(MatchMode mode, String pattern, Budget budget) {
         try {
-            MatchQuery query =
-                    MatchQuery.of(TagPattern.parse(pattern)).inMode(mode).limitedTo(MatchQuery.LIMIT_MAX);
+            MatchQuery query = MatchQuery.parse(pattern).inMode(mode).limitedTo(MatchQuery.LIMIT_MAX);
             Duration left = Duration.ofNanos(Math.max(1, budget.nanosLeft()));
             SemanticDiscoverResult result = BlockingCalls.await(
                     semantic.semanticDiscover(query, Optional.empty(), context.withDeadline(left)), left);

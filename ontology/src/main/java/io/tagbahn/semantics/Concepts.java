@@ -1,0 +1,361 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.semantics;
+
+import io.tagbahn.model.InvalidArgument;
+import io.tagbahn.model.Iri;
+import io.tagbahn.model.Statement;
+import io.tagbahn.model.TagPattern;
+import io.tagbahn.text.Suggestions;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * The concepts of a {@link Closure}: resolves their names, and describes them for browsing. Immutable and thread-safe.
+ *
+ * <p>A concept's short name is the last segment of its IRI. A name resolves to the concepts that have exactly that
+ * spelling, or else to those that have it in any letter case, or else to those that have it as a synonym.
+ */
+public final class Concepts {
+
+    private static final int CANDIDATES_SHOWN_MAX = 10;
+
+    /** With more concepts than this, an unknown name gets no suggestion, because finding one scans all names. */
+    private static final int SUGGESTED_AMONG_MAX = 5_000;
+
+    private static final String TYPE_INFIX = "> " + Statement.RDF_TYPE.ntriples() + " <";
+
+    /** @param isBorrowed true if documents only refer to the concept, as schema.org does to other vocabularies */
+    private record Entry(Iri iri, Optional<String> label, List<String> synonyms, boolean isBorrowed) {
+
+        Entry merge(Entry other) {
+            return new Entry(
+                    iri,
+                    label.or(other::label),
+                    Stream.concat(synonyms.stream(), other.synonyms.stream())
+                            .distinct()
+                            .toList(),
+                    isBorrowed && other.isBorrowed);
+        }
+    }
+
+    private final Closure closure;
+    private final Map<String, Entry> entries = new HashMap<>();
+    private final List<Iri> listed = new ArrayList<>();
+    private final Map<Integer, List<Iri>> listedByClass = new HashMap<>();
+    private final Map<String, List<Entry>> byFoldedName = new HashMap<>();
+    private final Map<String, List<Entry>> byFoldedSynonym = new HashMap<>();
+    private final Map<String, Set<String>> namespacesByPrefix = new HashMap<>();
+    private final Map<String, Set<String>> prefixesByNamespace = new HashMap<>();
+
+    /** @param closure must have its hierarchy compiled */
+    Concepts(Closure closure, List<Ontology> ontologies) {
+        this.closure = closure;
+        ontologies.forEach(this::read);
+        entries.values().stream()
+                .sorted(Comparator.comparing(entry -> entry.iri().value()))
+                .forEach(this::index);
+    }
+
+    private void read(Ontology ontology) {
+        ConceptNotes notes = ontology.notes();
+        notes.prefixes().forEach((prefix, namespace) -> {
+            namespacesByPrefix.computeIfAbsent(prefix, fresh -> new TreeSet<>()).add(namespace);
+            prefixesByNamespace
+                    .computeIfAbsent(namespace, fresh -> new TreeSet<>())
+                    .add(prefix);
+        });
+        Set<String> labelledNamespaces =
+                notes.labels().keySet().stream().map(Vocabulary::namespace).collect(Collectors.toSet());
+        for (String concept : notes.concepts()) {
+            boolean isBorrowed = !labelledNamespaces.isEmpty()
+                    && !labelledNamespaces.contains(Vocabulary.namespace(concept))
+                    && !ontology.owns(concept);
+            Optional<String> label = Optional.ofNullable(notes.labels().get(concept));
+            List<String> synonyms = notes.synonyms().getOrDefault(concept, List.of());
+            iri(concept)
+                    .ifPresent(
+                            iri -> entries.merge(concept, new Entry(iri, label, synonyms, isBorrowed), Entry::merge));
+        }
+    }
+
+    private void index(Entry entry) {
+        add(byFoldedName, folded(shortName(entry.iri())), entry);
+        entry.synonyms().forEach(synonym -> add(byFoldedSynonym, folded(synonym), entry));
+        if (!entry.isBorrowed()) {
+            listed.add(entry.iri());
+            classOf(entry.iri()).ifPresent(of -> add(listedByClass, of, entry.iri()));
+        }
+    }
+
+    private static <K, V> void add(Map<K, List<V>> map, K key, V value) {
+        map.computeIfAbsent(key, fresh -> new ArrayList<>(1)).add(value);
+    }
+
+    private static String folded(String text) {
+        return text.toLowerCase(Locale.ROOT);
+    }
+
+    private static Optional<Iri> iri(String text) {
+        try {
+            return Optional.of(new Iri(text));
+        } catch (InvalidArgument e) {
+            return Optional.empty();
+        }
+    }
+
+    private OptionalInt classOf(Iri concept) {
+        int node = closure.node(concept);
+        return node < 0 ? OptionalInt.empty() : OptionalInt.of(closure.terms().classOf(node));
+    }
+
+    /** Returns the last segment of an IRI, after {@code #}, {@code /} or {@code :}. */
+    public static String shortName(Iri concept) {
+        return concept.value().substring(Vocabulary.namespace(concept.value()).length());
+    }
+
+    // ------------------------------------------------------------ names
+
+    /**
+     * Returns the terms that a short name or {@code prefix:name} may stand for: none if it is not a concept, several if it
+     * is ambiguous. Equivalent terms count as one.
+     */
+    public List<Iri> candidates(String name) {
+        if (name.indexOf(':') >= 0) {
+            return distinct(expansions(name).stream().filter(closure::knows));
+        }
+        List<Entry> named = byFoldedName.getOrDefault(folded(name), List.of());
+        List<Entry> defined =
+                named.stream().filter(entry -> !entry.isBorrowed()).toList();
+        List<Entry> exact = defined.stream()
+                .filter(entry -> shortName(entry.iri()).equals(name))
+                .toList();
+        return Stream.of(exact, defined, byFoldedSynonym.getOrDefault(folded(name), named))
+                .filter(found -> !found.isEmpty())
+                .findFirst()
+                .map(found -> distinct(found.stream().map(Entry::iri)))
+                .orElse(List.of());
+    }
+
+    private List<Iri> distinct(Stream<Iri> terms) {
+        Set<Integer> seen = new HashSet<>();
+        return terms.filter(term ->
+                        classOf(term).isEmpty() || seen.add(classOf(term).getAsInt()))
+                .toList();
+    }
+
+    /** Expands {@code prefix:name} with each namespace that an ontology declares for the prefix. */
+    List<Iri> expansions(String text) {
+        int colon = text.indexOf(':');
+        if (colon < 0 || text.startsWith("//", colon + 1)) {
+            return List.of();
+        }
+        return namespacesByPrefix.getOrDefault(text.substring(0, colon), Set.of()).stream()
+                .flatMap(namespace -> iri(namespace + text.substring(colon + 1)).stream())
+                .toList();
+    }
+
+    /**
+     * Resolves a short name or {@code prefix:name}. Empty if it is not a concept.
+     *
+     * @throws InvalidArgument with field {@code pattern} if the name is ambiguous; the reason lists the candidates
+     */
+    public Optional<Iri> find(String name) {
+        List<Iri> found = candidates(name);
+        if (found.size() > 1) {
+            throw new InvalidArgument("pattern", ambiguity(name, found));
+        }
+        return found.stream().findFirst();
+    }
+
+    String ambiguity(String name, List<Iri> candidates) {
+        String shown = candidates.stream()
+                .limit(CANDIDATES_SHOWN_MAX)
+                .map(iri -> prefixedName(iri)
+                        .map(prefixed -> prefixed + " (" + iri.value() + ")")
+                        .orElse(iri.value()))
+                .collect(Collectors.joining(", "));
+        int more = candidates.size() - CANDIDATES_SHOWN_MAX;
+        return "'" + name + "' is ambiguous; use one of " + shown + (more > 0 ? " and " + more + " more" : "");
+    }
+
+    /** Returns the error for a name that no concept has, with field {@code pattern}. */
+    public InvalidArgument unknown(String name) {
+        Optional<String> meant = listed.size() > SUGGESTED_AMONG_MAX
+                ? Optional.empty()
+                : Suggestions.nearest(
+                        name, listed.stream().map(Concepts::shortName).toList());
+        return new InvalidArgument(
+                "pattern",
+                "no concept is named '" + name + "'; "
+                        + meant.map(other -> "did you mean '" + other + "'?")
+                                .orElse("load an ontology that defines it, or use an absolute IRI"));
+    }
+
+    /**
+     * Returns the patterns whose matches together answer a pattern. A short name gives its concept. Because
+     * {@code shop:payment} is also a valid IRI, it gives its expansion, unless that is ambiguous, and then itself.
+     *
+     * @throws InvalidArgument with field {@code pattern} if a short name is unknown or ambiguous
+     */
+    public List<TagPattern> resolve(TagPattern pattern) {
+        if (pattern instanceof TagPattern.Name name) {
+            return List.of(new TagPattern.Concept(find(name.name()).orElseThrow(() -> unknown(name.name()))));
+        }
+        List<Iri> meant = pattern instanceof TagPattern.Concept ? expansions(pattern.spelling()) : List.of();
+        if (meant.size() > 1) {
+            meant = candidates(pattern.spelling());
+        }
+        return meant.size() == 1 ? List.of(new TagPattern.Concept(meant.get(0)), pattern) : List.of(pattern);
+    }
+
+    /** Like {@link #resolve}, but returns nothing for a short name that is unknown or ambiguous. */
+    public List<TagPattern> resolveOrNothing(TagPattern pattern) {
+        return pattern instanceof TagPattern.Name name
+                        && candidates(name.name()).size() != 1
+                ? List.of()
+                : resolve(pattern);
+    }
+
+    /** Returns the shortest text that resolves to a concept: its short name, {@code prefix:name} or its IRI. */
+    public String nameOf(Iri concept) {
+        return hasUnambiguousName(concept)
+                ? shortName(concept)
+                : prefixedName(concept).orElse(concept.value());
+    }
+
+    private boolean hasUnambiguousName(Iri concept) {
+        return !shortName(concept).isEmpty() && resolvesTo(shortName(concept), concept);
+    }
+
+    private Optional<String> prefixedName(Iri concept) {
+        return prefixesByNamespace.getOrDefault(Vocabulary.namespace(concept.value()), Set.of()).stream()
+                .filter(prefix -> !prefix.isEmpty())
+                .map(prefix -> prefix + ":" + shortName(concept))
+                .filter(name -> resolvesTo(name, concept))
+                .findFirst();
+    }
+
+    private boolean resolvesTo(String name, Iri concept) {
+        List<Iri> found = candidates(name);
+        return found.size() == 1
+                && distinct(Stream.of(found.get(0), concept).distinct()).size() == 1;
+    }
+
+    // ------------------------------------------------------------ browsing
+
+    /** Returns the concepts that the ontologies define, sorted by IRI. */
+    public List<Iri> all() {
+        return Collections.unmodifiableList(listed);
+    }
+
+    public Optional<String> label(Iri concept) {
+        return Optional.ofNullable(entries.get(concept.value())).flatMap(Entry::label);
+    }
+
+    /** Returns a concept's alternative labels, and the short names of the concepts that are equivalent to it. */
+    public List<String> synonyms(Iri concept) {
+        Entry entry = entries.get(concept.value());
+        Stream<String> equivalents = listedByClass.getOrDefault(classOf(concept).orElse(-1), List.of()).stream()
+                .limit(ConceptNotes.SYNONYMS_MAX)
+                .map(Concepts::shortName)
+                .filter(name -> !name.equals(shortName(concept)));
+        return Stream.concat(entry == null ? Stream.empty() : entry.synonyms().stream(), equivalents)
+                .distinct()
+                .toList();
+    }
+
+    /** Returns the nearest broader concepts, sorted by IRI. */
+    public List<Iri> parents(Iri concept) {
+        return nearest(concept, closure.terms().broaderClasses());
+    }
+
+    /** Returns the nearest narrower concepts, sorted by IRI. */
+    public List<Iri> children(Iri concept) {
+        return nearest(concept, closure.terms().narrowerClasses());
+    }
+
+    /** Follows edges between classes, passing through anonymous and borrowed classes. */
+    private List<Iri> nearest(Iri concept, IntGraph edges) {
+        List<Iri> found = new ArrayList<>();
+        Set<Integer> seen = new HashSet<>();
+        Deque<Integer> pending = new ArrayDeque<>();
+        classOf(concept).ifPresent(pending::add);
+        while (!pending.isEmpty()) {
+            int from = pending.remove();
+            for (int edge = edges.first(from); edge < edges.first(from + 1); edge++) {
+                int next = edges.target(edge);
+                if (seen.add(next) && !found.addAll(listedByClass.getOrDefault(next, List.of()))) {
+                    pending.add(next);
+                }
+            }
+        }
+        found.sort(Comparator.comparing(Iri::value));
+        return found;
+    }
+
+    // ------------------------------------------------------------ what an instance offers
+
+    /**
+     * Returns the terms through which an instance offers concepts. Instances with equal results offer the same ones.
+     *
+     * @param tags in canonical spelling
+     */
+    public Set<String> advertisedTerms(String service, Collection<String> tags) {
+        Set<String> terms = new HashSet<>();
+        addAdvertised(service, service, terms);
+        tags.forEach(tag -> addAdvertised(tag, service, terms));
+        return terms;
+    }
+
+    private void addAdvertised(String tag, String service, Set<String> terms) {
+        String term = tag;
+        if (tag.startsWith("<")) {
+            int subjectEnd = tag.indexOf('>');
+            if (!tag.startsWith(TYPE_INFIX, subjectEnd)) {
+                return;
+            }
+            term = tag.substring(subjectEnd + TYPE_INFIX.length(), tag.length() - 1);
+        }
+        if (closure.node(term) >= 0) {
+            terms.add(term);
+        }
+        closure.plainNames().terms(tag, service).forEach(iri -> terms.add(iri.value()));
+    }
+
+    /** Returns the concepts whose queries find an instance with these {@linkplain #advertisedTerms terms}. */
+    public Set<Iri> offeredThrough(Set<String> advertisedTerms) {
+        Set<Iri> offered = new HashSet<>();
+        Hierarchy terms = closure.terms();
+        advertisedTerms.stream()
+                .mapToInt(closure::node)
+                .filter(node -> node >= 0)
+                .forEach(node -> terms.forEachAbove(
+                        node, above -> offered.addAll(listedByClass.getOrDefault(terms.classOf(above), List.of()))));
+        return offered;
+    }
+
+    /** Returns the unambiguous short names of all concepts that an instance offers, sorted. */
+    public List<String> shortNamesOffered(String service, Collection<String> tags) {
+        return offeredThrough(advertisedTerms(service, tags)).stream()
+                .filter(this::hasUnambiguousName)
+                .map(Concepts::shortName)
+                .distinct()
+                .sorted()
+                .toList();
+    }
+}

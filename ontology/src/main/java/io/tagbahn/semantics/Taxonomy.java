@@ -1,0 +1,274 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.semantics;
+
+import io.tagbahn.model.InvalidArgument;
+import io.tagbahn.model.InvalidServiceName;
+import io.tagbahn.model.Iri;
+import io.tagbahn.model.ServiceName;
+import io.tagbahn.text.BadTextFile;
+import io.tagbahn.text.Suggestions;
+import io.tagbahn.text.TextFile;
+import io.tagbahn.text.yaml.YamlValue;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+import org.apache.jena.graph.NodeFactory;
+import org.apache.jena.riot.out.NodeFmtLib;
+
+/**
+ * Compiles a taxonomy in YAML to Turtle. The same input gives the same bytes.
+ *
+ * <p>A concept becomes an {@code owl:Class}. Its parents, services and tags become {@code rdfs:subClassOf} axioms, the
+ * last two about the terms of {@link PlainNames}.
+ */
+final class Taxonomy {
+
+    /** Lower than the limit for RDF, because YAML is parsed into a tree in memory. */
+    static final int CHARS_MAX = 8 << 20;
+
+    private static final int CYCLE_SHOWN_MAX = 10;
+
+    private static final Pattern NAME = Pattern.compile("[\\p{L}\\p{N}][\\p{L}\\p{M}\\p{N}_-]{0,254}");
+    private static final Pattern PREFIX = Pattern.compile("[A-Za-z][A-Za-z0-9-]{0,62}");
+    private static final Map<String, String> STANDARD_PREFIXES =
+            Map.of("rdfs", Vocabulary.RDFS, "owl", Vocabulary.OWL, "skos", Vocabulary.SKOS);
+
+    /** The namespace of {@code schema:} if neither the file nor a loaded ontology declares that prefix. */
+    private static final String SCHEMA_ORG = "https://schema.org/";
+
+    private final YamlValue.Fields root;
+    private final Iri iri;
+    private final String namespace;
+    private final Map<String, String> prefixes = new TreeMap<>(STANDARD_PREFIXES);
+    private final Map<String, YamlValue> concepts;
+
+    /** The parents within this file, by concept, each with the value that names it. */
+    private final Map<String, Map<String, YamlValue>> parents = new HashMap<>();
+
+    private final StringBuilder turtle = new StringBuilder("# Compiled from a YAML taxonomy by Tagbahn.\n");
+
+    /**
+     * Reads the head of a taxonomy.
+     *
+     * @param given the IRI to use if the file declares none
+     */
+    Taxonomy(TextFile file, Optional<Iri> given) throws BadTextFile {
+        if (file.text().length() > CHARS_MAX) {
+            throw file.error("a taxonomy may have at most " + CHARS_MAX + " characters; split it, or use Turtle");
+        }
+        root = YamlValue.parse(file).fields("ontology", "prefix", "prefixes", "concepts");
+        YamlValue declared = root.get("ontology");
+        if (declared.isAbsent() && given.isEmpty()) {
+            throw declared.error("an IRI is required, such as https://shop.example/ns");
+        }
+        iri = declared.isAbsent()
+                ? given.orElseThrow()
+                : iri(declared, declared.text().replaceFirst("#$", ""));
+        String base = iri.value();
+        namespace = base.endsWith("/") || base.endsWith("#") ? base : base + "#";
+        if (namespace.indexOf('#') != namespace.lastIndexOf('#')) {
+            throw declared.error("must not contain '#', which is put between it and the name of a concept");
+        }
+        if (root.has("prefix")) {
+            declare(root.get("prefix"), root.get("prefix").text(), namespace);
+        }
+        for (Map.Entry<String, YamlValue> entry : root.get("prefixes").entries().entrySet()) {
+            YamlValue value = entry.getValue();
+            declare(value, entry.getKey(), iri(value, value.text()).value());
+        }
+        concepts = root.get("concepts").entries();
+        if (concepts.isEmpty()) {
+            throw root.get("concepts").error("at least one concept is required");
+        }
+    }
+
+    Iri iri() {
+        return iri;
+    }
+
+    private static Iri iri(YamlValue value, String text) throws BadTextFile {
+        try {
+            return new Iri(text);
+        } catch (InvalidArgument e) {
+            throw value.error(Warnings.quoted(text) + " " + e.reason());
+        }
+    }
+
+    private void declare(YamlValue value, String text, String declaredNamespace) throws BadTextFile {
+        String prefix = text.replaceFirst(":$", "");
+        if (!PREFIX.matcher(prefix).matches()) {
+            throw value.error("'" + Warnings.shown(prefix)
+                    + "' is not a valid prefix; use a letter followed by up to 62 letters, digits and '-'");
+        }
+        String taken = prefixes.putIfAbsent(prefix, declaredNamespace);
+        if (taken != null && !taken.equals(declaredNamespace)) {
+            throw value.error("the prefix '" + prefix + "' already stands for " + taken);
+        }
+    }
+
+    /**
+     * Returns the Turtle. Call it once.
+     *
+     * @param loaded supplies the prefixes that the file does not declare
+     * @param bytesMax aliases can repeat a long list many times, so the output has its own limit
+     */
+    String compile(Closure loaded, int bytesMax) throws BadTextFile {
+        prefixes.forEach((prefix, each) -> turtle.append("@prefix " + prefix + ": <" + each + "> .\n"));
+        turtle.append('\n').append(iri.ntriples()).append(" a owl:Ontology .\n");
+        for (Map.Entry<String, YamlValue> concept : concepts.entrySet()) {
+            compile(concept.getKey(), concept.getValue(), loaded);
+            if (turtle.length() > bytesMax) {
+                throw concept.getValue().error("larger than " + bytesMax + " bytes after conversion to Turtle");
+            }
+        }
+        checkAcyclic();
+        return turtle.toString();
+    }
+
+    private void compile(String name, YamlValue concept, Closure loaded) throws BadTextFile {
+        if (!NAME.matcher(name).matches()) {
+            throw concept.error("not a valid concept name; use up to 255 letters, digits, '-' and '_',"
+                    + " starting with a letter or digit");
+        }
+        YamlValue.Fields fields = concept.fields("label", "synonyms", "is-a", "same-as", "services", "tags");
+        String term = namespace + name;
+        turtle.append("\n<").append(term).append("> a owl:Class");
+        if (fields.has("label")) {
+            turtle.append(" ;\n  rdfs:label ").append(literal(fields.get("label")));
+        }
+        if (fields.get("synonyms").items().size() > ConceptNotes.SYNONYMS_MAX) {
+            throw fields.get("synonyms").error("at most " + ConceptNotes.SYNONYMS_MAX + " are allowed");
+        }
+        for (YamlValue synonym : fields.get("synonyms").items()) {
+            turtle.append(" ;\n  skos:altLabel ").append(literal(synonym));
+        }
+        for (YamlValue parent : fields.get("is-a").items()) {
+            String other = reference(parent, loaded);
+            turtle.append(" ;\n  rdfs:subClassOf <").append(other).append('>');
+            if (other.startsWith(namespace)) {
+                parents.computeIfAbsent(name, fresh -> new LinkedHashMap<>())
+                        .put(other.substring(namespace.length()), parent);
+            }
+        }
+        for (YamlValue same : fields.get("same-as").items()) {
+            turtle.append(" ;\n  owl:equivalentClass <")
+                    .append(reference(same, loaded))
+                    .append('>');
+        }
+        turtle.append(" .\n");
+        for (YamlValue service : fields.get("services").items()) {
+            place(PlainNames.serviceTerm(plainName(service)), term);
+        }
+        for (YamlValue tag : fields.get("tags").items()) {
+            place(PlainNames.tagTerm(plainName(tag)), term);
+        }
+    }
+
+    private void place(String term, String concept) {
+        turtle.append("<" + term + "> rdfs:subClassOf <" + concept + "> .\n");
+    }
+
+    private static String plainName(YamlValue value) throws BadTextFile {
+        try {
+            return new ServiceName(value.text()).value();
+        } catch (InvalidServiceName e) {
+            throw value.error(Warnings.quoted(value.text()) + " is not a valid name: " + e.getMessage());
+        }
+    }
+
+    private static String literal(YamlValue value) throws BadTextFile {
+        String text = value.text().strip();
+        if (text.isEmpty() || text.length() > ConceptNotes.TEXT_CHARS_MAX) {
+            throw value.error("must have 1 to " + ConceptNotes.TEXT_CHARS_MAX + " characters, got " + text.length());
+        }
+        return NodeFmtLib.strNT(NodeFactory.createLiteralString(text));
+    }
+
+    /** Returns the IRI of a concept of this file, of a prefixed name, or of an IRI. */
+    private String reference(YamlValue value, Closure loaded) throws BadTextFile {
+        String text = value.text().strip();
+        if (text.startsWith("<") && text.endsWith(">")) {
+            return iri(value, text.substring(1, text.length() - 1)).value();
+        }
+        int colon = text.indexOf(':');
+        if (colon > 0 && (text.startsWith("//", colon + 1) || text.startsWith("urn:"))) {
+            return iri(value, text).value();
+        }
+        String local = text.substring(colon + 1);
+        String declared = colon <= 0 ? namespace : prefixes.get(text.substring(0, colon));
+        if (declared == null) {
+            return external(value, text, loaded);
+        }
+        if (declared.equals(namespace) && !concepts.containsKey(local)) {
+            throw value.error("unknown concept '" + Warnings.shown(local) + "'; "
+                    + Suggestions.nearest(local, concepts.keySet())
+                            .map(nearest -> "did you mean '" + nearest + "'?")
+                            .orElse("define it under 'concepts', or write PREFIX:NAME for a term of another ontology"));
+        }
+        return iri(value, declared + local).value();
+    }
+
+    private static String external(YamlValue value, String text, Closure loaded) throws BadTextFile {
+        Concepts known = loaded.concepts();
+        List<Iri> candidates = known.candidates(text);
+        if (candidates.size() > 1) {
+            throw value.error(known.ambiguity(text, candidates));
+        } else if (candidates.size() == 1) {
+            return candidates.get(0).value();
+        }
+        List<Iri> expansions = known.expansions(text);
+        String prefix = text.substring(0, text.indexOf(':'));
+        if (!expansions.isEmpty()) {
+            throw value.error("no loaded ontology defines '" + Warnings.shown(text) + "'; "
+                    + loaded.probablyMeant(expansions.get(0))
+                            .map(meant -> "did you mean " + meant + "?")
+                            .orElse("write its full IRI to use it anyway"));
+        } else if (prefix.equals("schema")) {
+            return iri(value, SCHEMA_ORG + text.substring(prefix.length() + 1)).value();
+        }
+        throw value.error("unknown prefix '" + Warnings.shown(prefix)
+                + "'; load the ontology that declares it first, or add it under 'prefixes'");
+    }
+
+    /** Searches depth-first without recursion, because a chain of parents can be as long as the file. */
+    private void checkAcyclic() throws BadTextFile {
+        Set<String> done = new HashSet<>();
+        Map<String, Iterator<Map.Entry<String, YamlValue>>> open = new LinkedHashMap<>();
+        Deque<String> path = new ArrayDeque<>();
+        for (String start : concepts.keySet()) {
+            path.push(start);
+            while (!path.isEmpty()) {
+                Iterator<Map.Entry<String, YamlValue>> rest = open.computeIfAbsent(
+                        path.element(),
+                        name -> parents.getOrDefault(name, Map.of()).entrySet().iterator());
+                if (!rest.hasNext()) {
+                    open.remove(path.element());
+                    done.add(path.pop());
+                    continue;
+                }
+                Map.Entry<String, YamlValue> parent = rest.next();
+                if (open.containsKey(parent.getKey())) {
+                    throw parent.getValue().error(cycle(List.copyOf(open.keySet()), parent.getKey()));
+                } else if (!done.contains(parent.getKey())) {
+                    path.push(parent.getKey());
+                }
+            }
+        }
+    }
+
+    private static String cycle(List<String> path, String repeated) {
+        List<String> members = path.subList(path.indexOf(repeated), path.size());
+        return "a cycle: " + String.join(" is-a ", members.subList(0, Math.min(members.size(), CYCLE_SHOWN_MAX)))
+                + (members.size() > CYCLE_SHOWN_MAX ? " ..." : "") + " is-a " + repeated
+                + "; remove one link, or use 'same-as' for equivalent concepts";
+    }
+}

@@ -1,0 +1,196 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.server.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.tagbahn.server.access.Token;
+import io.tagbahn.server.node.TestingWeb.Answer;
+import io.tagbahn.server.node.disk.TokenInbox;
+import java.io.IOException;
+import java.net.http.HttpRequest;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.time.Instant;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.xbill.DNS.Rcode;
+import org.xbill.DNS.Type;
+
+/** A taxonomy over services that were registered before it, through HTTP and DNS. */
+final class ConceptNamesTest {
+
+    private static final String SHOP = """
+            ontology: https://shop.example/ns
+            prefix: shop
+            concepts:
+              payment: {label: Takes money, synonyms: billing}
+              card-payment: {is-a: payment, services: [stripe, adyen]}
+              wallet-payment: {is-a: payment, tags: [wallet]}
+              shipping: {services: [parcels]}
+              refund:
+            """;
+
+    @TempDir
+    private static Path folder;
+
+    private static Node node;
+    private static TestingWeb web;
+    private static String operator;
+
+    @BeforeAll
+    static void start() throws IOException {
+        Token.Created first = Token.bootstrap(Optional.empty(), Instant.now(), new SecureRandom());
+        TokenInbox.of(folder).put(first.token());
+        operator = first.text().reveal();
+        node = Node.start(NodeConfig.parse(Map.of(
+                "node.listen", "127.0.0.1:0",
+                "node.data-dir", folder.toString(),
+                "dns.listen", "127.0.0.1:0",
+                "lease.default", "1h",
+                "admission.mode", "observe",
+                "access.mode", "tokens",
+                "access.anonymous", "read")));
+        web = new TestingWeb(node.httpAddress().orElseThrow());
+        await().until(() -> send("GET", "/v1/tokens", "", operator).status() == 200);
+        register("both", "stripe", 1, "'wallet'");
+        register("tagged", "paypal", 2, "'wallet'");
+        register("namesake", "monitor", 3, "'stripe'");
+        register("parcels", "parcels", 4, "");
+        assertThat(put("https://shop.example/ns", SHOP, "&dryRun")
+                        .json()
+                        .at("/effect/tagsGaining")
+                        .asInt())
+                .isEqualTo(3);
+        assertThat(put("https://shop.example/ns", SHOP, "").json().path("warnings"))
+                .isEmpty();
+    }
+
+    @AfterAll
+    static void stop() {
+        node.close();
+    }
+
+    private static HttpRequest.Builder request(String path, String token) {
+        return web.request(path).header("authorization", "Bearer " + token);
+    }
+
+    private static Answer send(String method, String path, String body, String token) {
+        return web.send(
+                request(path, token).header("content-type", "application/json").method(method, TestingWeb.body(body)));
+    }
+
+    private static void register(String id, String service, int port, String tags) {
+        String body = "{'service':'%s','host':'10.0.0.1','port':%d,'tags':[%s]}".formatted(service, port, tags);
+        assertThat(send("PUT", "/v1/instances/" + id, body, operator).status()).isEqualTo(200);
+    }
+
+    private static Answer put(String iri, String yaml, String parameters) {
+        return web.send(request("/v1/ontologies/" + TestingWeb.encoded(iri) + parameters.replace('&', '?'), operator)
+                .header("content-type", "application/yaml")
+                .PUT(HttpRequest.BodyPublishers.ofString(yaml)));
+    }
+
+    private static void remove(String iri) {
+        send("DELETE", "/v1/ontologies/" + TestingWeb.encoded(iri), "", operator);
+    }
+
+    private static Set<String> ids(Answer answer) {
+        assertThat(answer.status()).as(answer.response().body()).isEqualTo(200);
+        return Set.copyOf(answer.json().path("matches").findValuesAsText("id"));
+    }
+
+    private static String tokenLimitedTo(String limits) {
+        return send("POST", "/v1/tokens", "{'scopes':['read','register'],'limits':" + limits + "}", operator)
+                .json()
+                .path("token")
+                .asText();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"payment", "shop:payment", "billing"})
+    void queryFindsServicesAndTagsButNoTagThatIsSpelledLikeAService(String concept) {
+        assertThat(ids(web.get("/v1/matches?concept=" + concept))).containsExactlyInAnyOrder("both", "tagged");
+    }
+
+    @Test
+    void badTaxonomyChangesNothing() {
+        Answer answer = put("https://shop.example/ns", SHOP + "  gift: {is-a: paymnt}\n", "");
+
+        assertThat(answer.status()).isEqualTo(400);
+        assertThat(answer.response().body()).contains("line 9", "did you mean 'payment'?");
+        assertThat(ids(web.get("/v1/matches?concept=payment"))).hasSize(2);
+    }
+
+    @Test
+    void dnsAnswersEachUnambiguousShortNameWithEachInstanceOnce() {
+        try (TestingDns dns = new TestingDns(node.dnsAddress().orElseThrow())) {
+            assertThat(dns.udp("_PayMent._tcp.concept.tagbahn.", Type.SRV).answers())
+                    .hasSize(2);
+            assertThat(dns.udp("refund.concept.tagbahn.", Type.A).code()).isEqualTo(Rcode.NOERROR);
+
+            put("urn:bank", "prefix: bank\nconcepts: {refund: }", "");
+            assertThat(dns.udp("refund.concept.tagbahn.", Type.A).code()).isEqualTo(Rcode.NXDOMAIN);
+            Answer ambiguous = web.get("/v1/matches?concept=refund");
+            assertThat(ambiguous.status()).isEqualTo(400);
+            assertThat(ambiguous.response().body()).contains("concept", "bank:refund", "shop:refund");
+        } finally {
+            remove("urn:bank");
+        }
+    }
+
+    @Test
+    void watchByShortNameFollowsRegistrationsAndOntologies() {
+        put("urn:mail", "concepts: {mail: {services: smtp}}", "");
+        Answer last = web.get("/v1/watch?concept=mail");
+        assertThat(ids(last)).isEmpty();
+
+        register("smtp", "smtp", 5, "");
+        register("push", "push", 6, "");
+        last = nextMail(last);
+        assertThat(ids(last)).containsExactly("smtp");
+
+        put("urn:mail", "ontology: urn:moved\nconcepts: {mail: {services: push}}", "");
+        last = nextMail(last);
+        assertThat(ids(last)).containsExactly("push");
+
+        remove("urn:mail");
+        assertThat(ids(nextMail(last))).isEmpty();
+        assertThat(web.get("/v1/watch?concept=mail").status()).isEqualTo(400);
+    }
+
+    private static Answer nextMail(Answer last) {
+        Answer next = web.get(
+                "/v1/watch?concept=mail&token=" + last.json().path("token").asText());
+        assertThat(next.json().path("changed").asBoolean())
+                .as(next.response().body())
+                .isTrue();
+        return next;
+    }
+
+    @Test
+    void tokenRevealsOnlyItsConceptAndMayNotRegisterTheNamesUnderIt() {
+        String cards = tokenLimitedTo("{'concepts':['https://shop.example/ns#card-payment']}");
+
+        assertThat(ids(send("GET", "/v1/matches?concept=card-payment&mode=any", "", cards)))
+                .containsExactly("both");
+        assertThat(send("GET", "/v1/matches?concept=payment", "", cards).status())
+                .isEqualTo(403);
+        assertThat(send("GET", "/v1/watch?concept=shop:payment", "", cards).status())
+                .isEqualTo(403);
+        assertThat(send("PUT", "/v1/instances/x", "{'service':'adyen','host':'10.0.0.9','port':9}", cards)
+                        .status())
+                .isEqualTo(403);
+        // This limit covers the query as a literal tag, but not what its expansion finds.
+        String literal = tokenLimitedTo("{'tagPrefixes':['shop:']}");
+        assertThat(ids(send("GET", "/v1/matches?concept=shop:payment", "", literal)))
+                .isEmpty();
+    }
+}
