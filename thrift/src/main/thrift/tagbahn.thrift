@@ -216,6 +216,12 @@ struct RegisterQuery {
    * clock. A generation more than five minutes ahead of the node's clock is rejected.
    */
   5: optional i64 generation
+  /**
+   * Registers without a lease: the instance needs no heartbeats and lasts until it is deregistered. The call returns once
+   * a majority of the nodes has it on disk. Requires REPLACE and no `leaseMillis`. A node of an earlier release ignores
+   * this field and grants a lease, so check `LeaseGrant.persistent`.
+   */
+  6: optional bool persistent
   10: optional CallContext context
 }
 
@@ -235,6 +241,8 @@ struct LeaseGrant {
   5: required i32 copiesMade
   6: required i32 copiesWanted
   7: optional list<TagWarning> warnings
+  /** The registration has no lease; `leaseMillis` and `heartbeatMillis` are 0, and the copies are those on disk. */
+  8: optional bool persistent
 }
 
 struct LeaseRef {

@@ -12,6 +12,8 @@ import java.util.List;
  * @param heartbeat how often to send a heartbeat
  * @param copiesMade number of replicas that stored the record before this response
  * @param copiesWanted number of replicas that should store it
+ * @param persistent whether the registration has no lease. If so, {@code lease} and {@code heartbeat} are zero, and the
+ *     copies are those on disk
  */
 public record LeaseGrant(
         InstanceId instanceId,
@@ -20,9 +22,22 @@ public record LeaseGrant(
         Duration heartbeat,
         int copiesMade,
         int copiesWanted,
-        List<TagWarning> warnings) {
+        List<TagWarning> warnings,
+        boolean persistent) {
 
     public LeaseGrant {
         warnings = List.copyOf(warnings);
+    }
+
+    /** Creates the grant of a lease. */
+    public LeaseGrant(
+            InstanceId instanceId,
+            long generation,
+            Duration lease,
+            Duration heartbeat,
+            int copiesMade,
+            int copiesWanted,
+            List<TagWarning> warnings) {
+        this(instanceId, generation, lease, heartbeat, copiesMade, copiesWanted, warnings, false);
     }
 }

@@ -254,10 +254,11 @@ final class ClientConnection {
     private RegistryFault remoteFailure(String method) {
         try {
             TApplicationException failure = TApplicationException.readFrom(protocol);
-            return new RegistryFault(
-                    method + " failed at " + client.target() + ": " + failure.getMessage() + " (application exception "
-                            + failure.getType() + ")",
-                    failure);
+            String message = method + " failed at " + client.target() + ": " + failure.getMessage()
+                    + " (application exception " + failure.getType() + ")";
+            return failure.getType() == TApplicationException.UNKNOWN_METHOD
+                    ? RegistryFault.unknownMethod(message, failure)
+                    : new RegistryFault(message, failure);
         } catch (TException | RuntimeException e) {
             return new RegistryFault("cannot decode " + method + " error response: " + e.getMessage(), e);
         }

@@ -40,14 +40,18 @@ public final class WireLease {
                 Tag.parseAll("serviceTags", wire.getServiceTags()),
                 lease(wire),
                 fromWire(wire.getMode()),
-                generation(wire));
+                generation(wire),
+                wire.isPersistent());
     }
 
     public static RegisterQuery toWire(RegisterRequest request, CallContext context) {
         List<String> tags = new ArrayList<>(request.tags().size());
         request.tags().forEach(tag -> tags.add(tag.spelling()));
-        return query(request.instance(), tags, request.lease(), request.mode(), request.generation())
-                .setContext(WireContext.toWire(context));
+        RegisterQuery wire = query(request.instance(), tags, request.lease(), request.mode(), request.generation());
+        if (request.persistent()) {
+            wire.setPersistent(true);
+        }
+        return wire.setContext(WireContext.toWire(context));
     }
 
     public static RegisterQuery query(
@@ -83,6 +87,9 @@ public final class WireLease {
                 grant.heartbeat().toMillis(),
                 grant.copiesMade(),
                 grant.copiesWanted());
+        if (grant.persistent()) {
+            wire.setPersistent(true);
+        }
         if (!grant.warnings().isEmpty()) {
             wire.setWarnings(grant.warnings().stream()
                     .map(warning -> new io.tagbahn.thrift.TagWarning(warning.tag(), warning.message()))
@@ -104,7 +111,8 @@ public final class WireLease {
                 Duration.ofMillis(wire.getHeartbeatMillis()),
                 wire.getCopiesMade(),
                 wire.getCopiesWanted(),
-                warnings);
+                warnings,
+                wire.isPersistent());
     }
 
     /**

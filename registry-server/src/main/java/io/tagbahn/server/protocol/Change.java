@@ -38,6 +38,12 @@ public sealed interface Change {
             HealthVerdict verdict)
             implements Change {
 
+        /**
+         * The lease duration that marks a persistent registration. It is longer than any lease that can be granted, so a node
+         * of an earlier release stores such a record as one with a very long lease.
+         */
+        public static final int NO_LEASE = Integer.MAX_VALUE;
+
         public RecordCopy {
             checkGeneration(generation);
             if (leaseMillis < 1) {
@@ -61,6 +67,10 @@ public sealed interface Change {
         @Override
         public InstanceId id() {
             return instance.id();
+        }
+
+        public boolean isPersistent() {
+            return leaseMillis == NO_LEASE;
         }
 
         public RecordCopy withOverride(StatusOverride newOverride) {

@@ -15,7 +15,7 @@ import java.util.function.Predicate;
  *
  * @param instance the instance, with its self-reported status
  * @param tags sorted, without the service name
- * @param lease the lease duration
+ * @param lease the lease duration; zero if the registration is persistent
  * @param remaining the remaining lease time when the record was read
  * @param operatorStatus the status override, if any
  * @param operatorReason the reason given for the override, if any
@@ -45,8 +45,8 @@ public record RegistrationView(
                         .filter(entry -> !entry.equals(name) && mayRead.test(entry))
                         .toList(),
                 record.generation(),
-                Duration.ofMillis(record.leaseMillis()),
-                Duration.ofMillis(record.leftMillis()),
+                record.isPersistent() ? Duration.ZERO : Duration.ofMillis(record.leaseMillis()),
+                record.isPersistent() ? Duration.ZERO : Duration.ofMillis(record.leftMillis()),
                 overridden ? Optional.of(record.override().status()) : Optional.empty(),
                 overridden
                         ? Optional.of(record.override().reason()).filter(reason -> !reason.isEmpty())
@@ -58,6 +58,11 @@ public record RegistrationView(
     public RegistrationView withTags(List<String> equal) {
         return new RegistrationView(
                 instance, equal, generation, lease, remaining, operatorStatus, operatorReason, health);
+    }
+
+    /** Returns true if the registration has no lease and lasts until it is deregistered. */
+    public boolean persistent() {
+        return lease.isZero();
     }
 
     /** Returns why the health check keeps the instance out of service, or empty if it does not. */

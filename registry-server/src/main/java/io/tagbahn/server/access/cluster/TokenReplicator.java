@@ -4,12 +4,12 @@ package io.tagbahn.server.access.cluster;
 import io.tagbahn.concurrent.Futures;
 import io.tagbahn.concurrent.Scheduler;
 import io.tagbahn.model.NotReady;
-import io.tagbahn.model.RegistryFault;
 import io.tagbahn.server.access.Token;
 import io.tagbahn.server.access.TokenLine;
 import io.tagbahn.server.cluster.ownership.Ownership;
 import io.tagbahn.server.cluster.replica.Broadcast;
 import io.tagbahn.server.cluster.replica.BroadcastResult;
+import io.tagbahn.server.cluster.replica.OlderNodes;
 import io.tagbahn.server.cluster.replica.PeerLookup;
 import io.tagbahn.server.cluster.view.ClusterView;
 import io.tagbahn.server.protocol.TokenPage;
@@ -165,7 +165,7 @@ public final class TokenReplicator implements TokenPeer, AutoCloseable {
         String node = others.get(random.nextInt(others.size()));
         compare(node).whenComplete((done, error) -> {
             // A node of a version without tokens has none to send.
-            boolean responded = error == null || Futures.cause(error) instanceof RegistryFault;
+            boolean responded = error == null || OlderNodes.lacksMethod(error);
             synced |= responded;
             timer.after(responded ? next() : RETRY, this::round);
         });

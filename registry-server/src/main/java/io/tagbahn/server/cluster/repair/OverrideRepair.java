@@ -1,14 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.cluster.repair;
 
-import io.tagbahn.concurrent.Futures;
 import io.tagbahn.concurrent.Scheduler;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InstanceStatus;
 import io.tagbahn.model.NotReady;
-import io.tagbahn.model.RegistryFault;
 import io.tagbahn.server.cluster.ownership.Ownership;
 import io.tagbahn.server.cluster.replica.LocalStore;
+import io.tagbahn.server.cluster.replica.OlderNodes;
 import io.tagbahn.server.cluster.replica.Replica;
 import io.tagbahn.server.cluster.replica.Replicas;
 import io.tagbahn.server.cluster.view.ClusterMember;
@@ -189,7 +188,7 @@ public final class OverrideRepair {
                     synchronized (this) {
                         source.pulling = false;
                         // A node of an older version lacks the call. Its overrides arrive with its registrations.
-                        source.pulled |= error == null || Futures.cause(error) instanceof RegistryFault;
+                        source.pulled |= error == null || OlderNodes.lacksMethod(error);
                         source.dueNanos = clock.get().nanos() + RETRY.toNanos();
                     }
                 }));

@@ -6,8 +6,8 @@ import io.tagbahn.concurrent.Scheduler;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InstanceStatus;
 import io.tagbahn.model.NotReady;
-import io.tagbahn.model.RegistryFault;
 import io.tagbahn.server.cluster.replica.LocalStore;
+import io.tagbahn.server.cluster.replica.OlderNodes;
 import io.tagbahn.server.cluster.replica.Replica;
 import io.tagbahn.server.cluster.replica.Replicas;
 import io.tagbahn.server.cluster.view.ClusterView;
@@ -126,7 +126,7 @@ final class OverrideWrite {
         if (error == null) {
             responsive.add(node.id());
             learn(override);
-        } else if (Futures.cause(error) instanceof RegistryFault) {
+        } else if (OlderNodes.lacksMethod(error)) {
             older.add(node.id());
         }
     }

@@ -45,6 +45,7 @@ final class InstanceBody {
     private Optional<Duration> lease = Optional.empty();
     private RegisterMode mode = RegisterMode.REPLACE;
     private OptionalLong generation = OptionalLong.empty();
+    private boolean persistent;
 
     private InstanceBody() {}
 
@@ -76,6 +77,7 @@ final class InstanceBody {
                 Map.entry("check", () -> check = Optional.of(CheckBody.read(json))),
                 Map.entry("tags", () -> tags = json.list(TAGS_MAX, () -> tag(json))),
                 Map.entry("leaseMillis", () -> lease = Optional.of(Duration.ofMillis(json.number()))),
+                Map.entry("persistent", () -> persistent = json.bool()),
                 Map.entry("mode", () -> mode = mode(json.text())),
                 Map.entry("generation", () -> generation = OptionalLong.of(json.number()))));
     }
@@ -122,7 +124,7 @@ final class InstanceBody {
         InstanceId instanceId = given.map(InstanceId::new).orElseGet(() -> InstanceId.of(name, at, mainPort));
         Instance instance =
                 new Instance(instanceId, name, at, mainPort, namedPorts, locality, weight, metadata, status, check);
-        return new RegisterRequest(instance, tags, lease, mode, generation);
+        return new RegisterRequest(instance, tags, lease, mode, generation, persistent);
     }
 
     private static <T> T required(String field, @Nullable T value) {

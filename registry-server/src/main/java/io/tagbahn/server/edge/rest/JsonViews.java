@@ -153,6 +153,7 @@ final class JsonViews {
         json.writeNumberField("generation", registered.generation());
         json.writeNumberField("leaseMillis", registered.lease().toMillis());
         json.writeNumberField("leaseLeftMillis", registered.remaining().toMillis());
+        json.writeBooleanField("persistent", registered.persistent());
         json.writeEndObject();
     }
 
@@ -162,6 +163,7 @@ final class JsonViews {
         json.writeNumberField("generation", grant.generation());
         json.writeNumberField("leaseMillis", grant.lease().toMillis());
         json.writeNumberField("heartbeatMillis", grant.heartbeat().toMillis());
+        json.writeBooleanField("persistent", grant.persistent());
         json.writeNumberField("copiesMade", grant.copiesMade());
         json.writeNumberField("copiesWanted", grant.copiesWanted());
         list(json, "warnings", grant.warnings(), JsonViews::warning);
