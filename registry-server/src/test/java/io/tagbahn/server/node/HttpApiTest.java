@@ -541,6 +541,7 @@ final class HttpApiTest {
                 "/v1/members",
                 "/v1/entries?limit=1",
                 "/v1/services?limit=1",
+                "/v1/summary?limit=1",
                 "/v1/instances?limit=1",
                 "/v1/ontologies",
                 "/v1/catalog",
