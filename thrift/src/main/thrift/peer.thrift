@@ -46,11 +46,22 @@ struct Word {
   3: required i64 version
 }
 
+/** The result of one of an instance's named checks. */
+struct NamedCheckResult {
+  1: required string checkId
+  /** passing, warning or critical. */
+  2: required string status
+  3: required string output
+  /** The version of the verdict in which the status was set or the instance last registered. */
+  4: required i64 since
+}
+
 /** The health verdict on an instance. The higher version wins. */
 struct Verdict {
   1: required bool failing
   2: required string reason
   3: required i64 version
+  4: optional list<NamedCheckResult> checks
 }
 
 /** The result of one probe. */
@@ -444,6 +455,11 @@ service Peer {
                         4: required i32 limit, 5: required i64 waitMillis)
     throws (1: tagbahn.Unauthorized unauthorized, 2: tagbahn.NotReady notReady, 3: tagbahn.Overloaded overloaded)
 
+  /** Like `changes`, for the log of changed records. Its entries are instance ids. */
+  LoggedChanges recordChanges(1: required Caller caller, 2: LogPosition since, 3: required i32 limit,
+                              4: required i64 waitMillis)
+    throws (1: tagbahn.Unauthorized unauthorized, 2: tagbahn.NotReady notReady, 3: tagbahn.Overloaded overloaded)
+
   /** Lists the receiver's ontology documents. */
   OntologyHeads ontologies(1: required Caller caller, 2: required string digest)
     throws (1: tagbahn.Unauthorized unauthorized, 2: tagbahn.NotReady notReady, 3: tagbahn.Overloaded overloaded)
@@ -459,6 +475,17 @@ service Peer {
 
   /** Probes an instance once, using the receiver's own record. A second opinion before a check counts as failing. */
   Checked check(1: required Caller caller, 2: required string instanceId)
+    throws (1: tagbahn.Unauthorized unauthorized, 2: tagbahn.NotReady notReady, 3: tagbahn.Overloaded overloaded,
+            4: tagbahn.InvalidArgument invalidArgument)
+
+  /** Like `check`, for a named check. A TTL check passes if the receiver got a report within the TTL. */
+  Checked checkNamed(1: required Caller caller, 2: required string instanceId, 3: required string checkId)
+    throws (1: tagbahn.Unauthorized unauthorized, 2: tagbahn.NotReady notReady, 3: tagbahn.Overloaded overloaded,
+            4: tagbahn.InvalidArgument invalidArgument)
+
+  /** Delivers the report of a TTL check to a home. Returns false if the receiver has no such check. */
+  bool reportCheck(1: required Caller caller, 2: required string instanceId, 3: required string checkId,
+                   4: required string status, 5: required string output)
     throws (1: tagbahn.Unauthorized unauthorized, 2: tagbahn.NotReady notReady, 3: tagbahn.Overloaded overloaded,
             4: tagbahn.InvalidArgument invalidArgument)
 

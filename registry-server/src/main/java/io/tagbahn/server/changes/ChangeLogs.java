@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.changes;
 
+import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.NotReady;
 import io.tagbahn.model.Overloaded;
 import io.tagbahn.model.Signal;
@@ -15,8 +16,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.LongSupplier;
 
 /**
- * The change logs of a node's store: one of added and removed entries, and one of all changes that affect lookups. Each
- * is recorded only while it has readers.
+ * The change logs of a node's store: of added and removed entries, of all changes that affect lookups, and of changed
+ * records. Each is recorded only while it has readers.
  *
  * <p>The writer thread does not wake readers itself. It requests a call of {@link #wake} soon, which batches changes
  * that come in quick succession.
@@ -31,10 +32,15 @@ public final class ChangeLogs implements EntryListener, AutoCloseable {
 
     private final ChangeLog entries;
     private final ChangeLog touches;
+    private final ChangeLog records;
     private final int readCharsMax;
     private volatile Runnable wakeSoon = () -> {};
     private final List<CompletableFuture<Boolean>> waiting = new ArrayList<>();
     private volatile boolean anyWaiting;
+
+    /** Whether {@link Log#RECORDS} was ever read. In most clusters it is not, and writes skip it. */
+    private volatile boolean recordsFollowed;
+
     private boolean closed;
 
     /** Selects a log. */
@@ -42,7 +48,9 @@ public final class ChangeLogs implements EntryListener, AutoCloseable {
         /** Added and removed entries. */
         ENTRIES,
         /** All changes that affect lookup results. */
-        TOUCHES
+        TOUCHES,
+        /** Changed records, whatever the instance's status. The entries are instance ids. */
+        RECORDS
     }
 
     /**
@@ -57,13 +65,14 @@ public final class ChangeLogs implements EntryListener, AutoCloseable {
      * Creates empty logs.
      *
      * @param epoch distinguishes these logs from those of earlier processes
-     * @param entries retention of {@link Log#ENTRIES}; {@link Log#TOUCHES} has the same byte limit and at most
+     * @param entries retention of {@link Log#ENTRIES}; the other logs have the same byte limit and at most
      *     {@link #TOUCHES_MAX} changes
      */
     public ChangeLogs(long epoch, Retention entries, LongSupplier ticker) {
         this.entries = new ChangeLog(epoch, entries, ticker);
-        this.touches =
-                new ChangeLog(epoch, new Retention(TOUCHES_MAX, entries.bytesMax(), entries.readCharsMax()), ticker);
+        Retention others = new Retention(TOUCHES_MAX, entries.bytesMax(), entries.readCharsMax());
+        this.touches = new ChangeLog(epoch, others, ticker);
+        this.records = new ChangeLog(epoch, others, ticker);
         this.readCharsMax = entries.readCharsMax();
     }
 
@@ -92,6 +101,13 @@ public final class ChangeLogs implements EntryListener, AutoCloseable {
         touch(touched, LoggedChange.Kind.TOUCHED);
     }
 
+    @Override
+    public void recordChanged(InstanceId id) {
+        if (recordsFollowed && records.append(List.of(id.value()), LoggedChange.Kind.TOUCHED) && anyWaiting) {
+            wakeSoon.run();
+        }
+    }
+
     private void touch(List<String> touched, LoggedChange.Kind kind) {
         if (touches.append(touched, kind) && anyWaiting) {
             wakeSoon.run();
@@ -100,7 +116,14 @@ public final class ChangeLogs implements EntryListener, AutoCloseable {
 
     /** Returns the changes after a position, or only the current position if none is given. */
     public Read read(Log log, Optional<LogPosition> since, int limit) {
-        ChangeLog of = log == Log.TOUCHES ? touches : entries;
+        if (log == Log.RECORDS) {
+            recordsFollowed = true;
+        }
+        ChangeLog of = switch (log) {
+            case ENTRIES -> entries;
+            case TOUCHES -> touches;
+            case RECORDS -> records;
+        };
         if (since.isEmpty()) {
             return new Read(of.position(), false, List.of());
         }

@@ -17,6 +17,7 @@ import io.tagbahn.server.cluster.read.HedgedLookup;
 import io.tagbahn.server.cluster.read.HotKeys;
 import io.tagbahn.server.cluster.read.LookupResult;
 import io.tagbahn.server.cluster.read.RecordList;
+import io.tagbahn.server.cluster.read.RecordMirror;
 import io.tagbahn.server.cluster.read.RecordReader;
 import io.tagbahn.server.cluster.read.ServiceCensus;
 import io.tagbahn.server.cluster.repair.AntiEntropy;
@@ -249,6 +250,11 @@ public final class Cluster implements AutoCloseable {
     /** Returns a feed of all changes that can affect a lookup. It is idle until it is requested. */
     public ChangeFeed feed(ChangeFeed.Listener listener) {
         return new ChangeFeed(ownership, peers, config.peerTimeout(), timer, ticker, listener);
+    }
+
+    /** Returns a copy of all records that follows the cluster once it is started. */
+    public RecordMirror mirror(Scheduler thread, RecordMirror.Listener listener) {
+        return new RecordMirror(ownership, peers, config.peerTimeout(), thread, ticker, listener);
     }
 
     // ------------------------------------------------------------ shutdown

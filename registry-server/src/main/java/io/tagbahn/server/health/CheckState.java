@@ -5,11 +5,12 @@ import io.tagbahn.model.HealthCheck;
 import io.tagbahn.model.Instance;
 import io.tagbahn.server.protocol.HealthVerdict;
 
-/** The health check state of one instance on this node. */
+/** The state of one probed check on this node. */
 final class CheckState {
 
     private static final long LONG_AGO_NANOS = Long.MAX_VALUE;
 
+    final CheckKey key;
     Instance instance;
     HealthVerdict verdict;
 
@@ -49,7 +50,8 @@ final class CheckState {
 
     private boolean declared;
 
-    CheckState(Instance instance, HealthVerdict verdict) {
+    CheckState(Instance instance, String checkId, HealthVerdict verdict) {
+        this.key = new CheckKey(instance.id(), checkId);
         this.instance = instance;
         this.verdict = verdict;
         this.awaitsFirstPass = verdict.awaitsFirstProbe();

@@ -3,7 +3,6 @@ package io.tagbahn.server.health;
 
 import io.tagbahn.model.HealthCheck;
 import io.tagbahn.model.Instance;
-import io.tagbahn.model.InstanceId;
 import io.tagbahn.server.protocol.CheckResponse;
 import io.tagbahn.server.protocol.HealthVerdict;
 import java.time.Duration;
@@ -45,7 +44,7 @@ public final class HealthChecks {
 
     private final HealthLimits limits;
     private final RandomGenerator random;
-    private final Map<InstanceId, CheckState> all = new LinkedHashMap<>();
+    private final Map<CheckKey, CheckState> all = new LinkedHashMap<>();
     private final PriorityQueue<ScheduledProbe> schedule =
             new PriorityQueue<>(Comparator.comparingLong(ScheduledProbe::atNanos));
     private final Set<Long> inFlight = new HashSet<>();
@@ -71,8 +70,17 @@ public final class HealthChecks {
     /** The scheduled time of an instance's next probe. */
     private record ScheduledProbe(long atNanos, CheckState state, long number) {}
 
-    /** An instance to check, with its current verdict. */
-    public record Subject(Instance instance, HealthVerdict verdict) {}
+    /** A check to run, with its current verdict. Each probed named check of an instance is a subject of its own. */
+    public record Subject(Instance instance, String checkId, HealthVerdict verdict) {
+
+        public Subject(Instance instance, HealthVerdict verdict) {
+            this(instance, CheckKey.OWN, verdict);
+        }
+
+        CheckKey key() {
+            return new CheckKey(instance.id(), checkId);
+        }
+    }
 
     public HealthChecks(HealthLimits limits, RandomGenerator random, long nowNanos) {
         this.limits = limits;
@@ -90,22 +98,22 @@ public final class HealthChecks {
      */
     public List<HealthEffect> watch(List<Subject> subjects, long nowNanos) {
         List<HealthEffect> effects = new ArrayList<>();
-        Set<InstanceId> kept = new HashSet<>();
+        Set<CheckKey> kept = new HashSet<>();
         unchecked = 0;
         for (Subject subject : subjects) {
             if (subject.instance().check().isEmpty()) {
                 throw new IllegalArgumentException(
                         "instance has no health check: " + subject.instance().id());
             }
-            if (all.containsKey(subject.instance().id())) {
-                kept.add(subject.instance().id());
+            if (all.containsKey(subject.key())) {
+                kept.add(subject.key());
             }
         }
         all.keySet().retainAll(kept);
         for (Subject subject : subjects) {
             Instance instance = subject.instance();
-            if (kept.contains(instance.id()) || all.size() < limits.instancesMax()) {
-                CheckState known = all.get(instance.id());
+            if (kept.contains(subject.key()) || all.size() < limits.instancesMax()) {
+                CheckState known = all.get(subject.key());
                 HealthVerdict verdict = subject.verdict();
                 if (known != null
                         && known.instance.isCheckedAs(instance)
@@ -115,15 +123,15 @@ public final class HealthChecks {
                         known.adopt(verdict);
                     }
                 } else {
-                    CheckState state = new CheckState(instance, verdict);
-                    all.put(instance.id(), state);
+                    CheckState state = new CheckState(instance, subject.checkId(), verdict);
+                    all.put(state.key, state);
                     long interval = state.check().interval().toNanos();
                     schedule(state, state.awaitsFirstPass ? nowNanos : nowNanos + random.nextLong(interval));
                 }
             } else {
                 unchecked++;
                 if (effects.size() < limits.inFlightMax()) {
-                    effects.addAll(notChecked(instance, subject.verdict(), OVER_LIMIT));
+                    effects.addAll(notChecked(subject, OVER_LIMIT));
                 }
             }
         }
@@ -133,7 +141,7 @@ public final class HealthChecks {
     }
 
     private boolean isObsolete(ScheduledProbe turn) {
-        return all.get(turn.state().instance.id()) != turn.state();
+        return all.get(turn.state().key) != turn.state();
     }
 
     private void schedule(CheckState state, long atNanos) {
@@ -180,14 +188,14 @@ public final class HealthChecks {
             slowInFlight.add(state.probing);
         }
         budget--;
-        effects.add(new HealthEffect.Probe(state.instance, state.probing));
+        effects.add(new HealthEffect.Probe(state.instance, state.key.checkId(), state.probing));
     }
 
     /** Handles the result of a probe. */
     public List<HealthEffect> onProbeResult(HealthEffect.Probe probe, ProbeResult result, long nowNanos) {
         inFlight.remove(probe.number());
         slowInFlight.remove(probe.number());
-        CheckState state = all.get(probe.instance().id());
+        CheckState state = all.get(probe.key());
         if (state == null || state.probing != probe.number()) {
             return List.of();
         }
@@ -198,22 +206,22 @@ public final class HealthChecks {
             schedule(state, nowNanos);
         }
         return switch (result.kind()) {
-            case PASSED -> onPassed(state, nowNanos);
+            case PASSED -> onPassed(state, result, nowNanos);
             case FAILED, UNREACHABLE -> onFailed(state, result, nowNanos);
             case UNKNOWN, NOT_ALLOWED -> onSkipped(state, result);
         };
     }
 
-    private List<HealthEffect> onPassed(CheckState state, long nowNanos) {
+    private List<HealthEffect> onPassed(CheckState state, ProbeResult result, long nowNanos) {
         passed++;
         state.reachedAt(nowNanos);
         guard.responded(nowNanos);
         state.passed();
         if (!state.isFailing()) {
-            return explained(state.instance, state.verdict, "");
+            return explained(subject(state), result.reason());
         }
         return state.awaitsFirstPass || state.passedInRow >= state.check().up()
-                ? List.of(new HealthEffect.Declare(state.instance, false, ""))
+                ? List.of(new HealthEffect.Declare(state.instance, state.key.checkId(), false, result.reason()))
                 : List.of();
     }
 
@@ -226,7 +234,7 @@ public final class HealthChecks {
         } else {
             state.reached = false;
         }
-        List<HealthEffect> effects = new ArrayList<>(explained(state.instance, state.verdict, result.reason()));
+        List<HealthEffect> effects = new ArrayList<>(explained(subject(state), result.reason()));
         effects.addAll(requestConfirmation(state, nowNanos));
         return effects;
     }
@@ -236,27 +244,31 @@ public final class HealthChecks {
         String reason = HealthVerdict.notChecked(result.reason());
         if (result.kind() == ProbeResult.Kind.NOT_ALLOWED) {
             state.passed();
-            return notChecked(state.instance, state.verdict, reason);
+            return notChecked(subject(state), reason);
         }
         // A single skipped probe is not worth a write, least of all on an overloaded node.
         state.skippedInRow = Math.min(state.skippedInRow + 1, HealthCheck.TIMES_MAX);
         boolean keepsFailure = state.isFailing() && !state.verdict.awaitsFirstProbe();
         return keepsFailure || state.skippedInRow < state.check().down()
                 ? List.of()
-                : explained(state.instance, state.verdict, reason);
+                : explained(subject(state), reason);
     }
 
     /** Leaves an instance to its heartbeats, unless it asked to be hidden until a probe passes. */
-    private static List<HealthEffect> notChecked(Instance instance, HealthVerdict verdict, String reason) {
-        return verdict.failing() && !verdict.awaitsFirstProbe()
-                ? List.of(new HealthEffect.Declare(instance, false, reason))
-                : explained(instance, verdict, reason);
+    private static List<HealthEffect> notChecked(Subject subject, String reason) {
+        return subject.verdict().failing() && !subject.verdict().awaitsFirstProbe()
+                ? List.of(new HealthEffect.Declare(subject.instance(), subject.checkId(), false, reason))
+                : explained(subject, reason);
     }
 
-    private static List<HealthEffect> explained(Instance instance, HealthVerdict verdict, String reason) {
-        return verdict.reason().equals(reason)
+    private static List<HealthEffect> explained(Subject subject, String reason) {
+        return subject.verdict().reason().equals(reason)
                 ? List.of()
-                : List.of(new HealthEffect.Explain(instance, verdict, reason));
+                : List.of(new HealthEffect.Explain(subject.instance(), subject.checkId(), subject.verdict(), reason));
+    }
+
+    private static Subject subject(CheckState state) {
+        return new Subject(state.instance, state.key.checkId(), state.verdict);
     }
 
     private List<HealthEffect> requestConfirmation(CheckState state, long nowNanos) {
@@ -268,13 +280,13 @@ public final class HealthChecks {
         state.confirming = ++sequence;
         // A firewall can refuse the connections of several nodes, and the guard does not count refusals.
         boolean everyone = state.reached || guard.isMassFailure(all.values(), nowNanos);
-        return List.of(new HealthEffect.Confirm(state.instance, state.confirming, everyone));
+        return List.of(new HealthEffect.Confirm(state.instance, state.key.checkId(), state.confirming, everyone));
     }
 
     /** Handles the probe results of other homes. Homes that did not respond are omitted. */
     public List<HealthEffect> onConfirmation(
             HealthEffect.Confirm request, List<CheckResponse.Outcome> outcomes, long nowNanos) {
-        CheckState state = all.get(request.instance().id());
+        CheckState state = all.get(request.key());
         if (state == null || state.confirming != request.number() || state.isFailing()) {
             return List.of();
         }
@@ -298,7 +310,7 @@ public final class HealthChecks {
                 return List.of();
             }
         }
-        return List.of(new HealthEffect.Declare(state.instance, true, state.reason));
+        return List.of(new HealthEffect.Declare(state.instance, state.key.checkId(), true, state.reason));
     }
 
     /** Records that a verdict was stored. */
@@ -308,7 +320,7 @@ public final class HealthChecks {
         } else {
             up++;
         }
-        CheckState state = all.get(declare.instance().id());
+        CheckState state = all.get(declare.key());
         if (state != null && state.instance.isCheckedAs(declare.instance())) {
             state.adopt(verdict);
             if (verdict.failing()) {
@@ -319,7 +331,7 @@ public final class HealthChecks {
 
     /** Records that the reason of a verdict was stored. */
     public void onExplained(HealthEffect.Explain explain, HealthVerdict verdict) {
-        CheckState state = all.get(explain.instance().id());
+        CheckState state = all.get(explain.key());
         if (state != null && state.verdict.equals(explain.verdict())) {
             state.adopt(verdict);
         }

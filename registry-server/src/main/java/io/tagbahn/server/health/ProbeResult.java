@@ -6,7 +6,7 @@ import io.tagbahn.server.protocol.CheckResponse;
 /**
  * The result of one probe.
  *
- * @param reason why the probe failed or could not be performed; at most {@value #REASON_CHARS_MAX} characters
+ * @param reason why the probe failed, could not be performed or passed with a warning; at most {@value #REASON_CHARS_MAX} characters
  */
 public record ProbeResult(Kind kind, String reason) {
 

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.protocol;
 
+import java.util.List;
+
 /**
  * The versioned result of an instance's health checks.
  *
@@ -10,13 +12,17 @@ package io.tagbahn.server.protocol;
  * @param failing whether the check keeps the instance out of lookups
  * @param reason why the check does not pass; empty if it does
  * @param version the higher one wins, whatever the order of delivery; 0 if there is no verdict
+ * @param checks the results of the instance's {@link NamedChecks}, if it has any
  */
-public record HealthVerdict(boolean failing, String reason, long version) {
+public record HealthVerdict(boolean failing, String reason, long version, List<CheckResult> checks) {
 
     /** No verdict. */
     public static final HealthVerdict NONE = new HealthVerdict(false, "", 0);
 
     private static final String NOT_CHECKED = "not checked";
+
+    /** The reason of a check that has not run yet. */
+    public static final String NOT_CHECKED_YET = NOT_CHECKED + " yet";
 
     /** What the probes show. An instance can stay in service although they fail, until the failure is confirmed. */
     public enum Result {
@@ -29,11 +35,31 @@ public record HealthVerdict(boolean failing, String reason, long version) {
         if (version < 0) {
             throw new IllegalArgumentException("version must be at least 0, got " + version);
         }
+        checks = List.copyOf(checks);
+    }
+
+    /** Creates the verdict of an instance without named checks. */
+    public HealthVerdict(boolean failing, String reason, long version) {
+        this(failing, reason, version, List.of());
+    }
+
+    /** Returns the verdict of named checks. It fails if any of them is critical, and names that check. */
+    public static HealthVerdict of(List<CheckResult> checks, long version) {
+        String reason = "";
+        for (CheckResult check : checks) {
+            if (check.status() == CheckStatus.CRITICAL && (reason.isEmpty() || reason.startsWith(NOT_CHECKED))) {
+                reason = check.output().startsWith(NOT_CHECKED)
+                        ? check.output()
+                        : "check " + check.checkId()
+                                + (check.output().isEmpty() ? " is critical" : ": " + check.output());
+            }
+        }
+        return new HealthVerdict(!reason.isEmpty(), reason, version, checks);
     }
 
     /** Returns the verdict of a check that has not run yet. */
     public static HealthVerdict initial(boolean hidden, long version) {
-        return new HealthVerdict(hidden, NOT_CHECKED + " yet", version);
+        return new HealthVerdict(hidden, NOT_CHECKED_YET, version);
     }
 
     /** Returns the reason for a check that cannot run. */
@@ -66,6 +92,11 @@ public record HealthVerdict(boolean failing, String reason, long version) {
         if (version != other.version) {
             return version > other.version;
         }
-        return failing != other.failing ? other.failing : reason.compareTo(other.reason) > 0;
+        if (failing != other.failing) {
+            return other.failing;
+        }
+        return reason.equals(other.reason)
+                ? checks.toString().compareTo(other.checks.toString()) > 0
+                : reason.compareTo(other.reason) > 0;
     }
 }

@@ -3,6 +3,7 @@ package io.tagbahn.server.replication;
 
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.server.protocol.Change;
+import io.tagbahn.server.protocol.CheckResult;
 import io.tagbahn.server.protocol.HealthVerdict;
 import io.tagbahn.server.protocol.InstanceDigest;
 import io.tagbahn.server.protocol.OverrideCopy;
@@ -60,7 +61,11 @@ public final class BatchLimits {
     }
 
     private static long bytesOf(HealthVerdict verdict) {
-        return VERDICT_BYTES + Utf8.length(verdict.reason());
+        long bytes = VERDICT_BYTES + Utf8.length(verdict.reason());
+        for (CheckResult check : verdict.checks()) {
+            bytes += VERDICT_BYTES + TEXT_BYTES + Utf8.length(check.checkId()) + Utf8.length(check.output());
+        }
+        return bytes;
     }
 
     /** Returns an upper bound on the encoded size of an instance id. */

@@ -5,6 +5,7 @@ import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceStatus;
 import io.tagbahn.server.protocol.Change;
 import io.tagbahn.server.protocol.HealthVerdict;
+import io.tagbahn.server.protocol.NamedChecks;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -63,6 +64,11 @@ public record RegistrationView(
     /** Returns true if the registration has no lease and lasts until it is deregistered. */
     public boolean persistent() {
         return lease.isZero();
+    }
+
+    /** Returns true if the instance has a health check or named checks. */
+    public boolean isChecked() {
+        return instance.check().isPresent() || NamedChecks.areDeclaredBy(instance);
     }
 
     /** Returns why the health check keeps the instance out of service, or empty if it does not. */

@@ -2,6 +2,7 @@
 package io.tagbahn.server.store;
 
 import io.tagbahn.model.InstanceId;
+import io.tagbahn.server.protocol.NamedChecks;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -14,7 +15,11 @@ final class CheckedInstances {
 
     /** Updates the set; call after any change that may affect the instance's health check. */
     void update(StoredInstance stored) {
-        if (stored.isHome() && stored.instance().check().isPresent()) {
+        // The results of named checks that no longer exist must be cleared, too.
+        boolean checked = stored.instance().check().isPresent()
+                || NamedChecks.areDeclaredBy(stored.instance())
+                || !stored.verdict().checks().isEmpty();
+        if (stored.isHome() && checked) {
             CheckedInstance now = new CheckedInstance(stored.instance(), stored.verdict());
             if (!now.equals(instances.put(stored.id(), now))) {
                 version++;

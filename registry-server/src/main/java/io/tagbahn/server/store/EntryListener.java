@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.store;
 
+import io.tagbahn.model.InstanceId;
 import java.util.List;
 
 /**
@@ -46,6 +47,12 @@ public interface EntryListener {
                 one.touched(entries);
                 other.touched(entries);
             }
+
+            @Override
+            public void recordChanged(InstanceId id) {
+                one.recordChanged(id);
+                other.recordChanged(id);
+            }
         };
     }
 
@@ -57,4 +64,7 @@ public interface EntryListener {
 
     /** Called with entries whose instances were added, removed or changed. */
     void touched(List<String> entries);
+
+    /** Called, possibly several times per write, when anything about an instance but its lease changes. */
+    default void recordChanged(InstanceId id) {}
 }

@@ -26,6 +26,10 @@ final class Postings {
         }
     }
 
+    EntryListener listener() {
+        return listener;
+    }
+
     void listener(EntryListener newListener) {
         listener = newListener;
     }

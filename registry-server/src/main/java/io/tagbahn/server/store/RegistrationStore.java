@@ -13,6 +13,7 @@ import io.tagbahn.model.StaleGeneration;
 import io.tagbahn.server.protocol.ApplyOutcome;
 import io.tagbahn.server.protocol.Change;
 import io.tagbahn.server.protocol.HealthVerdict;
+import io.tagbahn.server.protocol.NamedChecks;
 import io.tagbahn.server.protocol.OverrideCopy;
 import io.tagbahn.server.protocol.RegisterCommand;
 import io.tagbahn.server.protocol.StatusOverride;
@@ -149,7 +150,15 @@ public final class RegistrationStore {
      */
     private HealthVerdict newVerdict(@Nullable StoredInstance known, Instance instance, Now now) {
         long before = known == null ? 0 : known.verdict().version();
-        boolean checkedAsBefore = known != null && known.instance().isCheckedAs(instance);
+        if (NamedChecks.areDeclaredBy(instance)) {
+            long version = state.clock.after(before, now);
+            return known != null && known.instance().host().equals(instance.host())
+                    ? NamedChecks.of(instance).registered(NamedChecks.of(known.instance()), known.verdict(), version)
+                    : NamedChecks.of(instance).registered(NamedChecks.NONE, HealthVerdict.NONE, version);
+        }
+        boolean checkedAsBefore = known != null
+                && known.instance().isCheckedAs(instance)
+                && known.verdict().checks().isEmpty();
         if (checkedAsBefore || (before == 0 && instance.check().isEmpty())) {
             return HealthVerdict.NONE;
         }
@@ -282,6 +291,12 @@ public final class RegistrationStore {
         long version = state.clock.after(stored.verdict().version(), now);
         state.verdict(stored, new HealthVerdict(failing, reason, version));
         return Optional.of(state.snapshot(stored, now));
+    }
+
+    /** Stores the verdict of an instance's named checks, unless a newer one is stored, and returns the instance. */
+    public Optional<InstanceSnapshot> setVerdict(InstanceId id, HealthVerdict verdict, Now now) {
+        Optional.ofNullable(state.find(id)).ifPresent(stored -> state.verdict(stored, verdict));
+        return snapshot(id, now);
     }
 
     /**

@@ -70,6 +70,7 @@ final class StoreState {
 
     private void changed(StoredInstance stored) {
         stored.changedAt(++changesByBucket[Buckets.of(stored.id())]);
+        postings.listener().recordChanged(stored.id());
     }
 
     /** See {@link RegistrationStore#forEachVersion}. */

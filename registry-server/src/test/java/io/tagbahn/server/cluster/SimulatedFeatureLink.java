@@ -1,12 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.cluster;
 
-import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.RegistryFault;
+import io.tagbahn.server.health.CheckKey;
 import io.tagbahn.server.health.cluster.HealthPeer;
 import io.tagbahn.server.inference.InferencePeer;
 import io.tagbahn.server.ontology.cluster.OntologyPeer;
 import io.tagbahn.server.protocol.CheckResponse;
+import io.tagbahn.server.protocol.CheckStatus;
 import io.tagbahn.server.protocol.MatchRequest;
 import io.tagbahn.server.protocol.MatchResponse;
 import io.tagbahn.server.protocol.OntologyHead;
@@ -14,6 +15,7 @@ import io.tagbahn.server.protocol.OntologyHeads;
 import io.tagbahn.server.store.InstanceView;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 
 /** The roles of a simulated node's features, reached over the same lossy link as its replica. */
 record SimulatedFeatureLink(SimulatedLink link) implements InferencePeer, OntologyPeer, HealthPeer {
@@ -24,11 +26,20 @@ record SimulatedFeatureLink(SimulatedLink link) implements InferencePeer, Ontolo
     }
 
     @Override
-    public CompletionStage<CheckResponse> check(InstanceId id, long deadlineNanos) {
+    public CompletionStage<CheckResponse> check(CheckKey key, long deadlineNanos) {
+        return callHealth(deadlineNanos, health -> health.check(key, deadlineNanos));
+    }
+
+    @Override
+    public CompletionStage<Boolean> report(CheckKey key, CheckStatus status, String output, long deadlineNanos) {
+        return callHealth(deadlineNanos, health -> health.report(key, status, output, deadlineNanos));
+    }
+
+    private <T> CompletionStage<T> callHealth(long deadlineNanos, Function<HealthPeer, CompletionStage<T>> call) {
         return link.callNode(
                 deadlineNanos,
                 node -> node.health
-                        .map(health -> health.check(id, deadlineNanos))
+                        .map(call)
                         .orElseGet(() ->
                                 CompletableFuture.failedFuture(new RegistryFault("no health checks on this node"))));
     }

@@ -148,7 +148,7 @@ class HealthChecksTest {
         assertThat(asked).singleElement().isInstanceOf(HealthEffect.Confirm.class);
 
         assertThat(answer(asked.get(0), List.of(CheckResponse.Outcome.FAILED)))
-                .containsExactly(new HealthEffect.Declare(instance, true, "no"));
+                .containsExactly(new HealthEffect.Declare(instance, CheckKey.OWN, true, "no"));
     }
 
     @Test
@@ -179,7 +179,7 @@ class HealthChecksTest {
         assertThat(round(ProbeResult.PASSED)).isEmpty();
         assertThat(round(ProbeResult.unknown("busy"))).as("says nothing").isEmpty();
         List<HealthEffect> works = round(ProbeResult.PASSED);
-        assertThat(works).containsExactly(new HealthEffect.Declare(instance, false, ""));
+        assertThat(works).containsExactly(new HealthEffect.Declare(instance, CheckKey.OWN, false, ""));
         keep(works.get(0), 6);
         assertThat(checks.stats().failing()).isZero();
     }
@@ -261,7 +261,8 @@ class HealthChecksTest {
                 .isEmpty();
         assertThat(round(FAILED)).isEmpty();
         assertThat(explained).isEqualTo(new HealthVerdict(true, "no", 3));
-        assertThat(round(ProbeResult.PASSED)).containsExactly(new HealthEffect.Declare(instance, false, ""));
+        assertThat(round(ProbeResult.PASSED))
+                .containsExactly(new HealthEffect.Declare(instance, CheckKey.OWN, false, ""));
     }
 
     @Test
@@ -355,7 +356,8 @@ class HealthChecksTest {
         Instance instance = instance(1, 1);
         checks.watch(List.of(new HealthChecks.Subject(instance, new HealthVerdict(true, "no", 9))), now);
         assertThat(checks.stats().failing()).isEqualTo(1);
-        assertThat(round(ProbeResult.PASSED)).containsExactly(new HealthEffect.Declare(instance, false, ""));
+        assertThat(round(ProbeResult.PASSED))
+                .containsExactly(new HealthEffect.Declare(instance, CheckKey.OWN, false, ""));
     }
 
     @Test
@@ -448,7 +450,7 @@ class HealthChecksTest {
         assertThat(round(FAILED)).isEmpty();
         assertThat(round(FAILED)).isEmpty();
         assertThat(answer(ask, List.of(CheckResponse.Outcome.FAILED)))
-                .containsExactly(new HealthEffect.Declare(instance, true, "no"));
+                .containsExactly(new HealthEffect.Declare(instance, CheckKey.OWN, true, "no"));
     }
 
     @Test
@@ -461,6 +463,6 @@ class HealthChecksTest {
         assertThat(checks.watch(List.of(first), now)).isEmpty();
         assertThat(checks.watch(List.of(second, third, first), now))
                 .containsExactly(new HealthEffect.Declare(
-                        second.instance(), false, "not checked: the node has reached health.instances"));
+                        second.instance(), CheckKey.OWN, false, "not checked: the node has reached health.instances"));
     }
 }

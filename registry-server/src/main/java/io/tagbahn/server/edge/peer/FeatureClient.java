@@ -4,10 +4,12 @@ package io.tagbahn.server.edge.peer;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.server.access.cluster.TokenPeer;
 import io.tagbahn.server.admission.cluster.QuotaPeer;
+import io.tagbahn.server.health.CheckKey;
 import io.tagbahn.server.health.cluster.HealthPeer;
 import io.tagbahn.server.inference.InferencePeer;
 import io.tagbahn.server.ontology.cluster.OntologyPeer;
 import io.tagbahn.server.protocol.CheckResponse;
+import io.tagbahn.server.protocol.CheckStatus;
 import io.tagbahn.server.protocol.MatchRequest;
 import io.tagbahn.server.protocol.MatchResponse;
 import io.tagbahn.server.protocol.OntologyHead;
@@ -99,12 +101,31 @@ public final class FeatureClient implements InferencePeer, OntologyPeer, TokenPe
     }
 
     @Override
-    public CompletionStage<CheckResponse> check(InstanceId instance, long deadlineNanos) {
+    public CompletionStage<CheckResponse> check(CheckKey key, long deadlineNanos) {
+        InstanceId instance = key.instance();
+        if (!key.checkId().equals(CheckKey.OWN)) {
+            return client.call(
+                    "checkNamed",
+                    deadlineNanos,
+                    from -> new Peer.checkNamed_args(from, instance.value(), key.checkId()),
+                    Peer.checkNamed_result::new,
+                    result -> WirePeer.fromWire(result.getSuccess()));
+        }
         return client.call(
                 "check",
                 deadlineNanos,
                 from -> new Peer.check_args(from, instance.value()),
                 Peer.check_result::new,
                 result -> WirePeer.fromWire(result.getSuccess()));
+    }
+
+    @Override
+    public CompletionStage<Boolean> report(CheckKey key, CheckStatus status, String output, long deadlineNanos) {
+        return client.call(
+                "reportCheck",
+                deadlineNanos,
+                from -> new Peer.reportCheck_args(from, key.instance().value(), key.checkId(), status.text(), output),
+                Peer.reportCheck_result::new,
+                Peer.reportCheck_result::isSuccess);
     }
 }

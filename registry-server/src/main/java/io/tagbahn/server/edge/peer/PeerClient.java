@@ -312,6 +312,15 @@ public final class PeerClient implements RemoteReplica {
     @Override
     public CompletionStage<LoggedChanges> changes(
             ChangeLogs.Log log, Optional<LogPosition> since, int limit, Duration wait, long deadlineNanos) {
+        if (log == ChangeLogs.Log.RECORDS) {
+            return call(
+                    "recordChanges",
+                    deadlineNanos,
+                    from -> new Peer.recordChanges_args(
+                            from, since.map(WireLog::toWire).orElse(null), limit, wait.toMillis()),
+                    Peer.recordChanges_result::new,
+                    result -> WireLog.fromWire(result.getSuccess()));
+        }
         return call(
                 "changes",
                 deadlineNanos,

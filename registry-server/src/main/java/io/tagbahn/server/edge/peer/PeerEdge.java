@@ -5,6 +5,8 @@ import io.tagbahn.model.InstanceId;
 import io.tagbahn.rpc.RpcService;
 import io.tagbahn.server.changes.ChangeLogs;
 import io.tagbahn.server.edge.ThriftMethods;
+import io.tagbahn.server.health.CheckKey;
+import io.tagbahn.server.protocol.CheckStatus;
 import io.tagbahn.server.protocol.WriteRequest;
 import io.tagbahn.server.store.InstanceView;
 import io.tagbahn.thrift.ServicePeer;
@@ -62,7 +64,8 @@ public final class PeerEdge {
         edge.addRepair();
         edge.addOverrides();
         edge.addSemantics();
-        edge.addTokensQuotasAndChecks();
+        edge.addTokensAndQuotas();
+        edge.addChecks();
         return edge.methods.build();
     }
 
@@ -168,11 +171,32 @@ public final class PeerEdge {
                         .changes(
                                 arguments.isTouches() ? ChangeLogs.Log.TOUCHES : ChangeLogs.Log.ENTRIES,
                                 Optional.ofNullable(arguments.getSince()).map(WireLog::fromWire),
-                                Math.max(0, Math.min(CHANGES_MAX, arguments.getLimit())),
-                                Duration.ofMillis(
-                                        Math.max(0, Math.min(CHANGES_WAIT_MILLIS_MAX, arguments.getWaitMillis()))),
+                                changesLimit(arguments.getLimit()),
+                                changesWait(arguments.getWaitMillis()),
                                 deadline)
                         .thenApply(WireLog::toWire));
+        method(
+                "recordChanges",
+                Peer.recordChanges_args::new,
+                Peer.recordChanges_args::getCaller,
+                Peer.recordChanges_result::new,
+                Peer.recordChanges_result::setSuccess,
+                (local, arguments, deadline) -> local.replica()
+                        .changes(
+                                ChangeLogs.Log.RECORDS,
+                                Optional.ofNullable(arguments.getSince()).map(WireLog::fromWire),
+                                changesLimit(arguments.getLimit()),
+                                changesWait(arguments.getWaitMillis()),
+                                deadline)
+                        .thenApply(WireLog::toWire));
+    }
+
+    private static int changesLimit(int requested) {
+        return Math.max(0, Math.min(CHANGES_MAX, requested));
+    }
+
+    private static Duration changesWait(long millis) {
+        return Duration.ofMillis(Math.max(0, Math.min(CHANGES_WAIT_MILLIS_MAX, millis)));
     }
 
     private void addListings() {
@@ -327,7 +351,7 @@ public final class PeerEdge {
                                 deadline));
     }
 
-    private void addTokensQuotasAndChecks() {
+    private void addTokensAndQuotas() {
         method(
                 "tokens",
                 Peer.tokens_args::new,
@@ -352,6 +376,9 @@ public final class PeerEdge {
                 Peer.draw_result::setSuccess,
                 (local, arguments, deadline) ->
                         local.quotas().draw(arguments.getNames(), arguments.getWanted(), deadline));
+    }
+
+    private void addChecks() {
         method(
                 "check",
                 Peer.check_args::new,
@@ -359,8 +386,33 @@ public final class PeerEdge {
                 Peer.check_result::new,
                 Peer.check_result::setSuccess,
                 (local, arguments, deadline) -> local.health()
-                        .check(new InstanceId(arguments.getInstanceId()), deadline)
+                        .check(key(arguments.getInstanceId(), CheckKey.OWN), deadline)
                         .thenApply(WirePeer::toWire));
+        method(
+                "checkNamed",
+                Peer.checkNamed_args::new,
+                Peer.checkNamed_args::getCaller,
+                Peer.checkNamed_result::new,
+                Peer.checkNamed_result::setSuccess,
+                (local, arguments, deadline) -> local.health()
+                        .check(key(arguments.getInstanceId(), arguments.getCheckId()), deadline)
+                        .thenApply(WirePeer::toWire));
+        method(
+                "reportCheck",
+                Peer.reportCheck_args::new,
+                Peer.reportCheck_args::getCaller,
+                Peer.reportCheck_result::new,
+                (result, accepted) -> result.setSuccess(accepted),
+                (local, arguments, deadline) -> local.health()
+                        .report(
+                                key(arguments.getInstanceId(), arguments.getCheckId()),
+                                CheckStatus.parse("status", arguments.getStatus()),
+                                arguments.getOutput(),
+                                deadline));
+    }
+
+    private static CheckKey key(String instanceId, String checkId) {
+        return new CheckKey(new InstanceId(instanceId), checkId);
     }
 
     private static ServicePeer encoded(InstanceView instance) {

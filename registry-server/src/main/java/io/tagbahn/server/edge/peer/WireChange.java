@@ -4,8 +4,11 @@ package io.tagbahn.server.edge.peer;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.server.protocol.Change;
+import io.tagbahn.server.protocol.CheckResult;
+import io.tagbahn.server.protocol.CheckStatus;
 import io.tagbahn.server.protocol.HealthVerdict;
 import io.tagbahn.server.protocol.StatusOverride;
+import io.tagbahn.thrift.peer.NamedCheckResult;
 import io.tagbahn.thrift.peer.PostedCopy;
 import io.tagbahn.thrift.peer.RecordCopy;
 import io.tagbahn.thrift.peer.Removal;
@@ -120,14 +123,31 @@ public final class WireChange {
     }
 
     private static io.tagbahn.thrift.peer.@Nullable Verdict verdict(HealthVerdict verdict) {
-        return verdict.version() == 0
-                ? null
-                : new io.tagbahn.thrift.peer.Verdict(verdict.failing(), verdict.reason(), verdict.version());
+        if (verdict.version() == 0) {
+            return null;
+        }
+        var wire = new io.tagbahn.thrift.peer.Verdict(verdict.failing(), verdict.reason(), verdict.version());
+        for (CheckResult check : verdict.checks()) {
+            wire.addToChecks(
+                    new NamedCheckResult(check.checkId(), check.status().text(), check.output(), check.since()));
+        }
+        return wire;
     }
 
     private static HealthVerdict verdict(io.tagbahn.thrift.peer.@Nullable Verdict wire) {
-        return wire == null
-                ? HealthVerdict.NONE
-                : new HealthVerdict(wire.isFailing(), wire.getReason(), positive("verdict.version", wire.getVersion()));
+        if (wire == null) {
+            return HealthVerdict.NONE;
+        }
+        List<CheckResult> checks = wire.isSetChecks()
+                ? wire.getChecks().stream()
+                        .map(check -> new CheckResult(
+                                check.getCheckId(),
+                                CheckStatus.parse("verdict.checks", check.getStatus()),
+                                check.getOutput(),
+                                check.getSince()))
+                        .toList()
+                : List.of();
+        return new HealthVerdict(
+                wire.isFailing(), wire.getReason(), positive("verdict.version", wire.getVersion()), checks);
     }
 }

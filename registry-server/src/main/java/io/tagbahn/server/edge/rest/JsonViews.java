@@ -141,7 +141,7 @@ final class JsonViews {
                     "operatorStatus", registered.operatorStatus().get().name());
         }
         optional(json, "operatorReason", registered.operatorReason());
-        if (registered.instance().check().isPresent()) {
+        if (registered.isChecked()) {
             HealthVerdict health = registered.health();
             // Generated clients reject a new constant, so a check without a result has only a reason.
             if (health.result() != HealthVerdict.Result.NOT_CHECKED) {

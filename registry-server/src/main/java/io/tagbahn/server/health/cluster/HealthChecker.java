@@ -11,12 +11,20 @@ import io.tagbahn.server.cluster.replica.LocalStore;
 import io.tagbahn.server.cluster.replica.PeerLookup;
 import io.tagbahn.server.cluster.view.ClusterView;
 import io.tagbahn.server.cluster.write.WriteCoordinator;
+import io.tagbahn.server.health.CheckKey;
+import io.tagbahn.server.health.CheckTimers;
 import io.tagbahn.server.health.HealthChecks;
 import io.tagbahn.server.health.HealthEffect;
 import io.tagbahn.server.health.HealthStats;
+import io.tagbahn.server.health.NamedProbes;
 import io.tagbahn.server.health.ProbeResult;
 import io.tagbahn.server.health.probe.Prober;
 import io.tagbahn.server.protocol.CheckResponse;
+import io.tagbahn.server.protocol.CheckResult;
+import io.tagbahn.server.protocol.CheckStatus;
+import io.tagbahn.server.protocol.HealthVerdict;
+import io.tagbahn.server.protocol.NamedCheck;
+import io.tagbahn.server.protocol.NamedChecks;
 import io.tagbahn.server.store.CheckedInstance;
 import io.tagbahn.server.store.InstanceSnapshot;
 import java.time.Duration;
@@ -25,6 +33,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -55,6 +64,7 @@ public final class HealthChecker implements HealthPeer, AutoCloseable {
 
     private final HealthChecks checks;
     private final Prober prober;
+    private final NamedCheckResults named;
     private final LocalStore local;
     private final Ownership ownership;
     private final PeerLookup<HealthPeer> peers;
@@ -89,6 +99,7 @@ public final class HealthChecker implements HealthPeer, AutoCloseable {
         this.peerTimeout = peerTimeout;
         this.timer = timer;
         this.ticker = ticker;
+        this.named = new NamedCheckResults(local, ownership, peers.withLocal(this), coordinator, peerTimeout, ticker);
     }
 
     public void start() {
@@ -117,6 +128,7 @@ public final class HealthChecker implements HealthPeer, AutoCloseable {
             return;
         }
         warnOfMassFailure();
+        named.tick();
         ClusterView view = ownership.view();
         long known = view == seen ? seenVersion : -1;
         local.write(ticker.getAsLong() + WRITE_DEADLINE.toNanos(), (store, now) -> {
@@ -152,11 +164,18 @@ public final class HealthChecker implements HealthPeer, AutoCloseable {
 
     private void updateSubjects(ClusterView view, Listed listed) {
         List<HealthChecks.Subject> own = new ArrayList<>();
+        List<CheckTimers.Subject> timed = new ArrayList<>();
         for (CheckedInstance each : listed.instances()) {
-            if (view.isFirstHome(each.instance().id())) {
+            if (!view.isFirstHome(each.instance().id())) {
+                continue;
+            }
+            if (each.instance().check().isPresent()) {
                 own.add(new HealthChecks.Subject(each.instance(), each.verdict()));
+            } else {
+                addNamedChecks(each.instance(), each.verdict(), own, timed);
             }
         }
+        named.watch(view, timed);
         List<HealthEffect> effects;
         synchronized (checks) {
             int before = checks.stats().left();
@@ -173,6 +192,26 @@ public final class HealthChecker implements HealthPeer, AutoCloseable {
             seenVersion = effects.isEmpty() ? listed.version() : -1;
         }
         execute(effects);
+    }
+
+    private void addNamedChecks(
+            Instance instance,
+            HealthVerdict verdict,
+            List<HealthChecks.Subject> probed,
+            List<CheckTimers.Subject> timed) {
+        boolean failing = false;
+        for (NamedCheck check : NamedChecks.of(instance).all()) {
+            CheckResult result = NamedChecks.result(check, verdict);
+            failing |= result.status() == CheckStatus.CRITICAL;
+            timed.add(new CheckTimers.Subject(instance.id(), check, result));
+            if (check.kind() instanceof NamedCheck.Probed kind) {
+                probed.add(new HealthChecks.Subject(
+                        kind.target(instance), check.id(), NamedProbes.verdict(check.id(), verdict)));
+            }
+        }
+        if (failing != verdict.failing()) {
+            named.reconcile(instance.id());
+        }
     }
 
     // ------------------------------------------------------------ executing effects
@@ -206,7 +245,7 @@ public final class HealthChecker implements HealthPeer, AutoCloseable {
     private void found(HealthEffect.Probe probe, ProbeResult probed) {
         List<HealthEffect> effects;
         synchronized (checks) {
-            effects = checks.onProbeResult(probe, probed, ticker.getAsLong());
+            effects = checks.onProbeResult(probe, NamedProbes.counted(probe.checkId(), probed), ticker.getAsLong());
         }
         execute(effects);
     }
@@ -224,7 +263,7 @@ public final class HealthChecker implements HealthPeer, AutoCloseable {
         Duration lookup = ask.instance().host().address().isPresent() ? Duration.ZERO : timeout;
         Duration each = lookup.plus(timeout).plus(peerTimeout);
         CompletionStage<List<CheckResponse.Outcome>> responses =
-                ask.everyone() ? askAll(others, id, each) : askFirst(others, 0, id, each);
+                ask.everyone() ? askAll(others, ask.key(), each) : askFirst(others, 0, ask.key(), each);
         responses.thenAccept(outcomes -> {
             List<HealthEffect> effects;
             synchronized (checks) {
@@ -235,32 +274,60 @@ public final class HealthChecker implements HealthPeer, AutoCloseable {
     }
 
     private CompletionStage<List<CheckResponse.Outcome>> askAll(
-            List<HealthPeer> others, InstanceId id, Duration timeout) {
+            List<HealthPeer> others, CheckKey key, Duration timeout) {
         List<CompletableFuture<CheckResponse.Outcome>> asked = others.stream()
-                .map(other -> ask(other, id, timeout).toCompletableFuture())
+                .map(other -> ask(other, key, timeout).toCompletableFuture())
                 .toList();
         return Futures.all(asked)
                 .thenApply(done -> asked.stream().map(CompletableFuture::join).toList());
     }
 
     private CompletionStage<List<CheckResponse.Outcome>> askFirst(
-            List<HealthPeer> others, int index, InstanceId id, Duration timeout) {
+            List<HealthPeer> others, int index, CheckKey key, Duration timeout) {
         if (index == others.size()) {
             return CompletableFuture.completedFuture(List.of());
         }
-        return ask(others.get(index), id, timeout)
+        return ask(others.get(index), key, timeout)
                 .thenCompose(outcome -> outcome == CheckResponse.Outcome.UNKNOWN
-                        ? askFirst(others, index + 1, id, timeout)
+                        ? askFirst(others, index + 1, key, timeout)
                         : CompletableFuture.completedFuture(List.of(outcome)));
     }
 
     /** Asks another home to probe. A node that does not respond, or whose version has no checks, counts as UNKNOWN. */
-    private CompletionStage<CheckResponse.Outcome> ask(HealthPeer other, InstanceId id, Duration timeout) {
-        return other.check(id, ticker.getAsLong() + timeout.toNanos())
+    private CompletionStage<CheckResponse.Outcome> ask(HealthPeer other, CheckKey key, Duration timeout) {
+        return other.check(key, ticker.getAsLong() + timeout.toNanos())
                 .handle((checked, error) -> error == null ? checked.outcome() : CheckResponse.Outcome.UNKNOWN);
     }
 
+    /**
+     * Stores the result of a named probe, unless the check has changed since.
+     *
+     * @param stored receives the check's part of the instance's verdict, under the lock of the checks
+     */
+    private void storeNamed(HealthEffect effect, boolean failing, String reason, Consumer<HealthVerdict> stored) {
+        named.update(effect.key(), (instance, check, result, version) -> {
+                    boolean same = check.kind() instanceof NamedCheck.Probed kind
+                            && kind.target(instance).isCheckedAs(effect.instance());
+                    boolean outdated = effect instanceof HealthEffect.Explain
+                            && failing != (result.status() == CheckStatus.CRITICAL);
+                    return same && !outdated ? NamedProbes.result(result, failing, reason, version) : result;
+                })
+                .thenAccept(written -> written.ifPresent(verdict -> {
+                    synchronized (checks) {
+                        stored.accept(NamedProbes.verdict(effect.checkId(), verdict));
+                    }
+                }));
+    }
+
     private void declare(HealthEffect.Declare declare) {
+        if (!declare.checkId().equals(CheckKey.OWN)) {
+            storeNamed(
+                    declare,
+                    declare.failing(),
+                    declare.reason(),
+                    verdict -> checks.onDeclared(declare, verdict, ticker.getAsLong()));
+            return;
+        }
         Instance instance = declare.instance();
         long deadlineNanos = ticker.getAsLong() + WRITE_DEADLINE.toNanos();
         local.write(deadlineNanos, (store, now) -> store.setVerdict(instance, declare.failing(), declare.reason(), now))
@@ -287,6 +354,14 @@ public final class HealthChecker implements HealthPeer, AutoCloseable {
     }
 
     private void explain(HealthEffect.Explain explain) {
+        if (!explain.checkId().equals(CheckKey.OWN)) {
+            storeNamed(
+                    explain,
+                    explain.verdict().failing(),
+                    explain.reason(),
+                    verdict -> checks.onExplained(explain, verdict));
+            return;
+        }
         InstanceId id = explain.instance().id();
         long deadlineNanos = ticker.getAsLong() + WRITE_DEADLINE.toNanos();
         local.write(deadlineNanos, (store, now) -> store.explainVerdict(id, explain.verdict(), explain.reason(), now))
@@ -306,25 +381,48 @@ public final class HealthChecker implements HealthPeer, AutoCloseable {
         });
     }
 
+    // ------------------------------------------------------------ TTL checks
+
+    /**
+     * Passes the report of a TTL check to the instance's first home that responds.
+     *
+     * @return false if no home has the check; fails with {@link NotReady} if none responds
+     */
+    public CompletionStage<Boolean> route(CheckKey key, CheckStatus status, String output, long deadlineNanos) {
+        return named.route(key, status, output, deadlineNanos);
+    }
+
+    @Override
+    public CompletionStage<Boolean> report(CheckKey key, CheckStatus status, String output, long deadlineNanos) {
+        return named.accept(key, status, output);
+    }
+
     // ------------------------------------------------------------ confirming for another home
 
     @Override
-    public CompletionStage<CheckResponse> check(InstanceId id, long deadlineNanos) {
-        return probeOnce(id, deadlineNanos)
+    public CompletionStage<CheckResponse> check(CheckKey key, long deadlineNanos) {
+        return local.write(
+                        deadlineNanos,
+                        (store, now) -> store.snapshot(key.instance(), now)
+                                .filter(InstanceSnapshot::home)
+                                .map(InstanceSnapshot::instance))
+                .thenCompose(instance -> instance.flatMap(known -> probeOnce(known, key))
+                        .orElseGet(() -> CompletableFuture.completedFuture(ProbeResult.unknown(
+                                "this node has no record of the instance, or the record has no such check"))))
                 .thenApply(result -> new CheckResponse(ownership.status(), result.outcome(), result.reason()));
     }
 
-    /** Probes an instance once. The result is unknown if this node has no record of it. */
-    private CompletionStage<ProbeResult> probeOnce(InstanceId id, long deadlineNanos) {
-        return local.write(
-                        deadlineNanos,
-                        (store, now) -> store.snapshot(id, now)
-                                .filter(InstanceSnapshot::home)
-                                .map(InstanceSnapshot::instance)
-                                .filter(instance -> instance.check().isPresent()))
-                .thenCompose(instance -> instance.isPresent()
-                        ? prober.probe(instance.get())
-                        : CompletableFuture.completedFuture(ProbeResult.unknown(
-                                "this node has no record of the instance, or the record has no check")));
+    /** Runs a check once. Returns empty if the instance does not have it. */
+    private Optional<CompletionStage<ProbeResult>> probeOnce(Instance instance, CheckKey key) {
+        if (key.checkId().equals(CheckKey.OWN)) {
+            return instance.check().map(check -> prober.probe(instance));
+        }
+        return NamedChecks.of(instance)
+                .find(key.checkId())
+                .map(check -> check.kind() instanceof NamedCheck.Probed kind
+                        ? prober.probe(kind.target(instance))
+                                .thenApply(probed -> NamedProbes.counted(check.id(), probed))
+                        : CompletableFuture.completedFuture(
+                                named.isReported(key) ? ProbeResult.PASSED : ProbeResult.failed("no report")));
     }
 }

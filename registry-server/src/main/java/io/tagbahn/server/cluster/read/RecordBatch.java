@@ -1,0 +1,124 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.server.cluster.read;
+
+import io.tagbahn.concurrent.Futures;
+import io.tagbahn.model.InstanceId;
+import io.tagbahn.server.cluster.replica.Replicas;
+import io.tagbahn.server.cluster.view.ClusterView;
+import io.tagbahn.server.protocol.Change;
+import io.tagbahn.server.protocol.CopyPage;
+import io.tagbahn.server.protocol.ScanCursor;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The newest records of several instances, read from all their homes with one message per node.
+ *
+ * @param absent the instances that are certainly not registered
+ * @param unread the instances that did not fit into a response
+ * @param unknown the instances that no home could vouch for
+ */
+record RecordBatch(
+        List<Change.RecordCopy> present, List<InstanceId> absent, List<InstanceId> unread, List<InstanceId> unknown) {
+
+    /** Reads the instances. Never fails. */
+    static CompletionStage<RecordBatch> read(
+            Collection<InstanceId> ids, ClusterView view, Replicas peers, long deadlineNanos) {
+        Map<InstanceId, Evidence> evidence = new LinkedHashMap<>();
+        Map<String, List<InstanceId>> byHome = new HashMap<>();
+        for (InstanceId id : ids) {
+            evidence.put(id, new Evidence());
+            for (String home : view.homes(id)) {
+                // A joining node may have records from before a deletion.
+                if (!view.isJoining(home) || view.isAlone()) {
+                    byHome.computeIfAbsent(home, node -> new ArrayList<>()).add(id);
+                }
+            }
+        }
+        List<CompletionStage<?>> calls = new ArrayList<>();
+        byHome.forEach((home, asked) -> peers.get(home, view)
+                .filter(replica -> !replica.isStalled())
+                .ifPresent(replica ->
+                        calls.add(replica.copiesOf(home, asked, deadlineNanos).thenAccept(page -> {
+                            synchronized (evidence) {
+                                add(page, asked, evidence);
+                            }
+                        }))));
+        return Futures.all(calls).thenApply(done -> {
+            synchronized (evidence) {
+                return of(evidence);
+            }
+        });
+    }
+
+    private static void add(CopyPage page, List<InstanceId> asked, Map<InstanceId, Evidence> evidence) {
+        Optional<InstanceId> last = page.next().flatMap(ScanCursor::after);
+        boolean complete = page.node().bootstrapped() && !page.node().hasLostData();
+        boolean beyond = false;
+        for (InstanceId id : asked) {
+            Evidence known = Objects.requireNonNull(evidence.get(id));
+            known.unread |= beyond;
+            known.vouched |= complete;
+            beyond |= last.isPresent() && last.get().equals(id);
+        }
+        for (Change change : page.changes()) {
+            Evidence known = evidence.get(change.id());
+            if (known != null) {
+                known.add(change);
+            }
+        }
+    }
+
+    private static RecordBatch of(Map<InstanceId, Evidence> evidence) {
+        RecordBatch batch = new RecordBatch(new ArrayList<>(), new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
+        evidence.forEach((id, known) -> {
+            Change.RecordCopy record = known.record;
+            if (known.unread) {
+                batch.unread.add(id);
+            } else if (record != null && record.generation() > known.goneUpTo) {
+                batch.present.add(record);
+            } else {
+                (known.vouched || known.goneUpTo > 0 ? batch.absent : batch.unknown).add(id);
+            }
+        });
+        return batch;
+    }
+
+    /** The responses about one instance. */
+    private static final class Evidence {
+        private Change.@Nullable RecordCopy record;
+        private long goneUpTo;
+        private boolean vouched;
+        private boolean unread;
+
+        void add(Change change) {
+            if (change instanceof Change.Removal removal) {
+                goneUpTo = Math.max(goneUpTo, removal.generation());
+            } else if (change instanceof Change.RecordCopy copy) {
+                Change.RecordCopy known = record;
+                Change.RecordCopy newest = known == null || isNewer(copy, known) ? copy : known;
+                Change.RecordCopy other = newest == known || known == null ? copy : known;
+                record = other.override().version() > newest.override().version()
+                        ? newest.withOverride(other.override())
+                        : newest;
+            }
+        }
+
+        private static boolean isNewer(Change.RecordCopy one, Change.RecordCopy other) {
+            if (one.generation() != other.generation()) {
+                return one.generation() > other.generation();
+            }
+            return one.verdict().equals(other.verdict())
+                    ? one.entries().size() > other.entries().size()
+                    : one.verdict().supersedes(other.verdict());
+        }
+    }
+}

@@ -1,0 +1,204 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.server.service;
+
+import io.tagbahn.concurrent.Scheduler;
+import io.tagbahn.model.CallContext;
+import io.tagbahn.model.InstanceId;
+import io.tagbahn.semantics.Closure;
+import io.tagbahn.server.access.Permissions;
+import io.tagbahn.server.access.Principal;
+import io.tagbahn.server.cluster.Cluster;
+import io.tagbahn.server.cluster.read.RecordMirror;
+import io.tagbahn.server.protocol.Change;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A followed copy of all registrations, whatever their status, with the concepts that each offers. It serves the APIs of
+ * other registries, whose clients expect unhealthy instances and whole catalogs. Thread-safe.
+ *
+ * <p>An API builds its own index from {@link #follow}, and calls {@link #read} before it answers from that index.
+ */
+public final class RegistryMirror implements AutoCloseable {
+
+    /** Receives changes on the mirror's thread. */
+    public interface Listener {
+        /** @param updated after a change of the ontologies, all instances */
+        void changed(List<MirroredInstance> updated, List<InstanceId> removed);
+    }
+
+    private static final Duration ONTOLOGY_CHECK = Duration.ofMillis(100);
+
+    private final RequestGuard guard;
+    private final Supplier<Closure> closures;
+    private final Scheduler thread;
+    private final List<Listener> listeners = new CopyOnWriteArrayList<>();
+
+    /** Confined to the thread. */
+    private final Map<InstanceId, RegistrationView> registrations = new HashMap<>();
+
+    private volatile @Nullable RecordMirror records;
+    private volatile BooleanSupplier ontologiesLoaded = () -> false;
+
+    /** The closure from which the listeners' concepts derive. Null until the ontologies are loaded. */
+    private volatile @Nullable Closure applied;
+
+    /** @param thread runs the mirror and its listeners */
+    public RegistryMirror(RequestGuard guard, Supplier<Closure> closures, Scheduler thread) {
+        this.guard = guard;
+        this.closures = closures;
+        this.thread = thread;
+    }
+
+    /** Adds a listener. Call before {@link #start}. */
+    public void follow(Listener listener) {
+        listeners.add(listener);
+    }
+
+    /** Starts following, once the node has joined its cluster. */
+    public void start(Cluster cluster, BooleanSupplier loaded) {
+        ontologiesLoaded = loaded;
+        thread.execute(this::followOntologies);
+        RecordMirror started = cluster.mirror(thread, this::changed);
+        records = started;
+        started.start();
+    }
+
+    private void followOntologies() {
+        thread.after(ONTOLOGY_CHECK, this::followOntologies);
+        applyOntologies();
+    }
+
+    private void applyOntologies() {
+        if (applied == null && !ontologiesLoaded.getAsBoolean()) {
+            return;
+        }
+        Closure closure = closures.get();
+        if (!closure.equals(applied)) {
+            publish(closure, registrations.values(), List.of());
+            applied = closure;
+        }
+    }
+
+    private void changed(List<Change.RecordCopy> updated, List<InstanceId> removed) {
+        List<RegistrationView> views = updated.stream()
+                .map(record -> RegistrationView.of(record, tag -> true))
+                .toList();
+        views.forEach(view -> registrations.put(view.instance().id(), view));
+        removed.forEach(registrations::remove);
+        Closure closure = applied;
+        if (closure != null) {
+            publish(closure, views, removed);
+        }
+    }
+
+    private void publish(Closure closure, Collection<RegistrationView> views, List<InstanceId> removed) {
+        List<MirroredInstance> updated = views.stream()
+                .map(view -> new MirroredInstance(
+                        view,
+                        closure.concepts()
+                                .shortNamesOffered(view.instance().serviceName().value(), view.tags())))
+                .toList();
+        listeners.forEach(listener -> listener.changed(updated, removed));
+    }
+
+    /**
+     * Authorizes a read, and waits briefly if the copy is not complete.
+     *
+     * @return fails with {@link Unauthorized} or {@link NotReady}
+     */
+    public CompletionStage<Viewer> read(CallContext context) {
+        return guard.admitted(
+                context, Permissions.READ, RequestGuard.READ_DEADLINE_DEFAULT, (deadlineNanos, caller) -> {
+                    Viewer viewer = new Viewer(caller);
+                    return isComplete() && closures.get().equals(applied)
+                            ? CompletableFuture.completedFuture(viewer)
+                            : catchUp().thenApply(done -> viewer);
+                });
+    }
+
+    /**
+     * Completes once the listeners have received every write that was acknowledged before this call, at any node.
+     *
+     * @return fails with {@link NotReady} if the copy does not become complete within a few seconds
+     */
+    public CompletionStage<Void> catchUp() {
+        RecordMirror started = records;
+        if (started == null) {
+            return CompletableFuture.failedFuture(RecordMirror.incomplete());
+        }
+        return started.catchUp()
+                .thenRunAsync(
+                        () -> {
+                            applyOntologies();
+                            checkComplete();
+                        },
+                        thread);
+    }
+
+    /** Returns true unless registrations may be missing from the copy. */
+    public boolean isComplete() {
+        RecordMirror started = records;
+        return started != null && started.isComplete() && applied != null;
+    }
+
+    /** @throws NotReady if registrations may be missing from the copy */
+    public void checkComplete() {
+        if (!isComplete()) {
+            throw RecordMirror.incomplete();
+        }
+    }
+
+    @Override
+    public void close() {
+        RecordMirror started = records;
+        if (started != null) {
+            started.close();
+        }
+    }
+
+    /** An authorized reader. It sees what a listing of registrations would show to its token. */
+    public final class Viewer {
+
+        private final Principal caller;
+
+        private Viewer(Principal caller) {
+            this.caller = caller;
+        }
+
+        /** Returns the id of the token if it is limited. All other readers see the same. */
+        public Optional<String> limitedToken() {
+            return caller.isUnlimited() ? Optional.empty() : Optional.of(caller.id());
+        }
+
+        /** Returns a registration with the tags that the token may read, or empty if the token may not see it. */
+        public Optional<RegistrationView> visible(RegistrationView view) {
+            if (caller.isUnlimited()) {
+                return Optional.of(view);
+            }
+            List<String> tags = view.tags().stream()
+                    .filter(tag -> guard.mayRead(caller, tag))
+                    .toList();
+            return !tags.isEmpty()
+                            || guard.mayRead(
+                                    caller, view.instance().serviceName().value())
+                    ? Optional.of(view.withTags(tags))
+                    : Optional.empty();
+        }
+
+        /** @throws Unauthorized if the token was revoked or has expired during a long poll */
+        public void recheck() {
+            guard.recheck(caller);
+        }
+    }
+}
