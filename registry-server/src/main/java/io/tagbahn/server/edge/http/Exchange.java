@@ -18,6 +18,7 @@ import io.tagbahn.model.RegistryException;
 import io.tagbahn.model.Signal;
 import io.tagbahn.server.edge.AdmissionController;
 import io.tagbahn.server.edge.Operation;
+import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -52,6 +53,8 @@ final class Exchange {
     private final long arrivedNanos;
     private Router.Found found = new Router.Found.NoSuchPath();
     private @Nullable RequestTarget target;
+    private Dialect dialect = Dialect.NATIVE;
+    private Operation operation = Operation.DIAGNOSTIC;
     private Optional<WebResponse> rejection = Optional.empty();
     private Optional<AdmissionController.LoopGate> gate = Optional.empty();
     private boolean isAuthenticated;
@@ -147,7 +150,7 @@ final class Exchange {
     void expect(long bodyBytes) {
         if (bodyBytes > UNAUTHENTICATED_BYTES_MAX && !isAuthenticated && rejection.isEmpty()) {
             try {
-                shared.authenticator.accept(Headers.context(Headers.of(request.headers())));
+                shared.authenticator.accept(context(Headers.of(request.headers())));
                 isAuthenticated = true;
             } catch (RegistryException e) {
                 rejection = Optional.of(response(Problems.of(e)));
@@ -185,16 +188,22 @@ final class Exchange {
             return Optional.of(
                     Problems.noPath(parsed.path(), shared.router.advice(parsed)).response());
         } else if (found instanceof Router.Found.NoSuchMethod other) {
+            if (shared.router.find(other.allowed().iterator().next(), parsed) instanceof Router.Found.At at) {
+                dialect = at.route().dialect();
+            }
             Map<String, String> allow = Map.of("allow", String.join(", ", other.allowed()));
             return Optional.of(
                     method.equals("OPTIONS")
                             ? new WebResponse(204, "", ByteBuffer.allocate(0), allow)
-                            : Problems.noMethod(method, parsed.path()).response(allow));
+                            : rendered(Problems.noMethod(method, parsed.path()), allow));
         }
+        Route route = ((Router.Found.At) found).route();
+        dialect = route.dialect();
+        operation = dialect.operation(route, parsed.parameters());
         if (HttpUtil.getContentLength(request, 0L) > shared.limits.bodyBytesMax()) {
-            return Optional.of(Problems.tooLarge(shared.limits.bodyBytesMax()).response());
+            return Optional.of(response(Problems.tooLarge(shared.limits.bodyBytesMax())));
         }
-        return admit(((Router.Found.At) found).route(), waitedNanos, nowNanos);
+        return admit(waitedNanos, nowNanos);
     }
 
     /**
@@ -212,14 +221,14 @@ final class Exchange {
                 || shared.limits.allowedHosts().contains(name);
     }
 
-    private Optional<WebResponse> admit(Route route, long waitedNanos, long nowNanos) {
-        if (route.operation().criticality().isEmpty()) {
+    private Optional<WebResponse> admit(long waitedNanos, long nowNanos) {
+        if (operation.criticality().isEmpty()) {
             return Optional.empty();
         }
         if (shared.counters.outboundBytes.get() > shared.limits.outboundBytesMax()) {
             return Optional.of(response(memoryExhausted()));
         }
-        return gate.flatMap(loop -> loop.reject(route.operation().criticality().get(), waitedNanos, nowNanos))
+        return gate.flatMap(loop -> loop.reject(operation.criticality().get(), waitedNanos, nowNanos))
                 .map(shed -> response(Problems.of(new Overloaded(
                         OVERLOADED_MESSAGE,
                         shed.elsewhere() ? Signal.TRY_ELSEWHERE : Signal.RETRY_AFTER,
@@ -252,10 +261,9 @@ final class Exchange {
             ended.accept(this, new Outcome.Failed(e));
             return;
         }
-        if (at.route().operation().feedsConcurrencyLimit()
-                && !outcome.toCompletableFuture().isDone()) {
+        if (operation.feedsConcurrencyLimit() && !outcome.toCompletableFuture().isDone()) {
             waits = true;
-            waitsAs = at.route().operation().criticality().orElse(Criticality.NORMAL);
+            waitsAs = operation.criticality().orElse(Criticality.NORMAL);
             gate.ifPresent(loop -> loop.waitStarted(waitsAs));
         }
         outcome.whenComplete((done, error) ->
@@ -268,13 +276,12 @@ final class Exchange {
 
     private CompletionStage<? extends Outcome> begin(Router.Found.At at, ByteBuffer body) {
         Map<String, String> headers = Headers.of(request.headers());
-        CallContext requested = Headers.context(headers);
+        CallContext requested = context(headers);
         RequestTarget parsed = target;
         if (parsed == null) {
             throw new IllegalArgumentException("request has no target");
         }
-        CallContext context = at.route()
-                .operation()
+        CallContext context = operation
                 .criticality()
                 .map(criticality -> admitted(criticality, requested))
                 .orElse(requested);
@@ -297,8 +304,14 @@ final class Exchange {
         }
         WebRequest web = new WebRequest(request.method().name(), parsed.path(), parameters, headers, body, known);
         Router.check(at.route(), web);
-        HttpCall call = new HttpCall(web, variables);
+        HttpCall call = new HttpCall(web, variables, ((InetSocketAddress) peer).getAddress());
         return at.route().handler().run(call).thenCompose(reply -> outcome(reply, call));
+    }
+
+    private CallContext context(Map<String, String> headers) {
+        CallContext context = Headers.context(headers);
+        Optional<String> token = dialect.token(headers, target == null ? Map.of() : target.parameters());
+        return token.isPresent() ? context.withToken(token) : context;
     }
 
     private CallContext admitted(Criticality criticality, CallContext requested) {
@@ -345,7 +358,7 @@ final class Exchange {
             return body.problem().response();
         }
         shared.logFailure(request.method() + " " + (target == null ? "" : target.path()), cause);
-        return Problems.failed().response();
+        return response(Problems.failed());
     }
 
     /** Renders a problem in the form that this client can recover from. */
@@ -357,15 +370,20 @@ final class Exchange {
         }
         // 401 rejects the Authorization header, and would make a browser forget its login to the proxy.
         if (problem.status() == 401 && request.headers().contains(Headers.TOKEN)) {
-            return problem.withStatus(403).response();
+            return rendered(problem.withStatus(403), Map.of());
         }
-        return problem.response();
+        return rendered(problem, Map.of());
+    }
+
+    private WebResponse rendered(Problems.Problem problem, Map<String, String> headers) {
+        return dialect.error(
+                problem.response(headers),
+                problem.field().map(field -> field + ": ").orElse("") + problem.detail());
     }
 
     /** Returns true for a long poll or a request for an event stream. */
     boolean followsChanges() {
-        return found instanceof Router.Found.At at
-                && (at.route().operation() == Operation.WATCH || at.route().operation() == Operation.CATALOG);
+        return operation == Operation.WATCH || operation == Operation.CATALOG;
     }
 
     /** Reports the request's latency to the concurrency limit. Runs on the connection's event loop. */

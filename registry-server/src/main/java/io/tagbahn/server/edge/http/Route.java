@@ -11,11 +11,13 @@ import java.util.concurrent.CompletionStage;
  * One HTTP endpoint.
  *
  * @param method in upper case
- * @param template the path; a name in braces matches one segment
+ * @param template the path; a name in braces matches one segment, and a final {@code {name*}} the rest of the path
  * @param parameters the accepted query parameters; a name that ends in {@code *} is a prefix. Others are rejected
  * @param operation determines how admission control treats the requests
+ * @param dialect the conventions for tokens and errors
  */
-public record Route(String method, String template, Set<String> parameters, Operation operation, Handler handler) {
+public record Route(
+        String method, String template, Set<String> parameters, Operation operation, Handler handler, Dialect dialect) {
 
     /**
      * The value of a path variable that is given as a query parameter instead. Proxies decode {@code %2F} in paths and
@@ -28,6 +30,21 @@ public record Route(String method, String template, Set<String> parameters, Oper
     public interface Handler {
         /** @return may fail with {@link io.tagbahn.model.RegistryException}; throwing it has the same effect */
         CompletionStage<HttpReply> run(HttpCall call);
+    }
+
+    /** Creates a route with Tagbahn's own conventions. */
+    public Route(String method, String template, Set<String> parameters, Operation operation, Handler handler) {
+        this(method, template, parameters, operation, handler, Dialect.NATIVE);
+    }
+
+    /** Returns a copy with other conventions. */
+    public Route in(Dialect other) {
+        return new Route(method, template, parameters, operation, handler, other);
+    }
+
+    /** Returns true if the last path variable takes the rest of the path, which may be empty or contain slashes. */
+    boolean takesRest() {
+        return template.endsWith("*}");
     }
 
     List<String> segments() {

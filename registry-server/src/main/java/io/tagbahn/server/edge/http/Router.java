@@ -21,6 +21,10 @@ public final class Router {
     private final List<Route> all;
     private final UnaryOperator<Route> decorator;
     private final Map<Integer, List<Entry>> byLength = new LinkedHashMap<>();
+
+    /** The routes that take the rest of the path. They are tried if no other template matches. */
+    private final List<Entry> open = new ArrayList<>();
+
     private final Map<String, WebResource> mounted = new LinkedHashMap<>();
 
     private record Entry(List<String> segments, Route route) {}
@@ -50,8 +54,9 @@ public final class Router {
                 throw new IllegalArgumentException("duplicate route " + route.method() + " " + route.template());
             }
             List<String> segments = route.segments();
-            byLength.computeIfAbsent(segments.size(), first -> new ArrayList<>())
-                    .add(new Entry(segments, route));
+            List<Entry> entries =
+                    route.takesRest() ? open : byLength.computeIfAbsent(segments.size(), first -> new ArrayList<>());
+            entries.add(new Entry(segments, route));
         }
         for (WebResource resource : resources) {
             if (mounted.put(resource.path(), resource) != null) {
@@ -71,13 +76,18 @@ public final class Router {
         if (resource.isPresent()) {
             return new Found.At(decorator.apply(mounted(resource.get(), effectiveMethod)), List.of());
         }
+        Found found =
+                find(byLength.getOrDefault(target.segments().size(), List.of()), effectiveMethod, target.segments());
+        return found instanceof Found.NoSuchPath ? find(open, effectiveMethod, target.segments()) : found;
+    }
+
+    private static Found find(List<Entry> entries, String effectiveMethod, List<String> path) {
         Set<String> allowed = new TreeSet<>();
-        Found found = null;
-        for (Entry entry : byLength.getOrDefault(target.segments().size(), List.of())) {
-            Optional<List<String>> names = names(entry.segments(), target.segments());
+        for (Entry entry : entries) {
+            Optional<List<String>> names = names(entry.segments(), path);
             if (names.isPresent()) {
-                if (entry.route().method().equals(effectiveMethod) && found == null) {
-                    found = new Found.At(entry.route(), names.get());
+                if (entry.route().method().equals(effectiveMethod)) {
+                    return new Found.At(entry.route(), names.get());
                 }
                 allowed.add(entry.route().method());
                 if (entry.route().method().equals("GET")) {
@@ -85,9 +95,7 @@ public final class Router {
                 }
             }
         }
-        if (found != null) {
-            return found;
-        }
+
         return allowed.isEmpty() ? new Found.NoSuchPath() : new Found.NoSuchMethod(allowed);
     }
 
@@ -118,10 +126,15 @@ public final class Router {
 
     /** Returns the values of the path variables, or empty if the path does not match the template. */
     private static Optional<List<String>> names(List<String> template, List<String> path) {
+        if (path.size() < template.size()) {
+            return Optional.empty();
+        }
         List<String> names = new ArrayList<>(1);
         for (int i = 0; i < template.size(); i++) {
             String expected = template.get(i);
-            if (expected.startsWith("{")) {
+            if (expected.endsWith("*}")) {
+                names.add(String.join("/", path.subList(i, path.size())));
+            } else if (expected.startsWith("{")) {
                 if (path.get(i).isEmpty()) {
                     return Optional.empty();
                 }

@@ -1,0 +1,38 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.server.edge.http;
+
+import io.tagbahn.server.edge.Operation;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** The conventions in which the routes of another registry's API differ from Tagbahn's own. */
+public interface Dialect {
+
+    /** Tagbahn's conventions: a bearer token, and problem details for errors. */
+    Dialect NATIVE = new Dialect() {};
+
+    /**
+     * Returns a token that the request carries in another place than the usual headers.
+     *
+     * @param headers keyed by lower-case name
+     */
+    default Optional<String> token(Map<String, String> headers, Map<String, List<String>> parameters) {
+        return Optional.empty();
+    }
+
+    /** Returns the operation as which admission control treats a request to a route. */
+    default Operation operation(Route route, Map<String, List<String>> parameters) {
+        return route.operation();
+    }
+
+    /**
+     * Renders an error.
+     *
+     * @param problem the response that Tagbahn's own API would send
+     * @param message what went wrong, starting with the field if there is one
+     */
+    default WebResponse error(WebResponse problem, String message) {
+        return problem;
+    }
+}
