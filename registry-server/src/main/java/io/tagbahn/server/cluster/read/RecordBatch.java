@@ -8,6 +8,7 @@ import io.tagbahn.server.cluster.view.ClusterView;
 import io.tagbahn.server.protocol.Change;
 import io.tagbahn.server.protocol.CopyPage;
 import io.tagbahn.server.protocol.ScanCursor;
+import io.tagbahn.server.protocol.StatusOverride;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -103,12 +104,10 @@ record RecordBatch(
             if (change instanceof Change.Removal removal) {
                 goneUpTo = Math.max(goneUpTo, removal.generation());
             } else if (change instanceof Change.RecordCopy copy) {
-                Change.RecordCopy known = record;
-                Change.RecordCopy newest = known == null || isNewer(copy, known) ? copy : known;
-                Change.RecordCopy other = newest == known || known == null ? copy : known;
-                record = other.override().version() > newest.override().version()
-                        ? newest.withOverride(other.override())
-                        : newest;
+                Change.RecordCopy known = record == null ? copy : record;
+                StatusOverride override =
+                        (copy.override().version() > known.override().version() ? copy : known).override();
+                record = (isNewer(copy, known) ? copy : known).withOverride(override);
             }
         }
 
