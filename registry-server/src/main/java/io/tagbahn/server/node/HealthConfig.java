@@ -2,8 +2,8 @@
 package io.tagbahn.server.node;
 
 import io.tagbahn.model.Host;
+import io.tagbahn.net.AddressRange;
 import io.tagbahn.server.health.HealthLimits;
-import io.tagbahn.server.health.probe.AddressRange;
 import io.tagbahn.server.health.probe.ProbeTargets;
 import io.tagbahn.server.node.config.HealthSettings;
 import io.tagbahn.server.node.config.Settings;

@@ -2,6 +2,7 @@
 package io.tagbahn.server.health.probe;
 
 import io.tagbahn.model.Host;
+import io.tagbahn.net.AddressRange;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.Arrays;

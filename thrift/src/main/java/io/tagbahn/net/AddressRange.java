@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.tagbahn.server.health.probe;
+package io.tagbahn.net;
 
 import io.tagbahn.model.Host;
 import io.tagbahn.model.InvalidArgument;
