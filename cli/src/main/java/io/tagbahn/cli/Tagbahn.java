@@ -17,6 +17,7 @@ import io.tagbahn.cli.command.NamesCommand;
 import io.tagbahn.cli.command.NodeCommand;
 import io.tagbahn.cli.command.OntologyCommand;
 import io.tagbahn.cli.command.OwnersCommand;
+import io.tagbahn.cli.command.PlanCommand;
 import io.tagbahn.cli.command.RegisterCommand;
 import io.tagbahn.cli.command.ServeCommand;
 import io.tagbahn.cli.command.ServicesCommand;
@@ -159,6 +160,7 @@ final class Tagbahn {
         commands.put("node", () -> new NodeCommand(environment));
         commands.put("members", () -> new MembersCommand(environment));
         commands.put("owners", () -> new OwnersCommand(environment));
+        commands.put("plan", () -> new PlanCommand(environment));
         commands.put("bench", () -> new BenchCommand(environment).commandLine());
         commands.put("completion", () -> new CompletionCommand(environment, this::commandLine));
         return commands;

@@ -96,6 +96,7 @@ final class HttpAccessTest {
     }
 
     static List<Call> calls() {
+        String topology = "{'entry':'a','services':{'a':{'image':'a','port':1}},'nodes':[{'hostname':'n'}]}";
         String instance = "{'service':'payments','host':'10.0.0.2','port':80}";
         return List.of(
                 new Call("GET /health/live", "", "", 200, 200, 200),
@@ -106,6 +107,7 @@ final class HttpAccessTest {
                 new Call("GET /v1/owners", "?tag=payments", "", 401, 200, 200),
                 new Call("GET /v1/entries", "", "", 401, 200, 200),
                 new Call("GET /v1/summary", "", "", 401, 200, 200),
+                new Call("POST /v1/plan", "", topology, 401, 200, 200),
                 new Call("GET /v1/services", "", "", 401, 200, 200),
                 new Call("GET /v1/services/{name}/instances", "", "", 401, 403, 200),
                 new Call("GET /v1/instances", "", "", 401, 200, 200),

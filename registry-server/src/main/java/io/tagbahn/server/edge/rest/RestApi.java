@@ -21,6 +21,7 @@ public final class RestApi {
         routes.addAll(new NodeRoutes(services.registry()).routes());
         routes.addAll(new NameRoutes(services.discovery()).routes());
         routes.addAll(new SummaryRoutes(services.registrations()).routes());
+        routes.addAll(new PlanRoutes(services.guard()).routes());
         routes.addAll(new InstanceRoutes(services).routes());
         routes.addAll(new SemanticRoutes(services.semantic(), services.ontologies()).routes());
         routes.addAll(new WatchRoutes(services.watches()).routes());

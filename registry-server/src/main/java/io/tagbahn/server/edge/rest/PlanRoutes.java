@@ -1,0 +1,83 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.server.edge.rest;
+
+import com.fasterxml.jackson.core.JsonGenerator;
+import io.tagbahn.model.InvalidArgument;
+import io.tagbahn.server.edge.Operation;
+import io.tagbahn.server.edge.http.HttpCall;
+import io.tagbahn.server.edge.http.HttpReply;
+import io.tagbahn.server.edge.http.Route;
+import io.tagbahn.server.plan.StackFile;
+import io.tagbahn.server.plan.StackFormat;
+import io.tagbahn.server.plan.Topology;
+import io.tagbahn.server.service.RequestGuard;
+import io.tagbahn.text.BadTextFile;
+import io.tagbahn.text.TextFile;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/** The planner's route. It reads and changes nothing in the registry. */
+final class PlanRoutes {
+
+    private final RequestGuard guard;
+
+    PlanRoutes(RequestGuard guard) {
+        this.guard = guard;
+    }
+
+    List<Route> routes() {
+        return List.of(new Route("POST", "/v1/plan", Set.of("format"), Operation.RESOURCE, this::plan));
+    }
+
+    private CompletionStage<HttpReply> plan(HttpCall call) {
+        guard.checkReadScope(call.context());
+        StackFormat format = StackFormat.parse("format", call.nonEmpty("format").orElse("swarm"));
+        Topology topology = read(call.request().body());
+        return CompletableFuture.completedFuture(HttpReply.json(json -> {
+            json.writeStartObject();
+            json.writeStringField("stackFile", StackFile.of(topology, format));
+            json.writeStringField("topologyFile", topology.toYaml());
+            json.writeFieldName("topology");
+            write(json, topology.toDocument());
+            json.writeEndObject();
+        }));
+    }
+
+    private static Topology read(ByteBuffer body) {
+        if (body.remaining() > Topology.BYTES_MAX) {
+            throw new InvalidArgument(
+                    JsonReader.BODY, "must be at most " + Topology.BYTES_MAX + " bytes, got " + body.remaining());
+        }
+        byte[] bytes = new byte[body.remaining()];
+        body.duplicate().get(bytes);
+        try {
+            return Topology.parse(TextFile.decode("topology", bytes));
+        } catch (BadTextFile e) {
+            throw new InvalidArgument(e.location(), e.reason());
+        }
+    }
+
+    private static void write(JsonGenerator json, Object value) throws IOException {
+        if (value instanceof Map<?, ?> map) {
+            json.writeStartObject();
+            for (Map.Entry<?, ?> entry : map.entrySet()) {
+                json.writeFieldName(entry.getKey().toString());
+                write(json, entry.getValue());
+            }
+            json.writeEndObject();
+        } else if (value instanceof List<?> list) {
+            json.writeStartArray();
+            for (Object item : list) {
+                write(json, item);
+            }
+            json.writeEndArray();
+        } else {
+            json.writeObject(value);
+        }
+    }
+}
