@@ -216,7 +216,8 @@ final class SimulatedLink implements RemoteReplica {
         return call(
                 deadlineNanos,
                 cluster.withoutListings.contains(to)
-                        ? node -> CompletableFuture.failedFuture(new RegistryFault("unknown method"))
+                        ? node -> CompletableFuture.failedFuture(
+                                RegistryFault.unknownMethod("unknown method", new TException()))
                         : request);
     }
 

@@ -104,7 +104,9 @@ final class FirstHomes {
 
     /** Falls back to another call if a node does not know the first, because it runs an earlier release. */
     static <A> CompletionStage<A> orIfUnknown(CompletionStage<A> call, Supplier<CompletionStage<A>> fallback) {
-        return call.exceptionallyCompose(error ->
-                Futures.cause(error) instanceof RegistryFault ? fallback.get() : CompletableFuture.failedFuture(error));
+        return call.exceptionallyCompose(
+                error -> Futures.cause(error) instanceof RegistryFault fault && fault.isUnknownMethod()
+                        ? fallback.get()
+                        : CompletableFuture.failedFuture(error));
     }
 }
