@@ -19,6 +19,8 @@ import io.tagbahn.cli.command.OntologyCommand;
 import io.tagbahn.cli.command.OwnersCommand;
 import io.tagbahn.cli.command.PlanCommand;
 import io.tagbahn.cli.command.RegisterCommand;
+import io.tagbahn.cli.command.RouteCommand;
+import io.tagbahn.cli.command.RouterOptions.Balance;
 import io.tagbahn.cli.command.ServeCommand;
 import io.tagbahn.cli.command.ServicesCommand;
 import io.tagbahn.cli.command.SetStatusCommand;
@@ -134,6 +136,7 @@ final class Tagbahn {
         commands.put("demo", () -> new DemoCommand(environment));
         commands.put("serve", () -> new ServeCommand(environment));
         commands.put("cluster", () -> new ClusterCommand(environment));
+        commands.put("route", () -> new RouteCommand(environment));
         commands.put("keys", () -> new KeysCommand(environment));
         commands.put("register", () -> new RegisterCommand(environment));
         commands.put("deregister", () -> new DeregisterCommand(environment));
@@ -185,6 +188,7 @@ final class Tagbahn {
         command.registerConverter(Action.class, text -> Converters.constant(Action.class, text));
         command.registerConverter(Status.class, text -> Converters.constant(Status.class, text));
         command.registerConverter(Policy.class, text -> Converters.constant(Policy.class, text));
+        command.registerConverter(Balance.class, text -> Converters.constant(Balance.class, text));
         command.setExpandAtFiles(false);
         HelpLayout.apply(command);
         command.setColorScheme(CommandLine.Help.defaultColorScheme(Ansi.OFF));

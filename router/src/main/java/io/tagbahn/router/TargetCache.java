@@ -65,9 +65,15 @@ final class TargetCache implements AutoCloseable {
             calls.decrementAndGet();
         }
 
-        /** Returns whether the registry has refused the target, which ends its watch. */
+        /** Returns whether the registry has refused the target, for example as an unknown concept name. */
         private boolean isRefused() {
             return relay.registryError().orElse(null) instanceof InvalidArgument;
+        }
+
+        /** Returns whether the watch has given up. It keeps trying only for a concept name that does not resolve. */
+        private boolean isDead() {
+            return relay.registryError().orElse(null) instanceof InvalidArgument invalid
+                    && !invalid.field().equals("pattern");
         }
 
         private void close() {
@@ -147,7 +153,7 @@ final class TargetCache implements AutoCloseable {
         return pinned.stream().map(this::add).allMatch(entry -> entry.relay.isListed() || entry.isRefused());
     }
 
-    /** Drops idle targets, and refused ones so that they are tried again: a new ontology may make a name valid. */
+    /** Drops idle targets, and dead ones so that they are tried again: a new ontology may make a name valid. */
     synchronized void sweep() {
         long now = nanos.getAsLong();
         entries.forEach((key, entry) -> {
@@ -159,7 +165,7 @@ final class TargetCache implements AutoCloseable {
                         entry.name,
                         entry.relay.registryError().map(Throwable::getMessage).orElse(""));
             }
-            if (entry.isRefused() || (idle && !pinned.contains(key))) {
+            if (entry.isDead() || (idle && !pinned.contains(key))) {
                 entries.remove(key);
                 entry.close();
             }

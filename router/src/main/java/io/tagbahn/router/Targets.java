@@ -26,7 +26,7 @@ public final class Targets {
 
     /** Targets the instances that offer the concept or a more specific one. */
     public static CallTarget concept(String concept) {
-        return CallTarget.meaning(concept);
+        return CallTarget.concept(concept);
     }
 
     /** Targets the instances with a tag that implies the statement, whose terms may be {@code *}. */
@@ -36,9 +36,12 @@ public final class Targets {
 
     /** Returns a target's name in metrics and logs. A service has its plain name, and different targets differ. */
     static String label(CallTarget target) {
-        if (target instanceof CallTarget.Meant meant) {
-            return meant.query().pattern().spelling();
+        if (target instanceof CallTarget.Named) {
+            return target.toString();
         }
-        return target instanceof CallTarget.Tagged ? "tag " + target : target.toString();
+        return (target instanceof CallTarget.Tagged
+                        ? "tag "
+                        : target instanceof CallTarget.Meant ? "concept " : "query ")
+                + target;
     }
 }

@@ -21,6 +21,8 @@ public @interface HelpGroup {
         MAIN("Options"),
         INSTANCE("Instance details"),
         HEALTH("Health check"),
+        ROUTING("Routing"),
+        PROXY_TLS("TLS for routed calls"),
         CLUSTER("Cluster"),
         LIMITS("Token limits"),
         INFERENCE("Inference"),

@@ -106,10 +106,14 @@ final class HostRoster {
     /** Like {@link #listed}. Hosts that meet more prefer terms come before nearer ones. */
     synchronized void ranked(List<RankedInstance> instances, boolean complete) {
         if (!instances.isEmpty()) {
-            preferred = instances.stream()
-                    .collect(Collectors.toMap(each -> each.instance().id(), RankedInstance::preferred, Math::max));
+            preferred = preferredById(instances);
         }
         listed(instances.stream().map(RankedInstance::instance).toList(), complete);
+    }
+
+    static Map<InstanceId, Integer> preferredById(List<RankedInstance> instances) {
+        return instances.stream()
+                .collect(Collectors.toMap(each -> each.instance().id(), RankedInstance::preferred, Math::max));
     }
 
     /** Returns a host's tier: lower for more prefer terms met, and then for a nearer host. */

@@ -4,6 +4,7 @@ package io.tagbahn.client.calls;
 import io.tagbahn.client.RegistryClient;
 import io.tagbahn.client.calls.InstanceListGuard.EmptyList;
 import io.tagbahn.model.Instance;
+import io.tagbahn.model.RankedInstance;
 import io.tagbahn.model.RegistryException;
 import java.time.Duration;
 import java.util.Collection;
@@ -40,6 +41,15 @@ public final class InstanceWatch implements AutoCloseable {
         default void failed(RegistryException why) {}
     }
 
+    /** A listener with the additional events that a {@link Relay} needs. */
+    interface RelayListener extends Listener {
+        /** Called before the list of a query, with each instance's rank. Returns whether the ranks have changed. */
+        boolean ranked(List<RankedInstance> instances);
+
+        /** Called for each list from the registry, even if it changes nothing. */
+        void responded();
+    }
+
     private final CallTarget target;
     private final HostFeed feed;
     private final Listener listener;
@@ -70,10 +80,23 @@ public final class InstanceWatch implements AutoCloseable {
         feed.start(new HostFeed.Sink() {
             @Override
             public void listed(Collection<Instance> instances, boolean complete) {
+                if (listener instanceof RelayListener relay) {
+                    relay.responded();
+                }
                 synchronized (guard) {
                     guard.listed(instances, complete, nanos.getAsLong());
                 }
                 notifyListener();
+            }
+
+            @Override
+            public void ranked(List<RankedInstance> instances, boolean complete) {
+                if (listener instanceof RelayListener relay && relay.ranked(instances)) {
+                    synchronized (guard) {
+                        delivered = Optional.empty();
+                    }
+                }
+                HostFeed.Sink.super.ranked(instances, complete);
             }
 
             @Override

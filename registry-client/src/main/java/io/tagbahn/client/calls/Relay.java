@@ -4,10 +4,13 @@ package io.tagbahn.client.calls;
 import io.tagbahn.client.RegistryClient;
 import io.tagbahn.concurrent.Scheduler;
 import io.tagbahn.model.Instance;
+import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InvalidArgument;
+import io.tagbahn.model.RankedInstance;
 import io.tagbahn.model.RegistryException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -78,10 +81,7 @@ public final class Relay implements AutoCloseable {
         return feed.listed;
     }
 
-    /**
-     * Returns the newest error from the registry, unless the host list has changed since. After an
-     * {@link InvalidArgument}, the watch has ended.
-     */
+    /** Returns the newest error from the registry, unless it has returned a list since. */
     public Optional<RegistryException> registryError() {
         return feed.error;
     }
@@ -103,6 +103,7 @@ public final class Relay implements AutoCloseable {
         private final CallTarget target;
         private final Predicate<Instance> usable;
         private final CompletableFuture<Void> firstResponse = new CompletableFuture<>();
+        private volatile Map<InstanceId, Integer> preferred = Map.of();
         private volatile boolean listed;
         private volatile Optional<RegistryException> error = Optional.empty();
         private volatile Optional<InstanceWatch> watch = Optional.empty();
@@ -115,13 +116,30 @@ public final class Relay implements AutoCloseable {
 
         @Override
         public void start(Sink sink) {
-            watch = Optional.of(InstanceWatch.trustingEmptyLists(registry, target, new InstanceWatch.Listener() {
+            watch = Optional.of(InstanceWatch.trustingEmptyLists(registry, target, new InstanceWatch.RelayListener() {
+                @Override
+                public boolean ranked(List<RankedInstance> instances) {
+                    Map<InstanceId, Integer> before = preferred;
+                    preferred = HostRoster.preferredById(instances);
+                    return !preferred.equals(before);
+                }
+
                 @Override
                 public void changed(List<Instance> instances) {
-                    error = Optional.empty();
-                    sink.listed(instances.stream().filter(usable).toList(), true);
+                    sink.ranked(
+                            instances.stream()
+                                    .filter(usable)
+                                    .map(each ->
+                                            new RankedInstance(each, List.of(), preferred.getOrDefault(each.id(), 0)))
+                                    .toList(),
+                            true);
                     listed = true;
                     firstResponse.complete(null);
+                }
+
+                @Override
+                public void responded() {
+                    error = Optional.empty();
                 }
 
                 @Override

@@ -1,0 +1,91 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.cli.command;
+
+import io.tagbahn.cli.console.Environment;
+import io.tagbahn.cli.console.ExitCode;
+import io.tagbahn.client.RegistryClient;
+import io.tagbahn.net.Addresses;
+import io.tagbahn.router.Listener;
+import io.tagbahn.router.Router;
+import io.tagbahn.router.RouterConfig;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+
+/** {@code tagbahn route}. */
+@Command(
+        name = "route",
+        description = "Run a router that forwards calls to the instances of a service or concept.",
+        footer = {
+            "",
+            "Example:",
+            "  tagbahn route --listen 127.0.0.1:3000 &",
+            "  curl -H 'Tagbahn-Concept: payment' http://127.0.0.1:3000/charge"
+        })
+public final class RouteCommand implements Callable<Integer> {
+
+    private static final Duration READY_POLL = Duration.ofMillis(200);
+    /** After this time without the registry, the command says what it is waiting for. */
+    private static final Duration PATIENCE = Duration.ofSeconds(5);
+
+    private final Environment environment;
+
+    @Mixin
+    private HttpProxyOptions http = new HttpProxyOptions();
+
+    @Mixin
+    private RouterOptions options = new RouterOptions();
+
+    @Mixin
+    private RegistryOptions registry = new RegistryOptions();
+
+    public RouteCommand(Environment environment) {
+        this.environment = environment;
+    }
+
+    @Override
+    public Integer call() throws IOException {
+        RouterConfig config = options.config(environment);
+        List<Listener.Factory> listeners = new ArrayList<>(http.listeners());
+        environment.stop().enableGracefulStop();
+        try (OutputStream accessLog = options.openAccessLog(environment);
+                RegistryClient client = registry.connect(environment);
+                Router router =
+                        Router.start(client, accessLog == null ? config : config.withAccessLog(accessLog), listeners)) {
+            if (awaitReady(router)) {
+                environment.out().line("ready " + addresses(router));
+                environment.out().flush();
+                environment.stop().await();
+            }
+        }
+        return ExitCode.DONE;
+    }
+
+    /** Waits for the registry, which may start later than the router. Returns false if a signal came first. */
+    private boolean awaitReady(Router router) {
+        long start = environment.nanos().getAsLong();
+        boolean warned = false;
+        while (!environment.stop().isRaised()) {
+            if (router.awaitReady(READY_POLL)) {
+                return true;
+            }
+            if (!warned && environment.nanos().getAsLong() - start >= PATIENCE.toNanos()) {
+                warned = true;
+                environment.printStatus("waiting for the registry; check --registry if it should be running");
+            }
+        }
+        return false;
+    }
+
+    private static String addresses(Router router) {
+        return router.listeners().stream()
+                .map(listener -> listener.protocol() + "=" + Addresses.format(listener.address()))
+                .collect(Collectors.joining(" "));
+    }
+}

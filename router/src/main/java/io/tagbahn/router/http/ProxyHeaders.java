@@ -1,0 +1,190 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.router.http;
+
+import io.netty.util.AsciiString;
+import io.tagbahn.model.Instance;
+import io.tagbahn.router.routes.Route;
+import io.vertx.core.MultiMap;
+import io.vertx.core.http.HttpClientResponse;
+import io.vertx.core.http.HttpHeaders;
+import io.vertx.core.http.HttpServerRequest;
+import io.vertx.core.http.HttpServerResponse;
+import io.vertx.core.http.HttpVersion;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.ThreadLocalRandom;
+import org.jspecify.annotations.Nullable;
+
+/** Rewrites headers between the two sides of the proxy (RFC 9110, section 7.6). */
+final class ProxyHeaders {
+
+    static final CharSequence SERVICE = AsciiString.cached("tagbahn-service");
+    static final CharSequence CONCEPT = AsciiString.cached("tagbahn-concept");
+    static final CharSequence INSTANCE = AsciiString.cached("Tagbahn-Instance");
+    static final CharSequence TRACE_PARENT = AsciiString.cached("traceparent");
+    static final CharSequence GRPC_STATUS = AsciiString.cached("grpc-status");
+
+    private static final CharSequence VIA = AsciiString.cached("Via");
+    private static final CharSequence TE = AsciiString.cached("te");
+    private static final CharSequence FORWARDED_FOR = AsciiString.cached("X-Forwarded-For");
+    private static final CharSequence FORWARDED_HOST = AsciiString.cached("X-Forwarded-Host");
+    private static final CharSequence FORWARDED_PROTO = AsciiString.cached("X-Forwarded-Proto");
+    private static final CharSequence FORWARDED_PREFIX = AsciiString.cached("X-Forwarded-Prefix");
+
+    private static final List<AsciiString> HOP_BY_HOP = names(
+            "connection",
+            "keep-alive",
+            "proxy-connection",
+            "proxy-authenticate",
+            "proxy-authorization",
+            "te",
+            "transfer-encoding",
+            "upgrade",
+            "http2-settings");
+    /** Meant for the router. A service that copies them to its own calls would call itself. */
+    private static final List<AsciiString> CONSUMED = names("host", "expect", "tagbahn-service", "tagbahn-concept");
+    /** Claims about the client, which only a trusted proxy may make. */
+    private static final List<AsciiString> FORWARDING = names(
+            "forwarded",
+            "x-forwarded-for",
+            "x-forwarded-host",
+            "x-forwarded-port",
+            "x-forwarded-prefix",
+            "x-forwarded-proto",
+            "x-real-ip");
+
+    private static final int CALLER_CHARS_MAX = 64;
+
+    private final boolean trustForwarded;
+    private final String pseudonym =
+            "tagbahn-" + Long.toHexString(ThreadLocalRandom.current().nextLong()) + "-";
+
+    ProxyHeaders(boolean trustForwarded) {
+        this.trustForwarded = trustForwarded;
+    }
+
+    private static List<AsciiString> names(String... names) {
+        return Arrays.stream(names).map(AsciiString::cached).toList();
+    }
+
+    /** Returns the client's address: that of the connection, or the one that a trusted proxy reports. */
+    String caller(HttpServerRequest request, String peer) {
+        String chain = trustForwarded ? joined(request.headers(), FORWARDED_FOR, ", ") : null;
+        String last =
+                chain == null ? "" : chain.substring(chain.lastIndexOf(',') + 1).strip();
+        return last.isEmpty() || last.length() > CALLER_CHARS_MAX ? peer : last;
+    }
+
+    /**
+     * Turns the request's headers, in place, into those that instances get.
+     *
+     * @throws Refusal if this router has already sent the request to the same target
+     */
+    void forward(HttpServerRequest request, RequestHead head, Route route, String peer) {
+        MultiMap headers = request.headers();
+        // The target is part of the name, because a service may pass Via on to its own calls through this router.
+        String hop = pseudonym + Integer.toHexString(route.target().hashCode());
+        String via = joined(headers, VIA, ", ");
+        if (via != null && (via + ",").contains(hop + ",")) {
+            throw new Refusal(508, "the request has looped: an instance of the target points back at the router");
+        }
+        String te = headers.get(TE);
+        String cookies = request.version() == HttpVersion.HTTP_2 ? joined(headers, HttpHeaders.COOKIE, "; ") : null;
+        removeHopByHop(headers);
+        remove(headers, CONSUMED);
+        if (cookies != null) {
+            headers.set(HttpHeaders.COOKIE, cookies); // HTTP/1.1 allows only one
+        }
+        if (te != null && te.contains("trailers")) {
+            headers.set(TE, "trailers");
+        }
+        if (head.webSocket()) {
+            headers.set(HttpHeaders.CONNECTION, HttpHeaders.UPGRADE).set(HttpHeaders.UPGRADE, HttpHeaders.WEBSOCKET);
+        }
+        String received = request.version() == HttpVersion.HTTP_2
+                ? "2 "
+                : request.version() == HttpVersion.HTTP_1_1 ? "1.1 " : "1.0 ";
+        headers.set(VIA, via == null ? received + hop : via + ", " + received + hop);
+        describeClient(request, head, route, peer);
+    }
+
+    private void describeClient(HttpServerRequest request, RequestHead head, Route route, String peer) {
+        MultiMap headers = request.headers();
+        if (!trustForwarded) {
+            remove(headers, FORWARDING);
+        }
+        String chain = joined(headers, FORWARDED_FOR, ", ");
+        headers.set(FORWARDED_FOR, chain == null ? peer : chain + ", " + peer);
+        if (!headers.contains(FORWARDED_PROTO)) {
+            headers.add(FORWARDED_PROTO, request.isSSL() ? "https" : "http");
+        }
+        if (head.authority() != null && !headers.contains(FORWARDED_HOST)) {
+            headers.add(FORWARDED_HOST, head.authority().toString());
+        }
+        if (route.stripPrefix() && !route.prefix().isEmpty()) {
+            headers.set(
+                    FORWARDED_PREFIX, Objects.requireNonNullElse(headers.get(FORWARDED_PREFIX), "") + route.prefix());
+        }
+    }
+
+    /** Copies the status and the end-to-end headers of an instance's response. */
+    static void reverse(HttpClientResponse from, HttpServerResponse to, Instance instance) {
+        to.setStatusCode(from.statusCode());
+        removeHopByHop(to.headers().addAll(from.headers()));
+        to.headers().set(INSTANCE, printable(instance.id().value()));
+    }
+
+    private static void removeHopByHop(MultiMap headers) {
+        String options = joined(headers, HttpHeaders.CONNECTION, ",");
+        if (options != null && !options.equalsIgnoreCase("keep-alive")) {
+            for (String option : options.split(",", -1)) {
+                // Without its length, a body would be read as the next message.
+                if (!option.strip().equalsIgnoreCase("content-length")) {
+                    headers.remove(option.strip());
+                }
+            }
+        }
+        remove(headers, HOP_BY_HOP);
+    }
+
+    private static void remove(MultiMap headers, List<AsciiString> names) {
+        for (int i = 0; i < names.size(); i++) {
+            headers.remove(names.get(i));
+        }
+    }
+
+    private static @Nullable String joined(MultiMap headers, CharSequence name, String separator) {
+        return headers.contains(name) ? String.join(separator, headers.getAll(name)) : null;
+    }
+
+    /** Parses a Content-Length, or returns a negative number if it is absent or malformed. */
+    static long length(@Nullable String header) {
+        try {
+            return header == null || header.startsWith("+") ? -1 : Long.parseLong(header);
+        } catch (NumberFormatException e) {
+            return -1;
+        }
+    }
+
+    /** Percent-encodes the characters that a header value must not have. */
+    static String printable(String text) {
+        int plain = 0;
+        while (plain < text.length() && isPrintable(text.charAt(plain))) {
+            plain++;
+        }
+        if (plain == text.length()) {
+            return text;
+        }
+        StringBuilder encoded = new StringBuilder();
+        for (byte each : text.getBytes(StandardCharsets.UTF_8)) {
+            encoded.append(isPrintable(each) ? Character.toString(each) : String.format("%%%02X", each));
+        }
+        return encoded.toString();
+    }
+
+    private static boolean isPrintable(int character) {
+        return character >= ' ' && character < 0x7f;
+    }
+}

@@ -1,0 +1,51 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.router.http;
+
+import io.tagbahn.model.InvalidArgument;
+import io.tagbahn.net.BadPem;
+import io.tagbahn.net.Pem;
+import io.tagbahn.text.Causes;
+import io.vertx.core.net.KeyCertOptions;
+import io.vertx.core.net.TrustOptions;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.cert.X509Certificate;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import javax.net.ssl.X509KeyManager;
+
+/**
+ * The PEM files for TLS on both sides of the proxy. They are read once, at start.
+ *
+ * @param listener the proxy's certificate towards clients; without it, the listener is unencrypted
+ * @param upstreamAuthorities the CAs that verify instances; without them, the JDK's public CAs
+ * @param upstream the proxy's certificate towards instances that ask for one
+ */
+public record ProxyTls(Optional<Identity> listener, Optional<Path> upstreamAuthorities, Optional<Identity> upstream) {
+
+    public static final ProxyTls NONE = new ProxyTls(Optional.empty(), Optional.empty(), Optional.empty());
+
+    /** A certificate chain and its unencrypted private key. */
+    public record Identity(Path certificate, Path key) {
+
+        KeyCertOptions load() {
+            try {
+                List<X509Certificate> chain = Pem.validChain(certificate, Instant.now(), "pass a PEM certificate");
+                var privateKey = Pem.privateKey(key, chain.get(0).getPublicKey(), certificate, "pass a PEM key");
+                return KeyCertOptions.wrap((X509KeyManager) Pem.keyManagers(privateKey, chain)[0]);
+            } catch (BadPem | GeneralSecurityException | IOException e) {
+                throw new InvalidArgument("TLS", Causes.describe(e));
+            }
+        }
+    }
+
+    static TrustOptions trust(Path authorities) {
+        try {
+            return TrustOptions.wrap(Pem.trustManagers(Pem.certificates(authorities, "pass PEM certificates"))[0]);
+        } catch (BadPem | GeneralSecurityException | IOException e) {
+            throw new InvalidArgument("TLS", Causes.describe(e));
+        }
+    }
+}

@@ -1,0 +1,107 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.router.http;
+
+import io.tagbahn.client.calls.CallRejected;
+import io.tagbahn.client.calls.DeadlineExceeded;
+import io.tagbahn.client.calls.NoHosts;
+import io.tagbahn.client.calls.NotSent;
+import io.tagbahn.model.InvalidArgument;
+import io.tagbahn.model.RegistryException;
+import io.tagbahn.model.Unauthorized;
+import io.tagbahn.router.RateLimited;
+import io.tagbahn.router.TooManyTargets;
+import io.vertx.core.Future;
+import io.vertx.core.http.HttpHeaders;
+import io.vertx.core.http.HttpServerResponse;
+import io.vertx.core.json.JsonObject;
+import java.util.Optional;
+import java.util.concurrent.TimeoutException;
+
+/** A response of the router itself: an RFC 9457 problem, or a status for gRPC clients. */
+final class Refusal extends RuntimeException {
+
+    private final int status;
+    private final long retryAfterSeconds;
+
+    Refusal(int status, String detail) {
+        this(status, detail, 0);
+    }
+
+    private Refusal(int status, String detail, long retryAfterSeconds) {
+        super(detail, null, false, false);
+        this.status = status;
+        this.retryAfterSeconds = retryAfterSeconds;
+    }
+
+    static Refusal timeout() {
+        return new Refusal(504, "no response from the instance within the timeout");
+    }
+
+    static Refusal badGateway() {
+        return new Refusal(502, "no valid response from the instance");
+    }
+
+    /** Maps the failure of a call. The details never show an instance's address, because clients may be outsiders. */
+    static Refusal of(Throwable failure, Optional<RegistryException> registryError) {
+        String message = String.valueOf(failure.getMessage());
+        if (failure instanceof Refusal refusal) {
+            return refusal;
+        }
+        if (failure instanceof RateLimited limited) {
+            return new Refusal(429, message, limited.retryAfter().minusNanos(1).toSeconds() + 1);
+        }
+        if (failure instanceof InvalidArgument || failure instanceof IllegalArgumentException) {
+            return new Refusal(400, message);
+        }
+        if (failure instanceof NoHosts) {
+            return new Refusal(503, message + registryError.map(Refusal::reason).orElse(""));
+        }
+        if (failure instanceof CallRejected || failure instanceof TooManyTargets) {
+            return new Refusal(503, message, 1);
+        }
+        if (failure instanceof NotSent) {
+            return new Refusal(503, "cannot connect to any instance");
+        }
+        return failure instanceof DeadlineExceeded || failure.getCause() instanceof TimeoutException
+                ? timeout()
+                : badGateway();
+    }
+
+    private static String reason(RegistryException error) {
+        if (error instanceof InvalidArgument invalid) {
+            return ": " + invalid.reason();
+        }
+        return error instanceof Unauthorized ? ": the router's token may not read it" : ": the registry is unavailable";
+    }
+
+    int status() {
+        return status;
+    }
+
+    Future<Void> send(HttpServerResponse response, boolean grpc) {
+        if (retryAfterSeconds > 0) {
+            response.putHeader("Retry-After", Long.toString(retryAfterSeconds));
+        }
+        String detail = String.valueOf(getMessage());
+        if (grpc) {
+            return response.putHeader(HttpHeaders.CONTENT_TYPE, "application/grpc")
+                    .putHeader("grpc-status", grpcStatus())
+                    .putHeader("grpc-message", ProxyHeaders.printable(detail.replace("%", "%25")))
+                    .end();
+        }
+        response.setStatusCode(status).putHeader(HttpHeaders.CONTENT_TYPE, "application/problem+json");
+        return response.end(JsonObject.of("status", status, "title", response.getStatusMessage(), "detail", detail)
+                        .encode()
+                + "\n");
+    }
+
+    private String grpcStatus() {
+        return switch (status) {
+            case 400 -> "3"; // INVALID_ARGUMENT
+            case 404 -> "12"; // UNIMPLEMENTED
+            case 429 -> "8"; // RESOURCE_EXHAUSTED
+            case 504 -> "4"; // DEADLINE_EXCEEDED
+            default -> "14"; // UNAVAILABLE
+        };
+    }
+}

@@ -1,0 +1,100 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.router.http;
+
+import io.vertx.core.net.HostAndPort;
+import java.util.HexFormat;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The validated target of a request line. The path is normalized, so that routes and instances agree on what it means.
+ *
+ * @param authority present if the target was in absolute form; it selects a route and is never dialled
+ * @param query with its question mark, or empty
+ */
+record RequestTarget(@Nullable HostAndPort authority, String path, String query) {
+
+    private static final Pattern ABSOLUTE = Pattern.compile("(?i)https?://([^/?]*)(.*)", Pattern.DOTALL);
+    /** Includes the spellings that some servers decode to a dot segment. */
+    private static final Pattern DOT_SEGMENT = Pattern.compile("(?i)(/|\\\\|%2f|%5c)\\.\\.?($|/|\\\\|;|%2f|%5c)");
+
+    private static final HexFormat HEX = HexFormat.of().withUpperCase();
+
+    /** @throws Refusal if the target is malformed or has a dot segment, which could escape a route's prefix */
+    static RequestTarget parse(String target) {
+        if (target.startsWith("/")) {
+            return of(null, target);
+        }
+        Matcher absolute = ABSOLUTE.matcher(target);
+        HostAndPort authority = absolute.matches() ? authority(absolute.group(1)) : null;
+        if (authority == null) {
+            throw new Refusal(400, "the request target must be a path or an http URL");
+        }
+        String rest = absolute.group(2);
+        return of(authority, rest.startsWith("/") ? rest : "/" + rest);
+    }
+
+    /** Parses {@code HOST[:PORT]}, or returns null if the text is something else. */
+    static @Nullable HostAndPort authority(String text) {
+        try {
+            return text.isEmpty() ? null : HostAndPort.parseAuthority(text, -1);
+        } catch (IllegalArgumentException | IndexOutOfBoundsException e) {
+            return null;
+        }
+    }
+
+    private static RequestTarget of(@Nullable HostAndPort authority, String target) {
+        String ascii = ascii(target);
+        int mark = ascii.indexOf('?');
+        String path = decodeUnreserved(mark < 0 ? ascii : ascii.substring(0, mark));
+        if (path.indexOf('.') >= 0 && DOT_SEGMENT.matcher(path).find()) {
+            throw new Refusal(400, "the path must not have . or .. segments");
+        }
+        return new RequestTarget(authority, path, mark < 0 ? "" : ascii.substring(mark));
+    }
+
+    /** Percent-encodes the bytes above ASCII, which some clients send raw. */
+    private static String ascii(String target) {
+        StringBuilder encoded = null;
+        for (int i = 0; i < target.length(); i++) {
+            char c = target.charAt(i);
+            if (c <= ' ' || c == 0x7f || c == '#' || c > 0xff) {
+                throw new Refusal(400, "the request target has an illegal character at position " + i);
+            }
+            if (c > 0x7f) {
+                encoded = encoded == null ? new StringBuilder(target.substring(0, i)) : encoded;
+                encoded.append('%').append(HEX.toHexDigits((byte) c));
+            } else if (encoded != null) {
+                encoded.append(c);
+            }
+        }
+        return encoded == null ? target : encoded.toString();
+    }
+
+    /** Decodes the escapes of letters, digits and {@code -._~} (RFC 3986, section 6.2.2.2). */
+    private static String decodeUnreserved(String path) {
+        if (path.indexOf('%') < 0) {
+            return path;
+        }
+        StringBuilder decoded = new StringBuilder(path.length());
+        int i = 0;
+        while (i < path.length()) {
+            char c = path.charAt(i++);
+            if (c == '%') {
+                if (i + 2 > path.length()
+                        || !HexFormat.isHexDigit(path.charAt(i))
+                        || !HexFormat.isHexDigit(path.charAt(i + 1))) {
+                    throw new Refusal(400, "the path has a % that two hexadecimal digits do not follow");
+                }
+                char escaped = (char) HexFormat.fromHexDigits(path, i, i + 2);
+                if (escaped < 0x80 && (Character.isLetterOrDigit(escaped) || "-._~".indexOf(escaped) >= 0)) {
+                    c = escaped;
+                    i += 2;
+                }
+            }
+            decoded.append(c);
+        }
+        return decoded.toString();
+    }
+}

@@ -1,0 +1,97 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.router.http;
+
+import io.vertx.core.MultiMap;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpClientResponse;
+import io.vertx.core.http.HttpHeaders;
+import io.vertx.core.http.HttpMethod;
+import io.vertx.core.http.HttpServerRequest;
+import io.vertx.core.http.HttpServerResponse;
+import io.vertx.core.http.HttpVersion;
+import org.jspecify.annotations.Nullable;
+
+/** Streams an instance's response, with its trailers, to the client. */
+final class ResponseRelay {
+
+    private final Exchange exchange;
+    private final Attempt attempt;
+    private final HttpClientResponse from;
+    private final HttpServerRequest request;
+    private final HttpServerResponse to;
+    private final Backpressure flow;
+    /** Bytes of the body that are still to come, or negative if the length is unknown. */
+    private long remaining;
+    /** Held back so that a small response leaves in one write. */
+    private @Nullable Buffer lastChunk;
+
+    ResponseRelay(
+            Exchange exchange, ProxyLoop loop, Attempt attempt, HttpClientResponse from, HttpServerRequest request) {
+        this.exchange = exchange;
+        this.attempt = attempt;
+        this.from = from;
+        this.request = request;
+        this.to = request.response();
+        this.flow = new Backpressure(loop, from, to, exchange::clientStalled);
+        this.remaining = ProxyHeaders.length(from.getHeader(HttpHeaders.CONTENT_LENGTH));
+    }
+
+    void start() {
+        if (attempt.isResponseEnded()) {
+            if (remaining < 0 && !from.trailers().isEmpty()) {
+                to.setChunked(true);
+            }
+            end();
+            return;
+        }
+        boolean bodiless = from.statusCode() == 204
+                || from.statusCode() == 304
+                || request.method().equals(HttpMethod.HEAD)
+                || from.headers().contains(ProxyHeaders.GRPC_STATUS);
+        boolean streamed = remaining < 0 && !bodiless;
+        if (streamed) {
+            to.setChunked(true);
+        }
+        from.handler(this::write).endHandler(done -> end());
+        Buffer first = attempt.firstChunk();
+        if (first != null) {
+            write(first);
+            return;
+        }
+        if (streamed && request.version() != HttpVersion.HTTP_1_0) {
+            to.writeHead();
+        }
+        from.resume();
+    }
+
+    private void write(Buffer chunk) {
+        if (remaining > 0) {
+            remaining -= chunk.length();
+            if (remaining == 0) {
+                lastChunk = chunk;
+                return;
+            }
+        }
+        if (chunk.length() > 0) {
+            if (!to.headWritten() && remaining < 0) {
+                to.setChunked(true);
+            }
+            flow.write(chunk);
+        }
+    }
+
+    private void end() {
+        attempt.markResponseEnded();
+        MultiMap trailers = from.trailers();
+        if (!trailers.isEmpty()) {
+            to.trailers().addAll(trailers);
+        }
+        // Only the end of the connection can tell an HTTP/1.0 client where such a body ends.
+        exchange.finish(from.statusCode(), remaining < 0 && request.version() == HttpVersion.HTTP_1_0);
+        exchange.afterResponse(lastChunk == null ? to.end() : to.end(lastChunk));
+    }
+
+    void stop() {
+        flow.stop();
+    }
+}

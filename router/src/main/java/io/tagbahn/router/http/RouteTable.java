@@ -1,0 +1,93 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.router.http;
+
+import io.tagbahn.client.calls.CallTarget;
+import io.tagbahn.model.InvalidArgument;
+import io.tagbahn.router.Dispatcher;
+import io.tagbahn.router.Targets;
+import io.tagbahn.router.routes.Route;
+import io.vertx.core.MultiMap;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Finds the route of a request: the first matching rule, else the target that it names, else the default. */
+final class RouteTable {
+
+    private static final String SERVICE_DOMAIN = ".service.tagbahn";
+    private static final String CONCEPT_DOMAIN = ".concept.tagbahn";
+
+    private final Dispatcher dispatcher;
+    private final boolean anyTarget;
+    private final @Nullable Route fallback;
+    private volatile List<Route> rules = List.of();
+
+    RouteTable(Dispatcher dispatcher, HttpConfig config) {
+        this.dispatcher = dispatcher;
+        this.anyTarget = config.anyTarget();
+        this.fallback = config.defaultTarget().map(Route::to).orElse(null);
+    }
+
+    void replace(List<Route> newRules) {
+        dispatcher.pin(
+                HttpListener.HTTP,
+                Stream.concat(newRules.stream(), Stream.ofNullable(fallback))
+                        .map(Route::target)
+                        .toList());
+        rules = newRules;
+    }
+
+    /** @throws Refusal if the request has no route, or names an invalid target */
+    Route find(RequestHead head, MultiMap headers) {
+        String host = head.host();
+        for (Route rule : rules) {
+            if (rule.matches(host, head.target().path())) {
+                return rule;
+            }
+        }
+        CallTarget named = anyTarget ? named(host, headers) : null;
+        if (named != null) {
+            return Route.to(named);
+        }
+        if (fallback == null) {
+            throw new Refusal(
+                    404,
+                    "no route matches the request"
+                            + (anyTarget ? "; name a target with Tagbahn-Service or Tagbahn-Concept" : ""));
+        }
+        return fallback;
+    }
+
+    private static @Nullable CallTarget named(String host, MultiMap headers) {
+        String service = headers.get(ProxyHeaders.SERVICE);
+        String concept = headers.get(ProxyHeaders.CONCEPT);
+        if (service != null && concept != null) {
+            throw new Refusal(400, "send either Tagbahn-Service or Tagbahn-Concept, not both");
+        }
+        if (service == null && concept == null) {
+            service = subdomain(host, SERVICE_DOMAIN);
+            concept = subdomain(host, CONCEPT_DOMAIN);
+        }
+        try {
+            if (service != null) {
+                return Targets.service(utf8(service));
+            }
+            return concept == null ? null : Targets.concept(utf8(concept));
+        } catch (InvalidArgument e) {
+            throw new Refusal(400, (service != null ? "invalid service name: " : "invalid concept: ") + e.reason());
+        }
+    }
+
+    private static @Nullable String subdomain(String host, String domain) {
+        int length = host.length() - domain.length();
+        return length > 0 && host.regionMatches(true, length, domain, 0, domain.length())
+                ? host.substring(0, length)
+                : null;
+    }
+
+    /** The HTTP decoder returns one character per byte. */
+    private static String utf8(String header) {
+        return new String(header.getBytes(StandardCharsets.ISO_8859_1), StandardCharsets.UTF_8);
+    }
+}

@@ -1,0 +1,108 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.router.http;
+
+import io.tagbahn.model.Instance;
+import io.tagbahn.router.RouterConfig;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import io.vertx.core.http.Http2Settings;
+import io.vertx.core.http.HttpClientAgent;
+import io.vertx.core.http.HttpClientOptions;
+import io.vertx.core.http.HttpClientRequest;
+import io.vertx.core.http.HttpVersion;
+import io.vertx.core.http.PoolOptions;
+import io.vertx.core.http.RequestOptions;
+import io.vertx.core.net.SocketAddress;
+import java.util.Locale;
+import java.util.Set;
+
+/**
+ * The connections of one event loop to instances. This is the only place that dials, and it takes the address only from
+ * an {@link Instance}.
+ */
+final class Upstreams {
+
+    static final int CHUNK_BYTES_MAX = 16 << 10;
+    /** So large that only stream windows limit the flow, and a stalled stream cannot block the others. */
+    static final int CONNECTION_WINDOW_BYTES = 1 << 30;
+
+    private static final int CONNECT_TIMEOUT_MILLIS = 2_000;
+    /** Below the 5 s after which Node.js and Apache close an idle connection, so that no request races their close. */
+    private static final int KEEP_ALIVE_SECONDS = 4;
+
+    private static final int HTTP2_CONNECTIONS_MAX = 64;
+    private static final int RESPONSE_HEADER_BYTES_MAX = 64 << 10;
+    private static final Set<String> HTTP2 = Set.of("h2", "h2c", "http2", "grpc");
+
+    private final HttpClientAgent http1;
+    private final HttpClientAgent http2;
+
+    Upstreams(Vertx vertx, HttpClientOptions options) {
+        this.http1 = client(vertx, options);
+        this.http2 = client(
+                vertx,
+                new HttpClientOptions(options)
+                        .setProtocolVersion(HttpVersion.HTTP_2)
+                        .setHttp2ClearTextUpgrade(false)
+                        .setUseAlpn(true));
+    }
+
+    private static HttpClientAgent client(Vertx vertx, HttpClientOptions options) {
+        return vertx.httpClientBuilder()
+                .with(options)
+                .with(new PoolOptions()
+                        .setHttp1MaxSize(ClientLimits.DEFAULTS.connectionsMax())
+                        .setHttp2MaxSize(HTTP2_CONNECTIONS_MAX)
+                        .setMaxWaitQueueSize(RouterConfig.CONCURRENCY_MAX))
+                .withConnectHandler(connection -> connection.exceptionHandler(ProxyLoop::connectionFailed))
+                .build();
+    }
+
+    static HttpClientOptions options(ProxyTls tls) {
+        HttpClientOptions options = new HttpClientOptions()
+                .setConnectTimeout(CONNECT_TIMEOUT_MILLIS)
+                .setKeepAliveTimeout(KEEP_ALIVE_SECONDS)
+                .setTcpKeepAlive(true)
+                .setMaxChunkSize(CHUNK_BYTES_MAX)
+                .setMaxHeaderSize(RESPONSE_HEADER_BYTES_MAX)
+                .setInitialSettings(
+                        new Http2Settings().setPushEnabled(false).setMaxHeaderListSize(RESPONSE_HEADER_BYTES_MAX))
+                .setHttp2ConnectionWindowSize(CONNECTION_WINDOW_BYTES)
+                .setVerifyHost(true);
+        tls.upstreamAuthorities().ifPresent(file -> options.setTrustOptions(ProxyTls.trust(file)));
+        tls.upstream().ifPresent(identity -> options.setKeyCertOptions(identity.load()));
+        return options;
+    }
+
+    static boolean speaksHttp(Instance instance) {
+        return !protocol(instance).equals("tchannel") || instance.namedPorts().containsKey("http");
+    }
+
+    private static String protocol(Instance instance) {
+        return instance.metadata().getOrDefault("protocol", "").toLowerCase(Locale.ROOT);
+    }
+
+    /**
+     * Opens a request.
+     *
+     * @param dedicated whether to use a new connection outside the pool, which the caller must close
+     */
+    Future<HttpClientRequest> open(Instance instance, RequestHead head, boolean dedicated) {
+        String protocol = protocol(instance);
+        String host = instance.host().toString();
+        int port = instance.namedPorts().getOrDefault(head.grpc() ? "grpc" : "http", instance.port());
+        RequestOptions options = new RequestOptions()
+                .setServer(SocketAddress.inetSocketAddress(port, host))
+                .setHost(host)
+                .setPort(port)
+                .setSsl(protocol.equals("https")
+                        || Boolean.parseBoolean(instance.metadata().get("secure")))
+                .setMethod(head.method());
+        HttpClientAgent client = head.grpc() || (HTTP2.contains(protocol) && !head.webSocket()) ? http2 : http1;
+        if (!dedicated) {
+            return client.request(options);
+        }
+        return client.connect(options)
+                .compose(connection -> connection.request(options).onFailure(error -> connection.close()));
+    }
+}

@@ -1,0 +1,55 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.router.routes;
+
+import io.tagbahn.client.calls.CallTarget;
+import io.tagbahn.router.RateLimiter;
+import java.time.Duration;
+import java.util.Optional;
+
+/**
+ * A rule that sends matching HTTP requests to a target.
+ *
+ * @param host a host name in lower case, {@code *.domain} for its subdomains, or empty for any host
+ * @param prefix whole path segments without a trailing slash, or empty for any path
+ * @param stripPrefix whether the instance gets the path without the prefix
+ * @param timeout replaces the router's timeout
+ * @param idempotent whether requests may be retried whatever their method
+ * @param limiter replaces the router's rate limiter
+ */
+public record Route(
+        String host,
+        String prefix,
+        CallTarget target,
+        boolean stripPrefix,
+        Optional<Duration> timeout,
+        boolean idempotent,
+        Optional<RateLimiter> limiter) {
+
+    /** Returns a route that matches every request and has the router's settings. */
+    public static Route to(CallTarget target) {
+        return new Route("", "", target, false, Optional.empty(), false, Optional.empty());
+    }
+
+    /** @param requestHost without a port */
+    public boolean matches(String requestHost, String path) {
+        return matchesHost(requestHost)
+                && path.startsWith(prefix)
+                && (path.length() == prefix.length() || path.charAt(prefix.length()) == '/');
+    }
+
+    private boolean matchesHost(String name) {
+        if (host.startsWith("*")) {
+            int suffix = host.length() - 1;
+            return name.length() > suffix && name.regionMatches(true, name.length() - suffix, host, 1, suffix);
+        }
+        return host.isEmpty() || host.equalsIgnoreCase(name);
+    }
+
+    /** Returns the path that the instance gets for a matching request. */
+    public String rewrite(String path) {
+        if (!stripPrefix) {
+            return path;
+        }
+        return path.length() == prefix.length() ? "/" : path.substring(prefix.length());
+    }
+}

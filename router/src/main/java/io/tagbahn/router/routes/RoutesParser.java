@@ -1,0 +1,158 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.router.routes;
+
+import io.tagbahn.client.calls.CallTarget;
+import io.tagbahn.model.InstanceQuery;
+import io.tagbahn.model.InvalidArgument;
+import io.tagbahn.router.RateLimit;
+import io.tagbahn.router.RateLimiter;
+import io.tagbahn.router.Targets;
+import io.tagbahn.text.BadTextFile;
+import io.tagbahn.text.TextFile;
+import io.tagbahn.text.yaml.YamlValue;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.LongSupplier;
+import java.util.regex.Pattern;
+
+/** Parses a routes file. */
+final class RoutesParser {
+
+    static final int ROUTES_MAX = 256;
+
+    private static final Duration TIMEOUT_MIN = Duration.ofMillis(1);
+    private static final Duration TIMEOUT_MAX = Duration.ofHours(1);
+    private static final Pattern HOST = Pattern.compile("\\*|(\\*\\.)?[a-z0-9_][a-z0-9_.-]*|\\[[0-9a-f:.]+]");
+    private static final Pattern PREFIX = Pattern.compile("/[!-~&&[^?#*]]*");
+    private static final List<String> KINDS = List.of("service", "tag", "concept", "statement", "query");
+
+    private final RateLimit defaultLimit;
+    private final LongSupplier nanos;
+
+    RoutesParser(RateLimit defaultLimit, LongSupplier nanos) {
+        this.defaultLimit = defaultLimit;
+        this.nanos = nanos;
+    }
+
+    List<Route> parse(TextFile file) throws BadTextFile {
+        YamlValue rules = YamlValue.parse(file).fields("routes").get("routes");
+        if (rules.isAbsent()) {
+            throw rules.error("a list is required; write 'routes: []' for none");
+        }
+        if (rules.items().size() > ROUTES_MAX) {
+            throw rules.error("at most " + ROUTES_MAX + " are allowed, got "
+                    + rules.items().size());
+        }
+        List<Route> routes = new ArrayList<>();
+        for (YamlValue rule : rules.items()) {
+            routes.add(route(rule));
+        }
+        return List.copyOf(routes);
+    }
+
+    private Route route(YamlValue rule) throws BadTextFile {
+        YamlValue.Fields fields =
+                rule.fields("match", "to", "strip-prefix", "timeout", "idempotent", "rate-limit", "target-rate-limit");
+        YamlValue.Fields match = fields.get("match").fields("host", "prefix");
+        return new Route(
+                match.has("host") ? host(match.get("host")) : "",
+                match.has("prefix") ? prefix(match.get("prefix")) : "",
+                target(fields.get("to")),
+                fields.has("strip-prefix") && fields.get("strip-prefix").bool(),
+                fields.has("timeout") ? Optional.of(timeout(fields.get("timeout"))) : Optional.empty(),
+                fields.has("idempotent") && fields.get("idempotent").bool(),
+                limiter(fields.get("rate-limit"), fields.get("target-rate-limit")));
+    }
+
+    private static String host(YamlValue value) throws BadTextFile {
+        String host = value.text().strip().toLowerCase(Locale.ROOT);
+        if (!HOST.matcher(host).matches()) {
+            throw value.error("'" + value.text() + "' must be a host name without a scheme or port, such as"
+                    + " shop.example or *.shop.example");
+        }
+        return host.equals("*") ? "" : withoutTrailing('.', host);
+    }
+
+    private static String prefix(YamlValue value) throws BadTextFile {
+        String prefix = value.text().strip();
+        if (!PREFIX.matcher(prefix).matches()) {
+            throw value.error(
+                    "'" + prefix + "' must be a percent-encoded path without a query or wildcard, such as /pay");
+        }
+        return withoutTrailing('/', prefix);
+    }
+
+    private static String withoutTrailing(char last, String text) {
+        return text.charAt(text.length() - 1) == last ? text.substring(0, text.length() - 1) : text;
+    }
+
+    private static Duration timeout(YamlValue value) throws BadTextFile {
+        Duration timeout = value.duration();
+        if (timeout.compareTo(TIMEOUT_MIN) < 0 || timeout.compareTo(TIMEOUT_MAX) > 0) {
+            throw value.error("must be between 1ms and 1h, got " + value.text());
+        }
+        return timeout;
+    }
+
+    private Optional<RateLimiter> limiter(YamlValue perCaller, YamlValue total) throws BadTextFile {
+        if (perCaller.isAbsent() && total.isAbsent()) {
+            return Optional.empty();
+        }
+        RateLimit limit = new RateLimit(
+                perCaller.isAbsent() ? defaultLimit.perCaller() : perCaller.integer(0, RateLimit.MAX),
+                total.isAbsent() ? defaultLimit.total() : total.integer(0, RateLimit.MAX));
+        return Optional.of(new RateLimiter(limit, nanos));
+    }
+
+    private static CallTarget target(YamlValue to) throws BadTextFile {
+        YamlValue.Fields fields = to.fields(KINDS.toArray(String[]::new));
+        List<String> given = KINDS.stream().filter(fields::has).toList();
+        if (given.size() != 1) {
+            throw to.error("needs exactly one of " + String.join(", ", KINDS) + ", as in 'to: {service: orders}'");
+        }
+        YamlValue value = fields.get(given.get(0));
+        try {
+            return switch (given.get(0)) {
+                case "service" -> Targets.service(value.text().strip());
+                case "tag" -> Targets.tag(value.text().strip());
+                case "concept" -> Targets.concept(value.text().strip());
+                case "statement" -> Targets.statement(value.text().strip());
+                default -> query(value);
+            };
+        } catch (InvalidArgument e) {
+            throw value.error(value.isMapping() ? String.valueOf(e.getMessage()) : e.reason());
+        }
+    }
+
+    private static CallTarget query(YamlValue value) throws BadTextFile {
+        YamlValue.Fields fields = value.fields("all", "any", "not", "prefer", "where", "substitutes", "limit");
+        var query = InstanceQuery.builder()
+                .all(terms(fields.get("all")))
+                .any(terms(fields.get("any")))
+                .not(terms(fields.get("not")))
+                .prefer(terms(fields.get("prefer")))
+                .substitutes(
+                        fields.has("substitutes") && fields.get("substitutes").bool())
+                .limit(
+                        fields.has("limit")
+                                ? fields.get("limit").integer(1, InstanceQuery.LIMIT_MAX)
+                                : InstanceQuery.LIMIT_DEFAULT);
+        for (Map.Entry<String, YamlValue> condition :
+                fields.get("where").entries().entrySet()) {
+            query.where(condition.getKey(), condition.getValue().text());
+        }
+        return CallTarget.query(query.build());
+    }
+
+    private static List<String> terms(YamlValue list) throws BadTextFile {
+        List<String> terms = new ArrayList<>();
+        for (YamlValue term : list.items()) {
+            terms.add(term.text().strip());
+        }
+        return terms;
+    }
+}
