@@ -96,6 +96,12 @@ public record Failure(int exitCode, String message, Optional<String> hint) {
                                 case STOP -> "the registry is overloaded; do not retry";
                             }));
         }
+        if (error instanceof RegistryFault fault && fault.isUnknownMethod()) {
+            return new Failure(
+                    ExitCode.UNAVAILABLE,
+                    message,
+                    Optional.of("the node runs an earlier release; upgrade it, or name a newer node in --registry"));
+        }
         if (error instanceof RegistryFault) {
             return new Failure(
                     ExitCode.UNAVAILABLE,

@@ -43,7 +43,7 @@ final class ListingSimulationTest {
     private final List<InstanceId> drainingOfFirstService = new ArrayList<>();
 
     @ParameterizedTest(name = "seed {0}, {1} nodes, old: {2}, crashed: {3}")
-    @CsvSource({"1, 1, '', ''", "2, 5, '', ''", "3, 4, n1 n2, ''", "4, 4, n1, n3"})
+    @CsvSource({"1, 1, '', ''", "2, 5, '', ''", "5, 3, n1, n2", "3, 4, n1 n2, ''", "4, 4, n1, n3"})
     void everyInstanceIsCountedAndSelectedOnce(long seed, int nodes, String old, String crashed) {
         SimulatedCluster cluster = new SimulatedCluster(seed, 2);
         cluster.frameBytesMax = 8 * 1024; // so that counts take several pages

@@ -68,6 +68,21 @@ final class FirstHomes {
         return ask(request, Set.of());
     }
 
+    /** Like {@link #ask}, but asks only this node if it is a home of every record and has them all, as in a cluster of three. */
+    <A> CompletionStage<Responses<A>> askFewest(BiFunction<Replica, Set<String>, CompletionStage<A>> request) {
+        ClusterView view = ownership.view();
+        ReplicaStatus self = ownership.status();
+        boolean hasAll = view.isStable()
+                && view.pendingRing().size() <= ClusterView.HOMES
+                && view.pendingRing().ids().contains(view.self())
+                && self.bootstrapped()
+                && self.completeRings().contains(view.hash());
+        return hasAll
+                ? request.apply(peers.self(), Set.of(view.self()))
+                        .thenApply(response -> new Responses<>(view, List.of(response), 0))
+                : ask(request);
+    }
+
     private <A> CompletionStage<Responses<A>> ask(
             BiFunction<Replica, Set<String>, CompletionStage<A>> request, Set<String> failedBefore) {
         ClusterView view = ownership.view();

@@ -71,7 +71,7 @@ public final class RecordReader {
         }
         ScanCursor from = soFar.next().get();
         return new FirstHomes(ownership, peers)
-                .ask((replica, among) -> FirstHomes.orIfUnknown(
+                .askFewest((replica, among) -> FirstHomes.orIfUnknown(
                         replica.selectRegistrations(selector, from, among, wanted, deadlineNanos),
                         () -> replica.registrations(from, among, RecordPage.RECORDS_MAX, deadlineNanos)))
                 .thenCompose(responses -> {

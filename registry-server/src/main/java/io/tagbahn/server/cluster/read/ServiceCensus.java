@@ -34,7 +34,7 @@ public final class ServiceCensus {
 
     /** Counts all instances. The records of a node that cannot count, because it runs an earlier release, are counted here. */
     public CompletionStage<Result> countAll() {
-        return homes.ask((replica, among) -> FirstHomes.orIfUnknown(
+        return homes.askFewest((replica, among) -> FirstHomes.orIfUnknown(
                         countThere(replica, among, 0, new HashMap<>()),
                         () -> countHere(replica, among, record -> true, ScanCursor.START, new HashMap<>())))
                 .thenApply(ServiceCensus::sum);
@@ -42,7 +42,8 @@ public final class ServiceCensus {
 
     /** Counts the instances whose records pass a test. This reads all records, so it is slower. */
     public CompletionStage<Result> count(Predicate<Change.RecordCopy> counted) {
-        return homes.ask((replica, among) -> countHere(replica, among, counted, ScanCursor.START, new HashMap<>()))
+        return homes.askFewest(
+                        (replica, among) -> countHere(replica, among, counted, ScanCursor.START, new HashMap<>()))
                 .thenApply(ServiceCensus::sum);
     }
 
