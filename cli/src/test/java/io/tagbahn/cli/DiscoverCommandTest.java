@@ -105,6 +105,36 @@ final class DiscoverCommandTest {
     }
 
     @Test
+    void severalTermsGiveOneRankedListOfInstances() {
+        Outcome found =
+                discover("--all", "* :temUmGenero :Terror", "--not", FILME, "--prefer", "service-2", "--limit", "1");
+        assertThat(found.exitCode()).isZero();
+        assertThat(found.out()).contains("  service-2: service-2, EXACT").doesNotContain("Filme");
+        assertThat(found.err()).contains("showing the best 1 of ");
+
+        Outcome json = discover("service-2", "--where", "zone=west", "--json");
+        assertThat(hosts(json.json().getAsJsonObject())).contains("172.17.0.21");
+        assertThat(discover("service-2", "--where", "zone=north").exitCode()).isEqualTo(1);
+        Outcome watched = TestingRun.at(node, "watch", "service-2", "--where=zone=west", "--changes=1");
+        assertThat(watched.out()).contains("172.17.0.21:8080");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "--not=a, --limit=1, at least one --all or --any",
+        "--all=a, --where=zone, --where: expected KEY=VALUE",
+        "--all=a, --where=colour=red, unknown key 'colour'",
+        "--all=a, --limit=0, --limit: must be between",
+        "--all=a, --any=a|b, --any: ",
+        "--all=a, --mode=cover, remove --mode"
+    })
+    void badQueryIsExplained(String first, String second, String message) {
+        Outcome outcome = discover(first, second);
+        assertThat(outcome.exitCode()).isEqualTo(2);
+        assertThat(outcome.err()).contains(message);
+    }
+
+    @Test
     void horrorWorksAreFoundByTheOntology() {
         Outcome outcome = discover("--statement", ":Obra :temUmGenero :Terror", "--ontology", ontology, "--json");
         assertThat(outcome.exitCode()).isZero();

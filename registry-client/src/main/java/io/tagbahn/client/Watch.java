@@ -113,7 +113,10 @@ public final class Watch implements AutoCloseable {
     private void failed(RegistryException error) {
         observer.onError(error);
         // The client has parsed the pattern, so the node rejects it only while the concept's name does not resolve.
-        if (error instanceof InvalidArgument invalid && !invalid.field().equals("pattern")) {
+        // The same holds for the terms of a query.
+        if (error instanceof InvalidArgument invalid
+                && !invalid.field().equals("pattern")
+                && !(target instanceof WatchedTarget.Query)) {
             closed = true; // a retry would fail the same way
             return;
         }

@@ -14,6 +14,7 @@ import io.tagbahn.client.RegistryClient;
 import io.tagbahn.client.SemanticIndex;
 import io.tagbahn.client.ServicePeers;
 import io.tagbahn.model.Instance;
+import io.tagbahn.model.InstanceQuery;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Locality;
 import io.tagbahn.model.MatchMode;
@@ -31,6 +32,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
@@ -46,7 +48,7 @@ import picocli.CommandLine.Parameters;
         description = {
             "Find instances by name, tag, concept or statement.",
             "",
-            "If several are given, the results are listed in that order."
+            "If several are given, the results are listed in that order. With an option for several terms, they all must match, and the result is one ranked list of instances."
         },
         footer = {
             "",
@@ -54,6 +56,7 @@ import picocli.CommandLine.Parameters;
             "",
             "Examples:",
             "  tagbahn discover cards",
+            "  tagbahn discover --all payment --not deprecated --where zone=eu-1",
             "  tagbahn discover --concept :Payment --explain \\",
             "      --prefix =https://shop.example/ns#",
             "  tagbahn discover --concept :EuroPayment --reasoner owl \\",
@@ -104,6 +107,9 @@ public final class DiscoverCommand implements Callable<Integer> {
 
     @Mixin
     private JsonOption json = new JsonOption();
+
+    @Mixin
+    private QueryOptions queryOptions = new QueryOptions();
 
     @Parameters(arity = "0..1", paramLabel = "[NAME]", description = "Find this service name or exact tag.")
     private @Nullable String nameOrTag;
@@ -170,6 +176,9 @@ public final class DiscoverCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
+        if (queryOptions.isGiven()) {
+            return runQuery();
+        }
         if (inference == Inference.REGISTRY && !ontologies.isEmpty()) {
             throw new UsageError("the registry infers with its own ontologies: upload this one with"
                     + " 'tagbahn ontology put', or use --infer client");
@@ -206,6 +215,32 @@ public final class DiscoverCommand implements Callable<Integer> {
         } else {
             found.print(environment, terms);
             hint.ifPresent(environment::printHint);
+        }
+        return found.exitCode();
+    }
+
+    private int runQuery() {
+        if (mode != Mode.SPECIALISE
+                || subjects
+                || inference == Inference.CLIENT
+                || !ontologies.isEmpty()
+                || reasoner.isGiven()) {
+            throw new UsageError("a query over several terms runs in the registry and finds equal or narrower tags:"
+                    + " remove --mode, --subjects, --infer, --ontology and --reasoner");
+        }
+        TermExpander terms = termOptions.terms();
+        List<String> required = new ArrayList<>(tags);
+        Stream.of(nameOrTag, name, concept, statement).filter(Objects::nonNull).forEach(required::add);
+        Optional<Locality> here = RegisterCommand.unlessBlank(near).map(DiscoverCommand::place);
+        InstanceQuery query = queryOptions.query(required, terms, explain, here);
+        LookupReport found;
+        try (RegistryClient client = registry.connect(environment)) {
+            found = new QueryReport(client.query(query));
+        }
+        if (json.isEnabled()) {
+            environment.out().json(found.json());
+        } else {
+            found.print(environment, terms);
         }
         return found.exitCode();
     }

@@ -4,7 +4,6 @@ package io.tagbahn.cli.command;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import io.tagbahn.cli.console.Environment;
-import io.tagbahn.cli.console.ExitCode;
 import io.tagbahn.cli.console.Output;
 import io.tagbahn.cli.console.Table;
 import io.tagbahn.cli.terms.TermExpander;
@@ -20,7 +19,8 @@ import java.util.List;
  *
  * @param diagnostics hints about the query, such as unknown terms
  */
-record DiscoveryReport(List<Found> matches, DegradedReason degradedReason, List<String> diagnostics) {
+record DiscoveryReport(List<Found> matches, DegradedReason degradedReason, List<String> diagnostics)
+        implements LookupReport {
 
     static final DiscoveryReport NOTHING = new DiscoveryReport(List.of(), DegradedReason.NONE, List.of());
 
@@ -51,11 +51,13 @@ record DiscoveryReport(List<Found> matches, DegradedReason degradedReason, List<
         return new DiscoveryReport(both, degradedReason.worst(other.degradedReason), warnings);
     }
 
-    int exitCode() {
-        return matches.isEmpty() ? ExitCode.NOTHING_FOUND : ExitCode.DONE;
+    @Override
+    public int count() {
+        return matches.size();
     }
 
-    JsonObject json() {
+    @Override
+    public JsonObject json() {
         JsonArray found = new JsonArray();
         for (Found each : matches) {
             JsonArray instances = new JsonArray();
@@ -77,25 +79,20 @@ record DiscoveryReport(List<Found> matches, DegradedReason degradedReason, List<
         }
         JsonObject document = new JsonObject();
         document.add("matches", found);
+        addWarnings(document, degradedReason, diagnostics);
+        return document;
+    }
+
+    static void addWarnings(JsonObject document, DegradedReason degradedReason, List<String> diagnostics) {
         document.addProperty("degraded", degradedReason.isDegraded());
         if (degradedReason.isDegraded()) {
             document.addProperty("degradedReason", degradedReason.name());
         }
         document.add("diagnostics", JsonOutput.strings(diagnostics));
-        return document;
     }
 
-    /** Prints the matches to standard output and the warnings to standard error. */
-    void print(Environment environment, TermExpander terms) {
-        printMatches(environment, terms);
-        printWarnings(environment, terms);
-        if (matches.isEmpty()) {
-            environment.printStatus("nothing found");
-        }
-    }
-
-    /** Prints the warnings to standard error. */
-    void printWarnings(Environment environment, TermExpander terms) {
+    @Override
+    public void printWarnings(Environment environment, TermExpander terms) {
         warnIfDegraded(environment, degradedReason);
         diagnostics.forEach(text -> environment.printStatus(terms.abbreviate(text)));
     }
@@ -108,8 +105,8 @@ record DiscoveryReport(List<Found> matches, DegradedReason degradedReason, List<
         }
     }
 
-    /** Prints the matches only. */
-    void printMatches(Environment environment, TermExpander terms) {
+    @Override
+    public void printMatches(Environment environment, TermExpander terms) {
         for (Found each : matches) {
             print(each, environment.out(), terms);
         }
@@ -119,14 +116,18 @@ record DiscoveryReport(List<Found> matches, DegradedReason degradedReason, List<
         return step.endsWith(Match.DERIVED) ? step.substring(0, step.length() - Match.DERIVED.length()) : step;
     }
 
+    static String shown(String tag, TermExpander terms) {
+        return terms.abbreviate(tag.startsWith("<") || tag.indexOf(':') < 0 ? tag : "<" + tag + ">");
+    }
+
+    static String steps(int distance) {
+        return distance == 0 ? "" : distance == 1 ? ", 1 step" : ", " + distance + " steps";
+    }
+
     private static void print(Found found, Output out, TermExpander terms) {
         Match match = found.match();
-        String tag = match.tag();
-        out.line(terms.abbreviate(tag.startsWith("<") || tag.indexOf(':') < 0 ? tag : "<" + tag + ">"));
-        out.line("  " + match.degree()
-                + (match.distance() == 0
-                        ? ""
-                        : match.distance() == 1 ? ", 1 step" : ", " + match.distance() + " steps"));
+        out.line(shown(match.tag(), terms));
+        out.line("  " + match.degree() + steps(match.distance()));
         for (String step : match.explanation()) {
             out.line("  because " + terms.abbreviate(axiom(step))
                     + (step.endsWith(Match.DERIVED) ? " (derived by the reasoner)" : ""));

@@ -15,7 +15,9 @@ import io.tagbahn.client.RegistryClient;
 import io.tagbahn.client.SemanticAnswer;
 import io.tagbahn.client.Watch;
 import io.tagbahn.client.WatchListener;
+import io.tagbahn.model.InstanceQuery;
 import io.tagbahn.model.InvalidArgument;
+import io.tagbahn.model.QueryResult;
 import io.tagbahn.model.RegistryException;
 import io.tagbahn.model.TagPeers;
 import io.tagbahn.model.Unauthorized;
@@ -23,11 +25,13 @@ import io.tagbahn.semantics.MatchQuery;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.Callable;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -57,6 +61,9 @@ public final class WatchCommand implements Callable<Integer> {
 
     @Mixin
     private JsonOption json = new JsonOption();
+
+    @Mixin
+    private QueryOptions queryOptions = new QueryOptions();
 
     @Parameters(arity = "0..1", paramLabel = "[NAME]", description = "Watch this service name or exact tag.")
     private @Nullable String nameOrTag;
@@ -90,7 +97,7 @@ public final class WatchCommand implements Callable<Integer> {
     }
 
     /** A result or an error from a watch. */
-    private record Event(String target, Optional<DiscoveryReport> found, Optional<RegistryException> error) {}
+    private record Event(String target, Optional<LookupReport> found, Optional<RegistryException> error) {}
 
     @Override
     public Integer call() {
@@ -99,6 +106,10 @@ public final class WatchCommand implements Callable<Integer> {
             throw new InvalidArgument("--changes", "must be at least 1, got " + left);
         }
         TermExpander terms = termOptions.terms();
+        if (queryOptions.isGiven()) {
+            InstanceQuery query = combinedQuery(terms);
+            return run((client, events) -> List.of(watch(client, query, events)), terms, left);
+        }
         List<String> spellings = Stream.concat(Stream.ofNullable(nameOrTag), tags.stream())
                 .map(tag -> TagArgument.parse(tag, terms).spelling())
                 .distinct()
@@ -107,11 +118,16 @@ public final class WatchCommand implements Callable<Integer> {
         if (spellings.isEmpty() && queries.isEmpty()) {
             throw new UsageError("nothing to watch; pass a service name, or --tag, --concept or --statement");
         }
+        return run((client, events) -> watches(client, spellings, queries, events), terms, left);
+    }
+
+    private int run(
+            BiFunction<RegistryClient, BlockingQueue<Event>, List<Watch>> start, TermExpander terms, long left) {
         environment.stop().enableGracefulStop();
         BlockingQueue<Event> events = new LinkedBlockingQueue<>(WAITING_MAX);
         try (RegistryClient client = registry.connect(environment)) {
             client.status(); // fail fast if no node is reachable
-            List<Watch> watches = watches(client, spellings, queries, events);
+            List<Watch> watches = start.apply(client, events);
             try {
                 print(events, terms, left);
             } finally {
@@ -119,6 +135,24 @@ public final class WatchCommand implements Callable<Integer> {
             }
         }
         return ExitCode.DONE;
+    }
+
+    private InstanceQuery combinedQuery(TermExpander terms) {
+        if (mode != DiscoverCommand.Mode.SPECIALISE) {
+            throw new UsageError("a query over several terms finds equal or narrower tags: remove --mode");
+        }
+        List<String> required = new ArrayList<>(tags);
+        Stream.of(nameOrTag, concept, statement).filter(Objects::nonNull).forEach(required::add);
+        return queryOptions.query(required, terms, explain, Optional.empty());
+    }
+
+    private static Watch watch(RegistryClient client, InstanceQuery query, BlockingQueue<Event> events) {
+        return client.watch(query, new Queued<QueryResult>(query.toString(), events) {
+            @Override
+            LookupReport found(QueryResult result) {
+                return new QueryReport(result);
+            }
+        });
     }
 
     private List<MatchQuery> queries(TermExpander terms) {
@@ -183,7 +217,7 @@ public final class WatchCommand implements Callable<Integer> {
             this.events = events;
         }
 
-        abstract DiscoveryReport found(A answer);
+        abstract LookupReport found(A answer);
 
         @Override
         public void changed(A answer) {
@@ -219,7 +253,7 @@ public final class WatchCommand implements Callable<Integer> {
                 environment.printStatus(Failure.of(error).message());
                 continue;
             }
-            DiscoveryReport found = event.get().found().orElse(DiscoveryReport.NOTHING);
+            LookupReport found = event.get().found().orElse(DiscoveryReport.NOTHING);
             if (json.isEnabled()) {
                 JsonObject document = new JsonObject();
                 document.addProperty("target", event.get().target());
@@ -229,8 +263,7 @@ public final class WatchCommand implements Callable<Integer> {
             } else {
                 environment
                         .out()
-                        .line("-- " + terms.abbreviate(event.get().target()) + ": "
-                                + found.matches().size() + " found");
+                        .line("-- " + terms.abbreviate(event.get().target()) + ": " + found.count() + " found");
                 found.printMatches(environment, terms);
                 found.printWarnings(environment, terms);
             }

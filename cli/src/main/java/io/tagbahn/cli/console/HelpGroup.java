@@ -25,6 +25,7 @@ public @interface HelpGroup {
         PROXY_TLS("TLS for routed calls"),
         CLUSTER("Cluster"),
         LIMITS("Token limits"),
+        QUERY("Several terms"),
         INFERENCE("Inference"),
         TERMS("Prefixes"),
         OUTPUT("Output"),

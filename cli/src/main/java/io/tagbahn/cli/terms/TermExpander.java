@@ -96,6 +96,11 @@ public final class TermExpander {
         return String.join(" ", terms);
     }
 
+    /** Expands a term of a query over several terms: a tag, a concept, or a statement with wildcards. */
+    public String term(String text) {
+        return text.strip().startsWith("* ") ? statement(text) : tag(text);
+    }
+
     /**
      * Abbreviates the N-Triples terms in a text for display, such as {@code <https://shop.example/ns#Order>} to
      * {@code :Order}.

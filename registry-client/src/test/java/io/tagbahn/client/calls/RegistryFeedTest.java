@@ -10,9 +10,11 @@ import io.tagbahn.client.OntologyFile;
 import io.tagbahn.client.RegistrationListener;
 import io.tagbahn.client.RegistryClient;
 import io.tagbahn.client.RegistryClientConfig;
+import io.tagbahn.model.InstanceQuery;
 import io.tagbahn.model.Iri;
 import io.tagbahn.server.node.Node;
 import io.tagbahn.server.node.NodeConfig;
+import java.net.ConnectException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -124,6 +126,35 @@ final class RegistryFeedTest {
         registry.register("books", "10.0.0.5:8080", OBRAS + "Livro");
         try (Caller works = Caller.of(registry, CallTarget.meaning(OBRAS + "Obra"), PATIENT)) {
             assertThat(address(works)).isEqualTo("10.0.0.5:8080");
+        }
+    }
+
+    @Test
+    void queryPrefersHostsFallsBackOnTheOthersAndNeverCallsExcludedOnes() {
+        registry.register("books", "10.0.0.5:8080");
+        registry.register("books", "10.0.0.6:8080", "pci");
+        registry.register("books", "10.0.0.7:8080", "pci", "deprecated");
+        InstanceQuery query = InstanceQuery.builder()
+                .all("books")
+                .not("deprecated")
+                .prefer("pci")
+                .build();
+        try (Caller books = Caller.of(registry, CallTarget.query(query), PATIENT)) {
+            for (int i = 0; i < 20; i++) {
+                assertThat(address(books)).isEqualTo("10.0.0.6:8080");
+            }
+            String fallback = books.call(Idempotency.IDEMPOTENT, host -> {
+                if (host.address().toString().equals("10.0.0.6:8080")) {
+                    throw new ConnectException("refused");
+                }
+                return host.address().toString();
+            });
+            assertThat(fallback).isEqualTo("10.0.0.5:8080");
+
+            registry.register("books", "10.0.0.8:8080");
+            await().atMost(PATIENCE)
+                    .untilAsserted(() -> assertThat(known(books))
+                            .containsExactly("10.0.0.5:8080", "10.0.0.6:8080", "10.0.0.8:8080"));
         }
     }
 

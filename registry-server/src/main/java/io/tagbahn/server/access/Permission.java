@@ -17,4 +17,12 @@ public interface Permission {
      * @throws Unauthorized if the caller lacks the permission
      */
     void check(Principal caller, Supplier<Closure> closure);
+
+    /** Returns a permission that requires both this one and the other. */
+    default Permission and(Permission other) {
+        return (caller, closure) -> {
+            check(caller, closure);
+            other.check(caller, closure);
+        };
+    }
 }

@@ -3,6 +3,7 @@ package io.tagbahn.server.access;
 
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceId;
+import io.tagbahn.model.InstanceQuery;
 import io.tagbahn.model.Scope;
 import io.tagbahn.model.ServiceName;
 import io.tagbahn.model.Tag;
@@ -17,6 +18,7 @@ import java.util.Set;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * The permission required by each kind of request.
@@ -135,6 +137,27 @@ public final class Permissions {
                 throw caller.denial("may not query " + abbreviate(pattern.spelling()) + ": it is limited"
                         + describe(caller.limits()));
             }
+        };
+    }
+
+    /** Permits a query over several terms. Excluded and preferred terms count too, since they reveal an instance's tags. */
+    public static Permission readQuery(InstanceQuery query) {
+        return (caller, closure) -> {
+            caller.require(Scope.READ);
+            if (caller.isUnlimited()) {
+                return;
+            }
+            TokenReach reach = new TokenReach(caller.limits(), closure.get());
+            Stream.of(query.all(), query.any(), query.not(), query.prefer())
+                    .flatMap(List::stream)
+                    .filter(term -> !reach.readsTerm(term))
+                    .findFirst()
+                    .or(() ->
+                            query.where().tag().filter(tag -> !reach.reads(tag)).map(Tag::spelling))
+                    .ifPresent(term -> {
+                        throw caller.denial(
+                                "may not query " + abbreviate(term) + ": it is limited" + describe(caller.limits()));
+                    });
         };
     }
 

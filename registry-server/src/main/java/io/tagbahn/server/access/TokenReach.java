@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.access;
 
+import io.tagbahn.model.InstanceQuery;
 import io.tagbahn.model.Iri;
 import io.tagbahn.model.ServiceName;
 import io.tagbahn.model.Statement;
@@ -9,6 +10,7 @@ import io.tagbahn.model.TagPattern;
 import io.tagbahn.model.TokenLimits;
 import io.tagbahn.semantics.Closure;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Evaluates a token's limits against the ontologies.
@@ -53,6 +55,17 @@ final class TokenReach {
         return covers(tag)
                 || limits.names().contains(tag.spelling())
                 || (isNameLike(tag) && coversName(limits, tag.spelling()));
+    }
+
+    /** Returns whether a term of a query over several terms is within the limits, as a name or as a concept. */
+    boolean readsTerm(String term) {
+        Optional<ServiceName> name = InstanceQuery.plainName(term);
+        if (name.isPresent()) {
+            return reads(name.get())
+                    || closure.concepts().candidates(term).stream().anyMatch(this::coversTerm);
+        }
+        TagPattern pattern = TagPattern.parse(term);
+        return covers(pattern) || (pattern instanceof TagPattern.Concept concept && reads(concept.concept()));
     }
 
     /** Returns whether a tag is a plain name, or parses as an IRI only because of a colon, like {@code payments:v1}. */

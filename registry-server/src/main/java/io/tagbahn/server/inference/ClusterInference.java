@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.inference;
 
+import io.tagbahn.concurrent.Futures;
 import io.tagbahn.concurrent.Scheduler;
 import io.tagbahn.model.DegradedReason;
 import io.tagbahn.model.InvalidArgument;
@@ -51,6 +52,35 @@ public final class ClusterInference {
      * @return fails with {@link InvalidArgument} if a short name is ambiguous
      */
     public CompletionStage<SemanticLookupResult> match(MatchQuery query, long deadlineNanos) {
+        return match(query, false, deadlineNanos);
+    }
+
+    /**
+     * Like {@link #match}, but ignores the query's limit, for a caller that joins or filters the matches.
+     *
+     * @return fails with {@link InvalidArgument} if another node has more matches than fit into a message
+     */
+    CompletionStage<SemanticLookupResult> matchAll(MatchQuery query, long deadlineNanos) {
+        return match(query.limitedTo(MatchQuery.LIMIT_MAX), true, deadlineNanos)
+                .exceptionallyCompose(error -> CompletableFuture.failedFuture(
+                        Futures.cause(error) instanceof InvalidArgument invalid
+                                        && invalid.field().equals("limit")
+                                ? tooBroad(query.pattern())
+                                : error));
+    }
+
+    private InvalidArgument tooBroad(TagPattern pattern) {
+        return new InvalidArgument(
+                "pattern",
+                pattern.spelling() + " matches too much to combine or filter: over " + MatchQuery.LIMIT_MAX
+                        + " tags or " + engine.responseBytesMax() + " bytes on one node; use a narrower term");
+    }
+
+    InferenceEngine engine() {
+        return engine;
+    }
+
+    private CompletionStage<SemanticLookupResult> match(MatchQuery query, boolean exhaustive, long deadlineNanos) {
         if (query.pattern() instanceof TagPattern.Name name) {
             Closure closure = closure();
             Concepts concepts = closure.concepts();
@@ -60,11 +90,11 @@ public final class ClusterInference {
                         new SemanticLookupResult(List.of(), closure.version(), DegradedReason.NONE, why, Set.of()));
             }
             try {
-                return match(query.withPattern(concepts.resolve(name).get(0)), deadlineNanos);
+                return match(query.withPattern(concepts.resolve(name).get(0)), exhaustive, deadlineNanos);
             } catch (InvalidArgument e) {
                 return CompletableFuture.failedFuture(e);
             }
         }
-        return new SemanticLookup(query, engine, ownership, peers, timer, ticker, deadlineNanos).find();
+        return new SemanticLookup(query, exhaustive, engine, ownership, peers, timer, ticker, deadlineNanos).find();
     }
 }

@@ -266,6 +266,17 @@ public final class InferenceEngine implements AutoCloseable {
         }
     }
 
+    /** @throws InvalidArgument if the matches do not fit into a response */
+    void checkSize(List<SemanticLookupResult.Found> found) {
+        long bytes = 0;
+        for (SemanticLookupResult.Found each : found) {
+            bytes += LocalMatcher.bytes(each.match(), each.peers());
+        }
+        if (bytes > responseBytesMax) {
+            throw tooLong();
+        }
+    }
+
     InvalidArgument tooLong() {
         return new InvalidArgument(
                 "limit",

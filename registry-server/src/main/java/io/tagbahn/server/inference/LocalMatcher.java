@@ -84,7 +84,7 @@ public final class LocalMatcher implements InferencePeer {
             if (peers.isEmpty()) {
                 return false;
             }
-            bytes[0] += bytes(match, peers);
+            bytes[0] += request.exhaustive() ? 0 : bytes(match, peers);
             if (bytes[0] > engine.responseBytesMax()) {
                 throw engine.tooLong();
             }

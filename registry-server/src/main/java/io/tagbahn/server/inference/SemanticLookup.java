@@ -48,6 +48,7 @@ final class SemanticLookup {
             Comparator.comparing(SemanticLookupResult.Found::match, Match.BEST_FIRST);
 
     private final MatchQuery query;
+    private final boolean exhaustive;
     private final InferenceEngine engine;
     private final Ownership ownership;
     private final PeerLookup<InferencePeer> peers;
@@ -56,8 +57,10 @@ final class SemanticLookup {
     private final long deadlineNanos;
     private final long retryUntilNanos;
 
+    /** @param exhaustive see {@link MatchRequest#exhaustive} */
     SemanticLookup(
             MatchQuery query,
+            boolean exhaustive,
             InferenceEngine engine,
             Ownership ownership,
             PeerLookup<InferencePeer> peers,
@@ -65,6 +68,7 @@ final class SemanticLookup {
             LongSupplier ticker,
             long deadlineNanos) {
         this.query = query;
+        this.exhaustive = exhaustive;
         this.engine = engine;
         this.ownership = ownership;
         this.peers = peers;
@@ -100,7 +104,7 @@ final class SemanticLookup {
     }
 
     private CompletionStage<ScatterGather.Responses<MatchResponse<InstanceView>>> ask(String version) {
-        MatchRequest request = new MatchRequest(query, version);
+        MatchRequest request = new MatchRequest(query, version, exhaustive);
         return new ScatterGather<>(
                         ownership.view(),
                         peers,
@@ -116,14 +120,18 @@ final class SemanticLookup {
         Collection<MatchResponse<InstanceView>> all = counted.values();
         List<SemanticLookupResult.Found> found =
                 all.size() == 1 ? only(all.iterator().next()) : united(all);
-        checkSize(found);
+        if (!exhaustive) {
+            engine.checkSize(found);
+        } else if (all.stream().anyMatch(response -> response.found().size() == query.limit())) {
+            throw engine.tooLong(); // a node may have more
+        }
         Set<String> diagnostics = new LinkedHashSet<>();
         Set<String> nearMisses = new HashSet<>();
         for (MatchResponse<InstanceView> response : all) {
             diagnostics.addAll(response.diagnostics());
             nearMisses.addAll(response.nearMisses());
         }
-        if (!found.isEmpty()) {
+        if (!found.isEmpty() || exhaustive) {
             diagnostics.removeAll(nearMisses);
         }
         List<String> reported = new ArrayList<>(diagnostics);
@@ -160,7 +168,7 @@ final class SemanticLookup {
         List<SemanticLookupResult.Found> all = new ArrayList<>(byTag.size());
         byTag.values().forEach(found -> all.add(new SemanticLookupResult.Found(found.match(), found.peers())));
         all.sort(BEST_FIRST);
-        return all.size() <= query.limit() ? all : new ArrayList<>(all.subList(0, query.limit()));
+        return exhaustive || all.size() <= query.limit() ? all : new ArrayList<>(all.subList(0, query.limit()));
     }
 
     /** Merges two results for one tag. A complete result wins; two incomplete ones are united. */
@@ -178,15 +186,5 @@ final class SemanticLookup {
             }
         }
         return new MatchResponse.Found<>(one.match(), peers, false);
-    }
-
-    private void checkSize(List<SemanticLookupResult.Found> found) {
-        long bytes = 0;
-        for (SemanticLookupResult.Found each : found) {
-            bytes += LocalMatcher.bytes(each.match(), each.peers());
-        }
-        if (bytes > engine.responseBytesMax()) {
-            throw engine.tooLong();
-        }
     }
 }

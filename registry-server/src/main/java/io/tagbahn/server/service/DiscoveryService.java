@@ -58,6 +58,10 @@ public final class DiscoveryService {
         this.limits = limits;
     }
 
+    Cluster cluster() {
+        return cluster.get();
+    }
+
     /**
      * Returns the live instances of a service.
      *

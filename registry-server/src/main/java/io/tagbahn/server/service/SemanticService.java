@@ -30,6 +30,10 @@ public final class SemanticService {
         this.inference = inference;
     }
 
+    ClusterInference inference() {
+        return inference.get();
+    }
+
     /**
      * Returns the tags that match a query, with their live instances.
      *

@@ -10,4 +10,10 @@ public record Services(
         SemanticService semantic,
         OntologyService ontologies,
         WatchService watches,
-        AccessService access) {}
+        AccessService access) {
+
+    /** Returns the service for queries that combine exact and semantic lookups. It has no state of its own. */
+    public QueryService queries() {
+        return new QueryService(guard, discovery, semantic);
+    }
+}

@@ -3,9 +3,12 @@ package io.tagbahn.server.service;
 
 import io.tagbahn.model.CallContext;
 import io.tagbahn.model.CatalogPage;
+import io.tagbahn.model.InstanceQuery;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Locality;
+import io.tagbahn.model.QueryResult;
 import io.tagbahn.model.Tag;
+import io.tagbahn.model.Where;
 import io.tagbahn.semantics.MatchQuery;
 import io.tagbahn.server.access.Permission;
 import io.tagbahn.server.access.Permissions;
@@ -14,6 +17,7 @@ import io.tagbahn.server.cluster.Cluster;
 import io.tagbahn.server.cluster.read.CatalogReader;
 import io.tagbahn.server.cluster.read.ReadGap;
 import io.tagbahn.server.store.InstanceView;
+import io.tagbahn.server.store.Selector;
 import io.tagbahn.server.store.Utf8;
 import io.tagbahn.server.watch.WatchAnswer;
 import io.tagbahn.server.watch.WatchHub;
@@ -65,12 +69,22 @@ public final class WatchService {
     }
 
     /**
-     * The result of a watch. Both results are empty if nothing changed.
+     * The result of a watch. All results are empty if nothing changed.
      *
      * @param tags the result of a tag watch, keyed by the spelling used in the request
      * @param semantic the result of a semantic watch
+     * @param query the result of a query over several terms
      */
-    public record Update(String token, Optional<PeersByTag> tags, Optional<SemanticDiscoverResult> semantic) {}
+    public record Update(
+            String token,
+            Optional<PeersByTag> tags,
+            Optional<SemanticDiscoverResult> semantic,
+            Optional<QueryResult> query) {
+
+        public boolean changed() {
+            return tags.isPresent() || semantic.isPresent() || query.isPresent();
+        }
+    }
 
     // ------------------------------------------------------------ watches
 
@@ -81,6 +95,12 @@ public final class WatchService {
      */
     public CompletionStage<Update> watchTags(
             List<String> tags, Optional<String> token, Optional<Duration> wait, CallContext context) {
+        return watchTags(tags, Where.NONE, token, wait, context);
+    }
+
+    /** Like {@link #watchTags(List, Optional, Optional, CallContext)}, for the instances that meet the conditions. */
+    public CompletionStage<Update> watchTags(
+            List<String> tags, Where where, Optional<String> token, Optional<Duration> wait, CallContext context) {
         Duration time = wait(wait, WATCH_WAIT_DEFAULT);
         Permission permission = Permissions.readTags("target.serviceTags", tags);
         return guard.admitted(context, permission, time.plus(DEADLINE_MARGIN), (deadlineNanos, caller) -> {
@@ -93,21 +113,24 @@ public final class WatchService {
             for (int i = 0; i < tags.size(); i++) {
                 entryOf.put(tags.get(i), canonical("target.serviceTags[" + i + "]", tags.get(i)));
             }
-            List<String> entries = List.copyOf(entryOf.values());
-            return hub.get()
-                    .watch(
-                            new WatchTarget.Entries(entries),
-                            token,
-                            left(time, deadlineNanos),
-                            left(WAIT_MAX, deadlineNanos))
-                    .thenApply(update -> {
-                        guard.recheck(caller);
-                        return new Update(
-                                update.token(),
-                                update.answer().map(answer -> byTag(entryOf, answer)),
-                                Optional.empty());
-                    });
+            WatchTarget target = new WatchTarget.Entries(List.copyOf(entryOf.values()), where);
+            return poll(target, token, time, deadlineNanos, caller)
+                    .thenApply(update -> new Update(
+                            update.token(),
+                            update.answer().map(answer -> byTag(entryOf, answer)),
+                            Optional.empty(),
+                            Optional.empty()));
         });
+    }
+
+    private CompletionStage<WatchHub.Update> poll(
+            WatchTarget target, Optional<String> token, Duration wait, long deadlineNanos, Principal caller) {
+        return hub.get()
+                .watch(target, token, left(wait, deadlineNanos), left(WAIT_MAX, deadlineNanos))
+                .thenApply(update -> {
+                    guard.recheck(caller);
+                    return update;
+                });
     }
 
     private static String canonical(String field, String tag) {
@@ -151,29 +174,50 @@ public final class WatchService {
             Optional<String> token,
             Optional<Duration> wait,
             CallContext context) {
+        return watchSemantic(query, Selector.NONE, near, token, wait, context);
+    }
+
+    /** Waits until the result of a semantic query, for the selected instances only, differs from the token's. */
+    public CompletionStage<Update> watchSemantic(
+            MatchQuery query,
+            Selector selector,
+            Optional<Locality> near,
+            Optional<String> token,
+            Optional<Duration> wait,
+            CallContext context) {
         Duration time = wait(wait, WATCH_WAIT_DEFAULT);
-        return guard.admitted(
-                context,
-                Permissions.readPattern(query.pattern()),
-                time.plus(DEADLINE_MARGIN),
-                (deadlineNanos, caller) -> {
-                    if (token.isEmpty()) {
-                        guard.checkResolves(query.pattern()); // a running watch outlives its concept
-                    }
-                    return hub.get()
-                            .watch(
-                                    new WatchTarget.Semantic(query, Optional.empty()),
-                                    token,
-                                    left(time, deadlineNanos),
-                                    left(WAIT_MAX, deadlineNanos))
-                            .thenApply(update -> {
-                                guard.recheck(caller);
-                                return new Update(
-                                        update.token(),
-                                        Optional.empty(),
-                                        update.answer().map(answer -> semanticResult(answer, near, caller)));
-                            });
-                });
+        Permission permission =
+                Permissions.readPattern(query.pattern()).and(Permissions.readTags("tag", selector.entries()));
+        return guard.admitted(context, permission, time.plus(DEADLINE_MARGIN), (deadlineNanos, caller) -> {
+            if (token.isEmpty()) {
+                guard.checkResolves(query.pattern()); // a running watch outlives its concept
+            }
+            return poll(new WatchTarget.Semantic(query, selector), token, time, deadlineNanos, caller)
+                    .thenApply(update -> new Update(
+                            update.token(),
+                            Optional.empty(),
+                            update.answer().map(answer -> semanticResult(answer, near, caller)),
+                            Optional.empty()));
+        });
+    }
+
+    /** Waits until the result of a query over several terms differs from the state that the token identifies. */
+    public CompletionStage<Update> watchQuery(
+            InstanceQuery query, Optional<String> token, Optional<Duration> wait, CallContext context) {
+        Duration time = wait(wait, WATCH_WAIT_DEFAULT);
+        Permission permission = Permissions.readQuery(query);
+        return guard.admitted(context, permission, time.plus(DEADLINE_MARGIN), (deadlineNanos, caller) -> {
+            WatchTarget target = new WatchTarget.Query(query, TokenVisibility.of(guard, caller));
+            return poll(target, token, time, deadlineNanos, caller)
+                    .thenApply(update -> new Update(
+                            update.token(),
+                            Optional.empty(),
+                            Optional.empty(),
+                            update.answer()
+                                    .map(answer -> ((WatchAnswer.Ranked) answer)
+                                            .found()
+                                            .result())));
+        });
     }
 
     private SemanticDiscoverResult semanticResult(WatchAnswer answer, Optional<Locality> near, Principal caller) {

@@ -3,8 +3,12 @@ package io.tagbahn.server.watch;
 
 import io.tagbahn.model.Degradable;
 import io.tagbahn.model.DegradedReason;
+import io.tagbahn.model.Match;
+import io.tagbahn.model.RankedInstance;
+import io.tagbahn.model.TermMatch;
 import io.tagbahn.server.cluster.read.LookupResult;
 import io.tagbahn.server.cluster.read.ReadGap;
+import io.tagbahn.server.inference.QueryLookupResult;
 import io.tagbahn.server.inference.SemanticLookupResult;
 import io.tagbahn.server.store.ContentHash;
 import io.tagbahn.server.store.InstanceView;
@@ -88,6 +92,37 @@ public sealed interface WatchAnswer extends Degradable {
         }
     }
 
+    /** The result of a query over several terms. */
+    record Ranked(QueryLookupResult found, String token) implements WatchAnswer {
+        @Override
+        public DegradedReason degradedReason() {
+            return found.result().degradedReason();
+        }
+
+        @Override
+        public Set<String> by() {
+            return found.by();
+        }
+
+        @Override
+        public long bytes() {
+            return FIXED_BYTES + found.bytes();
+        }
+    }
+
+    /** The token excludes the total, so changes beyond the query's limit do not wake readers. */
+    static WatchAnswer of(QueryLookupResult found) {
+        long hash = 3;
+        for (RankedInstance each : found.result().instances()) {
+            hash = ContentHash.mixed(hash, ContentHash.of(each.instance()));
+            for (TermMatch match : each.matches()) {
+                hash = ContentHash.mixed(hash, ContentHash.of(match.term()));
+                hash = hash(hash, new Match(match.tag(), match.degree(), match.distance(), match.explanation()));
+            }
+        }
+        return new Ranked(found, token(hash));
+    }
+
     static WatchAnswer of(LookupResult found) {
         long hash = 1;
         for (List<InstanceView> peers : found.peers()) {
@@ -100,13 +135,7 @@ public sealed interface WatchAnswer extends Degradable {
     static WatchAnswer of(SemanticLookupResult found) {
         long hash = 2;
         for (SemanticLookupResult.Found each : found.found()) {
-            hash = ContentHash.mixed(hash, ContentHash.of(each.match().tag()));
-            hash = ContentHash.mixed(hash, ContentHash.of(each.match().degree().name()));
-            hash = ContentHash.mixed(hash, each.match().distance());
-            for (String axiom : each.match().explanation()) {
-                hash = ContentHash.mixed(hash, ContentHash.of(axiom));
-            }
-            hash = ContentHash.mixed(hash, hash(each.peers()));
+            hash = ContentHash.mixed(hash(hash, each.match()), hash(each.peers()));
         }
         return new Semantic(found, token(hash));
     }
@@ -117,6 +146,16 @@ public sealed interface WatchAnswer extends Degradable {
             bytes += FIXED_BYTES + peer.encodedBytesMax();
         }
         return bytes;
+    }
+
+    private static long hash(long before, Match match) {
+        long hash = ContentHash.mixed(before, ContentHash.of(match.tag()));
+        hash = ContentHash.mixed(hash, ContentHash.of(match.degree().name()));
+        hash = ContentHash.mixed(hash, match.distance());
+        for (String axiom : match.explanation()) {
+            hash = ContentHash.mixed(hash, ContentHash.of(axiom));
+        }
+        return hash;
     }
 
     /** Hashes instances independently of their order. */

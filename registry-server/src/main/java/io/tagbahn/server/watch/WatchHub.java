@@ -13,6 +13,7 @@ import io.tagbahn.server.cluster.Cluster;
 import io.tagbahn.server.cluster.read.ChangeFeed;
 import io.tagbahn.server.cluster.read.ReadGap;
 import io.tagbahn.server.inference.ClusterInference;
+import io.tagbahn.server.inference.ClusterQueries;
 import io.tagbahn.server.protocol.LoggedChange;
 import io.tagbahn.server.trace.Span;
 import java.time.Duration;
@@ -69,6 +70,7 @@ public final class WatchHub implements AutoCloseable {
 
     private final Cluster cluster;
     private final ClusterInference inference;
+    private final ClusterQueries queries;
     private final WatchTerms config;
     private final LongSupplier ticker;
     private final WatchThread thread;
@@ -79,7 +81,7 @@ public final class WatchHub implements AutoCloseable {
 
     // This and the following fields are confined to the watch thread.
     private final Map<WatchTarget, Subscription> subscriptions = new HashMap<>();
-    private final WatchIndex index = new WatchIndex();
+    private final WatchDependencies index = new WatchDependencies();
     private final LinkedHashSet<Subscription> due = new LinkedHashSet<>();
     private String closureVersion = "";
     private int runningQueries;
@@ -122,6 +124,7 @@ public final class WatchHub implements AutoCloseable {
             Runnable endTimer) {
         this.cluster = cluster;
         this.inference = inference;
+        this.queries = new ClusterQueries(cluster, inference);
         this.config = config;
         this.ticker = ticker;
         this.thread = new WatchThread(timer, endTimer);
@@ -347,8 +350,7 @@ public final class WatchHub implements AutoCloseable {
         String version = inference.closure().version();
         if (!version.equals(closureVersion)) {
             closureVersion = version;
-            index.closure(inference.closure());
-            addDue(index.semanticTargets());
+            addDue(index.closure(inference.closure()));
         }
         if (!feed.isComplete() && nowNanos - polledNanos > POLL_INTERVAL.toNanos()) {
             polledNanos = nowNanos;
@@ -418,10 +420,15 @@ public final class WatchHub implements AutoCloseable {
     private CompletionStage<WatchAnswer> execute(WatchTarget target, long deadlineNanos) {
         if (target instanceof WatchTarget.Entries entries) {
             return cluster.find(entries.entries(), feed.followed(), deadlineNanos)
-                    .thenApply(WatchAnswer::of);
+                    .thenApply(found -> WatchAnswer.of(found.where(entries.where())));
         }
         if (target instanceof WatchTarget.Semantic semantic) {
-            return inference.match(semantic.query(), deadlineNanos).thenApply(WatchAnswer::of);
+            return queries.match(semantic.query(), semantic.selector(), deadlineNanos)
+                    .thenApply(WatchAnswer::of);
+        }
+        if (target instanceof WatchTarget.Query query) {
+            return queries.query(query.query(), query.visibility(), deadlineNanos)
+                    .thenApply(WatchAnswer::of);
         }
         throw new IllegalArgumentException("unknown watch target: " + target);
     }

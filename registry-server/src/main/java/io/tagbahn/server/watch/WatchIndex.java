@@ -173,8 +173,4 @@ final class WatchIndex {
             Closure.termsOf(tag).forEach(term -> candidates.addAll(byBroader.getOrDefault(term, Set.of())));
         }
     }
-
-    Set<WatchTarget.Semantic> semanticTargets() {
-        return semanticTargets;
-    }
 }

@@ -1,10 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.watch;
 
-import io.tagbahn.model.Locality;
+import io.tagbahn.model.InstanceQuery;
+import io.tagbahn.model.Where;
 import io.tagbahn.semantics.MatchQuery;
+import io.tagbahn.server.inference.Visibility;
+import io.tagbahn.server.store.Selector;
 import java.util.List;
-import java.util.Optional;
+import java.util.stream.Stream;
 
 /** A watched query. Equal queries run once for all of their readers. */
 public sealed interface WatchTarget {
@@ -19,8 +22,12 @@ public sealed interface WatchTarget {
      * An exact lookup of entries.
      *
      * @param entries in canonical spelling
+     * @param where selects the instances
      */
-    record Entries(List<String> entries) implements WatchTarget {
+    record Entries(List<String> entries, Where where) implements WatchTarget {
+        public Entries(List<String> entries) {
+            this(entries, Where.NONE);
+        }
 
         public Entries {
             entries = List.copyOf(entries);
@@ -28,7 +35,7 @@ public sealed interface WatchTarget {
 
         @Override
         public long bytes() {
-            long bytes = FIXED_BYTES;
+            long bytes = FIXED_BYTES + WatchTarget.bytes(where);
             for (String entry : entries) {
                 bytes += FIXED_BYTES + 2L * entry.length();
             }
@@ -37,11 +44,33 @@ public sealed interface WatchTarget {
     }
 
     /** A semantic query. */
-    record Semantic(MatchQuery query, Optional<Locality> near) implements WatchTarget {
+    record Semantic(MatchQuery query, Selector selector) implements WatchTarget {
+        public Semantic(MatchQuery query) {
+            this(query, Selector.NONE);
+        }
 
         @Override
         public long bytes() {
-            return FIXED_BYTES + 4L * query.pattern().spelling().length();
+            return WatchTarget.bytes(Stream.concat(Stream.of(query.pattern().spelling()), selector.entries().stream()))
+                    + WatchTarget.bytes(selector.where());
         }
+    }
+
+    /** A query over several terms, as one kind of caller sees it. */
+    record Query(InstanceQuery query, Visibility visibility) implements WatchTarget {
+        @Override
+        public long bytes() {
+            Stream<String> terms = Stream.of(query.all(), query.any(), query.not(), query.prefer())
+                    .flatMap(List::stream);
+            return FIXED_BYTES + WatchTarget.bytes(terms) + WatchTarget.bytes(query.where());
+        }
+    }
+
+    private static long bytes(Where where) {
+        return bytes(where.conditions().entrySet().stream().map(Object::toString));
+    }
+
+    private static long bytes(Stream<String> texts) {
+        return texts.mapToLong(text -> FIXED_BYTES + 4L * text.length()).sum();
     }
 }

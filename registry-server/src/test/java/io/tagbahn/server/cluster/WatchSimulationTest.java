@@ -211,8 +211,7 @@ class WatchSimulationTest {
     @Test
     void permanentQueryFailureReachesExistingWatchers() {
         SimulatedCluster cluster = started(1, 1);
-        WatchTarget target =
-                new WatchTarget.Semantic(MatchQuery.of(TagPattern.parse("http://example.org/#c")), Optional.empty());
+        WatchTarget target = new WatchTarget.Semantic(MatchQuery.of(TagPattern.parse("http://example.org/#c")));
         WatchHub hub = hub(cluster, cluster.node("n0"));
         register(cluster, 0, "http://example.org/#c");
         String token = first(cluster, hub, target);

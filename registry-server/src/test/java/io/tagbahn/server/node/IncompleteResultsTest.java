@@ -36,7 +36,7 @@ class IncompleteResultsTest {
     private static final TokenQuery BLOG_ONLY =
             new TokenQuery(List.of(Scope.REGISTER)).setLimits(new TokenLimits().setNames(List.of("blog")));
 
-    private static String nameOwnedBy(TestingCaller caller, String node) {
+    static String nameOwnedBy(TestingCaller caller, String node) {
         return IntStream.range(0, 1_000)
                 .mapToObj(i -> "s" + i)
                 .filter(name -> caller.owners(name).equals(List.of(node)))

@@ -40,6 +40,7 @@ import io.tagbahn.thrift.WatchQuery;
 import io.tagbahn.thrift.WatchResult;
 import io.tagbahn.thrift.peer.Gossip;
 import io.tagbahn.wire.WireErrors;
+import io.tagbahn.wire.WireQuery;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -269,6 +270,14 @@ final class TestingCaller implements AutoCloseable {
                 new Discovery.semanticDiscover_args(query),
                 Discovery.semanticDiscover_result::new,
                 Discovery.semanticDiscover_result::getSuccess);
+    }
+
+    io.tagbahn.model.QueryResult query(io.tagbahn.model.InstanceQuery query) {
+        return WireQuery.fromWire(call(
+                "query",
+                new Discovery.query_args(WireQuery.toWire(query)),
+                Discovery.query_result::new,
+                Discovery.query_result::getSuccess));
     }
 
     OntologyReceipt putOntology(String iri, String turtle) {

@@ -38,7 +38,7 @@ class WatchIndexTest {
     }
 
     private static WatchTarget.Semantic meant(String pattern, MatchMode mode) {
-        return new WatchTarget.Semantic(MatchQuery.of(TagPattern.parse(pattern)).inMode(mode), Optional.empty());
+        return new WatchTarget.Semantic(MatchQuery.of(TagPattern.parse(pattern)).inMode(mode));
     }
 
     private static String any(Random random, boolean wild) {

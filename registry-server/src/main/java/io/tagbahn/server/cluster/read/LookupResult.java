@@ -3,6 +3,7 @@ package io.tagbahn.server.cluster.read;
 
 import io.tagbahn.model.Degradable;
 import io.tagbahn.model.DegradedReason;
+import io.tagbahn.model.Where;
 import io.tagbahn.server.store.InstanceView;
 import java.util.List;
 import java.util.Optional;
@@ -24,5 +25,18 @@ public record LookupResult(
     @Override
     public DegradedReason degradedReason() {
         return ReadGap.degradedReason(gap.isPresent(), expiryPaused);
+    }
+
+    /** Returns this result with only the instances that meet the conditions. */
+    public LookupResult where(Where where) {
+        if (where.conditions().isEmpty()) {
+            return this;
+        }
+        List<List<InstanceView>> selected = peers.stream()
+                .map(all -> all.stream()
+                        .filter(peer -> where.accepts(peer.instance()))
+                        .toList())
+                .toList();
+        return new LookupResult(selected, gap, expiryPaused, answered, by);
     }
 }

@@ -24,7 +24,7 @@ final class WireMatch {
     }
 
     static MatchRequest fromWire(io.tagbahn.thrift.peer.MatchQuestion wire) {
-        return new MatchRequest(WireSemantics.fromWire(wire.getQuery()), wire.getOntologyVersion());
+        return new MatchRequest(WireSemantics.fromWire(wire.getQuery()), wire.getOntologyVersion(), false);
     }
 
     /** Encodes each instance once, however many of its tags match. */

@@ -70,7 +70,7 @@ final class InstanceBody {
                 Map.entry("host", () -> host = json.text()),
                 Map.entry("port", () -> port = json.integer()),
                 Map.entry("namedPorts", () -> namedPorts = json.map(ENTRIES_MAX, json::integer)),
-                Map.entry("locality", () -> locality = locality(json)),
+                Map.entry("locality", () -> locality = locality(json, "locality")),
                 Map.entry("weight", () -> weight = json.integer()),
                 Map.entry("metadata", () -> metadata = json.map(ENTRIES_MAX, json::text)),
                 Map.entry("status", () -> status = InstanceFilter.status("status", json.text())),
@@ -90,7 +90,7 @@ final class InstanceBody {
         }
     }
 
-    private static Locality locality(JsonReader json) throws IOException {
+    static Locality locality(JsonReader json, String field) throws IOException {
         String[] places = new String[3];
         json.object(Map.of(
                 "node", () -> places[0] = json.text(),
@@ -100,7 +100,7 @@ final class InstanceBody {
             return new Locality(
                     Optional.ofNullable(places[0]), Optional.ofNullable(places[1]), Optional.ofNullable(places[2]));
         } catch (InvalidArgument e) {
-            throw e.within("locality");
+            throw e.within(field);
         }
     }
 

@@ -68,7 +68,7 @@ final class JsonViews {
         json.writeEndObject();
     }
 
-    private static void fields(JsonGenerator json, Instance instance) throws IOException {
+    static void fields(JsonGenerator json, Instance instance) throws IOException {
         json.writeStringField("id", instance.id().value());
         json.writeStringField("service", instance.serviceName().value());
         json.writeStringField("host", instance.host().toString());

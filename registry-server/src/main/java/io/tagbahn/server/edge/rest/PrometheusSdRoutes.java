@@ -5,17 +5,20 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import io.tagbahn.model.Degradable;
 import io.tagbahn.model.HostPort;
 import io.tagbahn.model.Instance;
+import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InstanceStatus;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.NotReady;
+import io.tagbahn.semantics.MatchQuery;
 import io.tagbahn.server.edge.Operation;
 import io.tagbahn.server.edge.http.HttpCall;
 import io.tagbahn.server.edge.http.HttpReply;
 import io.tagbahn.server.edge.http.Problems;
 import io.tagbahn.server.edge.http.Route;
 import io.tagbahn.server.service.DiscoverResult;
-import io.tagbahn.server.service.DiscoveryService;
-import io.tagbahn.server.service.RegistrationsService;
+import io.tagbahn.server.service.QueryService;
+import io.tagbahn.server.service.SemanticDiscoverResult;
+import io.tagbahn.server.service.Services;
 import io.tagbahn.server.store.InstanceView;
 import java.io.IOException;
 import java.util.LinkedHashMap;
@@ -25,6 +28,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /** Prometheus HTTP service discovery: one target group per instance. */
 final class PrometheusSdRoutes {
@@ -32,16 +36,18 @@ final class PrometheusSdRoutes {
     private static final String META = "__meta_tagbahn_";
 
     private final InstanceSearch search;
+    private final QueryService queries;
 
-    PrometheusSdRoutes(DiscoveryService discovery, RegistrationsService registrations) {
-        this.search = new InstanceSearch(discovery, registrations);
+    PrometheusSdRoutes(Services services) {
+        this.search = new InstanceSearch(services.discovery(), services.registrations());
+        this.queries = services.queries();
     }
 
     List<Route> routes() {
         return List.of(new Route(
                 "GET",
                 "/v1/sd",
-                InstanceFilter.and("service", "tag", "port"),
+                InstanceFilter.and("service", "tag", "concept", "port"),
                 Operation.LIST_INSTANCES,
                 this::targets));
     }
@@ -62,6 +68,9 @@ final class PrometheusSdRoutes {
     }
 
     private CompletionStage<List<Instance>> instances(HttpCall call, InstanceStatus status) {
+        if (call.parameter("concept").isPresent()) {
+            return ofConcept(call, status);
+        }
         List<String> tags = call.parameters("tag");
         Optional<String> service = call.parameter("service");
         if (service.isPresent() && !tags.isEmpty()) {
@@ -74,15 +83,29 @@ final class PrometheusSdRoutes {
         if (!tags.isEmpty()) {
             return orNone(search.byTags(tags, status, call.context()).thenApply(found -> {
                 checkComplete(found);
-                Map<String, Instance> byId = new LinkedHashMap<>();
-                found.peers()
-                        .values()
-                        .forEach(peers -> instances(peers)
-                                .forEach(instance -> byId.put(instance.id().value(), instance)));
-                return List.copyOf(byId.values());
+                return distinct(found.peers().values().stream());
             }));
         }
         return search.all(status, call.context()).thenApply(PrometheusSdRoutes::complete);
+    }
+
+    private CompletionStage<List<Instance>> ofConcept(HttpCall call, InstanceStatus status) {
+        if (status != InstanceStatus.UP) {
+            throw new InvalidArgument("status", "a concept finds only instances that are up");
+        }
+        MatchQuery query = SemanticRoutes.query(call).limitedTo(MatchQuery.LIMIT_MAX);
+        return queries.matches(query, QueryRoutes.selector(call), Optional.empty(), call.context())
+                .exceptionallyCompose(SemanticRoutes::atConcept)
+                .thenApply(found -> {
+                    checkComplete(found);
+                    return distinct(found.found().stream().map(SemanticDiscoverResult.Found::peers));
+                });
+    }
+
+    private static List<Instance> distinct(Stream<List<InstanceView>> lists) {
+        Map<InstanceId, Instance> byId = new LinkedHashMap<>();
+        lists.flatMap(List::stream).forEach(peer -> byId.put(peer.instance().id(), peer.instance()));
+        return List.copyOf(byId.values());
     }
 
     private static List<Instance> complete(DiscoverResult found) {

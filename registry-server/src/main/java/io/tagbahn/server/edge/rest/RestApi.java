@@ -23,9 +23,10 @@ public final class RestApi {
         routes.addAll(new SummaryRoutes(services.registrations()).routes());
         routes.addAll(new PlanRoutes(services.guard()).routes());
         routes.addAll(new InstanceRoutes(services).routes());
-        routes.addAll(new SemanticRoutes(services.semantic(), services.ontologies()).routes());
+        routes.addAll(new SemanticRoutes(services.queries(), services.ontologies()).routes());
+        routes.addAll(new QueryRoutes(services.queries()).routes());
         routes.addAll(new WatchRoutes(services.watches()).routes());
-        routes.addAll(new PrometheusSdRoutes(services.discovery(), services.registrations()).routes());
+        routes.addAll(new PrometheusSdRoutes(services).routes());
         routes.addAll(new TokenRoutes(services.access()).routes());
         routes.add(StaticFiles.fixed(OPENAPI, Json.TYPE, document(), Map.of("access-control-allow-origin", "*")));
         routes.addAll(StaticFiles.onClassPath().routes());

@@ -17,7 +17,7 @@ import io.tagbahn.server.edge.http.Route;
 import io.tagbahn.server.edge.http.WebResponse;
 import io.tagbahn.server.service.OntologyPut;
 import io.tagbahn.server.service.OntologyService;
-import io.tagbahn.server.service.SemanticService;
+import io.tagbahn.server.service.QueryService;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -39,17 +39,22 @@ final class SemanticRoutes {
     /** The parameters of a semantic query. */
     static final Set<String> QUERY = Set.of("concept", "statement", "mode", "subjects", "explain", "limit", "near");
 
-    private final SemanticService semantic;
+    private final QueryService queries;
     private final OntologyService ontologies;
 
-    SemanticRoutes(SemanticService semantic, OntologyService ontologies) {
-        this.semantic = semantic;
+    SemanticRoutes(QueryService queries, OntologyService ontologies) {
+        this.queries = queries;
         this.ontologies = ontologies;
     }
 
     List<Route> routes() {
         return List.of(
-                new Route("GET", "/v1/matches", QUERY, Operation.SEMANTIC_DISCOVER, this::matches),
+                new Route(
+                        "GET",
+                        "/v1/matches",
+                        QueryRoutes.union(QUERY, QueryRoutes.FILTERS),
+                        Operation.SEMANTIC_DISCOVER,
+                        this::matches),
                 new Route("GET", ONTOLOGIES, Set.of(), Operation.LIST_ONTOLOGIES, this::list),
                 new Route("GET", ONTOLOGY, Set.of(), Operation.GET_ONTOLOGY, this::get),
                 new Route("PUT", ONTOLOGY, Set.of("dryRun"), Operation.PUT_ONTOLOGY, this::put),
@@ -100,7 +105,7 @@ final class SemanticRoutes {
 
     private CompletionStage<HttpReply> matches(HttpCall call) {
         MatchQuery query = query(call);
-        return semantic.semanticDiscover(query, call.near(), call.context())
+        return queries.matches(query, QueryRoutes.selector(call), call.near(), call.context())
                 .exceptionallyCompose(SemanticRoutes::atConcept)
                 .thenApply(found -> HttpReply.json(json -> {
                     json.writeStartObject();

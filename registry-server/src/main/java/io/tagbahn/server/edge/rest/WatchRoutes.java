@@ -4,8 +4,10 @@ package io.tagbahn.server.edge.rest;
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.tagbahn.model.CallContext;
 import io.tagbahn.model.CatalogPage;
+import io.tagbahn.model.InstanceQuery;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Locality;
+import io.tagbahn.model.Where;
 import io.tagbahn.semantics.MatchQuery;
 import io.tagbahn.server.edge.Operation;
 import io.tagbahn.server.edge.http.Events;
@@ -13,7 +15,9 @@ import io.tagbahn.server.edge.http.HttpCall;
 import io.tagbahn.server.edge.http.HttpReply;
 import io.tagbahn.server.edge.http.Route;
 import io.tagbahn.server.service.WatchService;
+import io.tagbahn.server.store.Selector;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -21,12 +25,16 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** The routes for watches and the catalog, as a long poll or as server-sent events. */
 final class WatchRoutes {
+
+    /** The parameters that say what to watch. */
+    private static final Set<String> TARGETS = QueryRoutes.union(SemanticRoutes.QUERY, QueryRoutes.PARAMETERS);
+
+    private static final Set<String> POLL = Set.of("token", "waitMillis");
 
     private final WatchService watches;
 
@@ -35,10 +43,14 @@ final class WatchRoutes {
     }
 
     List<Route> routes() {
-        Set<String> watched = new TreeSet<>(SemanticRoutes.QUERY);
-        watched.addAll(Set.of("tag", "token", "waitMillis"));
         return List.of(
-                new Route("GET", "/v1/watch", watched, Operation.WATCH, this::watch),
+                new Route("GET", "/v1/watch", QueryRoutes.union(TARGETS, POLL), Operation.WATCH, this::watch),
+                new Route(
+                        "POST",
+                        "/v1/watch",
+                        POLL,
+                        Operation.WATCH,
+                        call -> watchQuery(call, QueryRoutes.fromBody(call))),
                 new Route(
                         "GET",
                         "/v1/catalog",
@@ -50,27 +62,47 @@ final class WatchRoutes {
     // ------------------------------------------------------------ watches
 
     private CompletionStage<HttpReply> watch(HttpCall call) {
-        List<String> tags = call.parameters("tag");
-        boolean semantic = !call.parameters("concept").isEmpty()
-                || !call.parameters("statement").isEmpty();
-        if (tags.isEmpty() != semantic) {
-            throw new InvalidArgument("tag", "give either tags, or one concept or statement");
+        if (hasAny(call, QueryRoutes.TERMS)) {
+            rejectOthers(call, QueryRoutes.PARAMETERS, "a query with all, any, not or prefer");
+            return watchQuery(call, QueryRoutes.fromParameters(call));
         }
-        if (semantic) {
+        if (hasAny(call, Set.of("concept", "statement"))) {
+            rejectOthers(call, SemanticRoutes.QUERY, "a concept or statement");
             MatchQuery query = SemanticRoutes.query(call);
+            Selector selector = QueryRoutes.selector(call);
             Optional<Locality> near = call.near();
             return reply(
                     call,
-                    (token, wait, context) -> watches.watchSemantic(query, near, token, wait, context)
+                    (token, wait, context) -> watches.watchSemantic(query, selector, near, token, wait, context)
                             .exceptionallyCompose(SemanticRoutes::atConcept),
                     query.explain());
         }
-        for (String name : SemanticRoutes.QUERY) {
-            if (!call.parameters(name).isEmpty()) {
-                throw new InvalidArgument(name, "does not apply to a tag watch");
+        List<String> tags = call.parameters("tag");
+        if (tags.isEmpty()) {
+            throw new InvalidArgument("tag", "give tags, one concept or statement, or terms in all or any");
+        }
+        rejectOthers(call, Set.of(), "a tag watch");
+        Where where = QueryRoutes.where(call);
+        return reply(call, (token, wait, context) -> watches.watchTags(tags, where, token, wait, context), false);
+    }
+
+    private CompletionStage<HttpReply> watchQuery(HttpCall call, InstanceQuery query) {
+        return reply(call, (token, wait, context) -> watches.watchQuery(query, token, wait, context), false);
+    }
+
+    private static boolean hasAny(HttpCall call, Set<String> names) {
+        return names.stream().anyMatch(name -> !call.parameters(name).isEmpty());
+    }
+
+    /** Rejects the parameters of other kinds of watch. Filters apply to all kinds. */
+    private static void rejectOthers(HttpCall call, Set<String> allowed, String kind) {
+        for (String name : TARGETS) {
+            if (!allowed.contains(name)
+                    && !QueryRoutes.FILTERS.contains(name)
+                    && !call.parameters(name).isEmpty()) {
+                throw new InvalidArgument(name, "does not apply to " + kind);
             }
         }
-        return reply(call, (token, wait, context) -> watches.watchTags(tags, token, wait, context), false);
     }
 
     private interface Poll {
@@ -85,7 +117,7 @@ final class WatchRoutes {
                     (token, wait) -> poll.next(token, Optional.of(wait), streamContext)
                             .thenApply(update -> new Events.Event(
                                     update.token(),
-                                    isChange(update)
+                                    update.changed()
                                             ? Optional.of(new Events.Data(
                                                     new EventKey(update, explained),
                                                     json -> write(json, update, explained)))
@@ -98,20 +130,19 @@ final class WatchRoutes {
     /** The cache key of an event: everything that determines its JSON. */
     private record EventKey(WatchService.Update update, boolean explained) {}
 
-    private static boolean isChange(WatchService.Update update) {
-        return update.tags().isPresent() || update.semantic().isPresent();
-    }
-
     private static void write(JsonGenerator json, WatchService.Update update, boolean explained) throws IOException {
         json.writeStartObject();
         json.writeStringField("token", update.token());
-        json.writeBooleanField("changed", isChange(update));
+        json.writeBooleanField("changed", update.changed());
         if (update.tags().isPresent()) {
             JsonViews.byTag(json, update.tags().get().peers());
             JsonViews.degraded(json, update.tags().get());
         }
         if (update.semantic().isPresent()) {
             JsonViews.matches(json, update.semantic().get(), explained);
+        }
+        if (update.query().isPresent()) {
+            QueryRoutes.write(json, update.query().get());
         }
         json.writeEndObject();
     }
@@ -122,12 +153,15 @@ final class WatchRoutes {
     }
 
     /** The grouping key of a stream: everything except the token that determines its next event. */
-    private record StreamKey(String path, Map<String, List<String>> parameters, CallContext context) {}
+    private record StreamKey(String path, Map<String, List<String>> parameters, ByteBuffer body, CallContext context) {}
 
     private static CompletionStage<HttpReply> stream(HttpCall call, Events.Source source) {
         Map<String, List<String>> parameters = new HashMap<>(call.request().parameters());
         parameters.remove("token"); // only the starting position
-        StreamKey key = new StreamKey(call.request().path(), parameters, streamContext(call));
+        ByteBuffer sent = call.request().body();
+        ByteBuffer body =
+                ByteBuffer.allocate(sent.remaining()).put(sent.duplicate()).flip();
+        StreamKey key = new StreamKey(call.request().path(), parameters, body, streamContext(call));
         return CompletableFuture.completedFuture(new HttpReply.Stream(new Events(key, source)));
     }
 

@@ -13,6 +13,7 @@ import io.tagbahn.server.service.DiscoverResult;
 import io.tagbahn.server.service.DiscoveryService;
 import io.tagbahn.server.service.NamesQuery;
 import io.tagbahn.server.service.PeersByTag;
+import io.tagbahn.server.service.QueryService;
 import io.tagbahn.server.service.RegistryService;
 import io.tagbahn.server.service.Services;
 import io.tagbahn.server.store.InstanceView;
@@ -31,6 +32,7 @@ import io.tagbahn.wire.WireContext;
 import io.tagbahn.wire.WireDiscovery;
 import io.tagbahn.wire.WireInstance;
 import io.tagbahn.wire.WireLease;
+import io.tagbahn.wire.WireQuery;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -48,11 +50,13 @@ public final class ThriftEdge {
 
     private final RegistryService registry;
     private final DiscoveryService discovery;
+    private final QueryService queries;
     private final ThriftAdmission admission;
 
     private ThriftEdge(Services services, ThriftAdmission admission) {
         this.registry = services.registry();
         this.discovery = services.discovery();
+        this.queries = services.queries();
         this.admission = admission;
     }
 
@@ -128,6 +132,15 @@ public final class ThriftEdge {
                                 arguments.getQuery().getServiceTags(),
                                 context(arguments.getQuery().getContext(), call))
                         .thenApply(ThriftEdge::toWire));
+        service.method(
+                "query",
+                Discovery.query_args::new,
+                Discovery.query_result::new,
+                Discovery.query_result::setSuccess,
+                (arguments, call) -> queries.query(
+                                WireQuery.fromWire(arguments.getQuery()),
+                                context(arguments.getQuery().getContext(), call))
+                        .thenApply(WireQuery::toWire));
         service.method(
                 "serviceNames",
                 Discovery.serviceNames_args::new,

@@ -14,6 +14,7 @@ import io.tagbahn.thrift.Discovery;
 import io.tagbahn.thrift.SemanticQuery;
 import io.tagbahn.thrift.WatchQuery;
 import io.tagbahn.thrift.WatchResult;
+import io.tagbahn.wire.WireQuery;
 import io.tagbahn.wire.WireSemantics;
 import java.time.Duration;
 import java.util.Optional;
@@ -81,14 +82,18 @@ final class WatchEdge {
             return watches.watchSemantic(matchQuery, WireSemantics.near(semantic), token, wait, context)
                     .thenApply(update -> toWire(update, matchQuery.explain()));
         }
-        throw new InvalidArgument("target", "must set either serviceTags or semantic");
+        if (query.getTarget().isSetQuery()) {
+            return watches.watchQuery(WireQuery.fromWire(query.getTarget().getQuery()), token, wait, context)
+                    .thenApply(update -> toWire(update, false));
+        }
+        throw new InvalidArgument("target", "must set one of serviceTags, semantic and query");
     }
 
     private static WatchResult toWire(WatchService.Update update, boolean explained) {
-        boolean changed = update.tags().isPresent() || update.semantic().isPresent();
-        WatchResult result = new WatchResult(update.token(), changed);
+        WatchResult result = new WatchResult(update.token(), update.changed());
         update.tags().ifPresent(found -> result.setTags(ThriftEdge.toWire(found)));
         update.semantic().ifPresent(found -> result.setSemantic(SemanticEdge.toWire(found, explained)));
+        update.query().ifPresent(found -> result.setQuery(WireQuery.toWire(found)));
         return result;
     }
 

@@ -1,0 +1,35 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.cli.command;
+
+import com.google.gson.JsonObject;
+import io.tagbahn.cli.console.Environment;
+import io.tagbahn.cli.console.ExitCode;
+import io.tagbahn.cli.terms.TermExpander;
+
+/** A result that {@code discover} and {@code watch} print. */
+interface LookupReport {
+
+    /** Returns the number of things found. */
+    int count();
+
+    JsonObject json();
+
+    /** Prints what was found to standard output. */
+    void printMatches(Environment environment, TermExpander terms);
+
+    /** Prints the warnings to standard error. */
+    void printWarnings(Environment environment, TermExpander terms);
+
+    /** Prints the matches and the warnings. */
+    default void print(Environment environment, TermExpander terms) {
+        printMatches(environment, terms);
+        printWarnings(environment, terms);
+        if (count() == 0) {
+            environment.printStatus("nothing found");
+        }
+    }
+
+    default int exitCode() {
+        return count() == 0 ? ExitCode.NOTHING_FOUND : ExitCode.DONE;
+    }
+}

@@ -1,0 +1,79 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.cli.command;
+
+import com.google.gson.JsonArray;
+import com.google.gson.JsonObject;
+import io.tagbahn.cli.console.Environment;
+import io.tagbahn.cli.console.Output;
+import io.tagbahn.cli.terms.TermExpander;
+import io.tagbahn.model.Instance;
+import io.tagbahn.model.QueryResult;
+import io.tagbahn.model.RankedInstance;
+import io.tagbahn.model.TermMatch;
+
+/** The result of a query over several terms, as text or JSON. */
+record QueryReport(QueryResult result) implements LookupReport {
+
+    @Override
+    public int count() {
+        return result.instances().size();
+    }
+
+    @Override
+    public JsonObject json() {
+        JsonArray instances = new JsonArray();
+        for (RankedInstance each : result.instances()) {
+            JsonArray matches = new JsonArray();
+            each.matches().forEach(match -> matches.add(json(match)));
+            JsonObject instance = JsonOutput.of(each.instance());
+            instance.addProperty("preferred", each.preferred());
+            instance.addProperty("substitute", each.substitute());
+            instance.add("matches", matches);
+            instances.add(instance);
+        }
+        JsonObject document = new JsonObject();
+        document.add("instances", instances);
+        document.addProperty("total", result.total());
+        DiscoveryReport.addWarnings(document, result.degradedReason(), result.diagnostics());
+        return document;
+    }
+
+    private static JsonObject json(TermMatch match) {
+        JsonObject document = new JsonObject();
+        document.addProperty("term", match.term());
+        document.addProperty("tag", match.tag());
+        document.addProperty("degree", match.degree().name());
+        document.addProperty("distance", match.distance());
+        document.add("explanation", JsonOutput.strings(match.explanation()));
+        match.ancestor().ifPresent(ancestor -> document.addProperty("ancestor", ancestor));
+        return document;
+    }
+
+    @Override
+    public void printMatches(Environment environment, TermExpander terms) {
+        Output out = environment.out();
+        for (RankedInstance each : result.instances()) {
+            Instance instance = each.instance();
+            out.line(instance.address() + "  " + instance.id().value()
+                    + instance.locality().zone().map(zone -> "  zone " + zone).orElse("")
+                    + (each.substitute() ? "  (substitute)" : ""));
+            for (TermMatch match : each.matches()) {
+                String relation = match.ancestor()
+                        .map(ancestor -> "substitute under " + DiscoveryReport.shown(ancestor, terms))
+                        .orElse(match.degree().name());
+                out.line("  " + terms.abbreviate(match.term()) + ": " + DiscoveryReport.shown(match.tag(), terms) + ", "
+                        + relation + DiscoveryReport.steps(match.distance()));
+                match.explanation().forEach(axiom -> out.line("    because " + terms.abbreviate(axiom)));
+            }
+        }
+    }
+
+    @Override
+    public void printWarnings(Environment environment, TermExpander terms) {
+        DiscoveryReport.warnIfDegraded(environment, result.degradedReason());
+        result.diagnostics().forEach(text -> environment.printStatus(terms.abbreviate(text)));
+        if (result.total() > count()) {
+            environment.printStatus("showing the best " + count() + " of " + result.total() + " instances");
+        }
+    }
+}

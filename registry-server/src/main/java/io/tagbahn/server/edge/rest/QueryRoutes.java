@@ -1,0 +1,158 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.server.edge.rest;
+
+import com.fasterxml.jackson.core.JsonGenerator;
+import io.tagbahn.model.InstanceQuery;
+import io.tagbahn.model.QueryResult;
+import io.tagbahn.model.RankedInstance;
+import io.tagbahn.model.Tag;
+import io.tagbahn.model.TermMatch;
+import io.tagbahn.model.Where;
+import io.tagbahn.server.edge.Operation;
+import io.tagbahn.server.edge.http.HttpCall;
+import io.tagbahn.server.edge.http.HttpReply;
+import io.tagbahn.server.edge.http.Route;
+import io.tagbahn.server.service.QueryService;
+import io.tagbahn.server.store.Selector;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CompletionStage;
+
+/** The routes for queries over several terms, and their parameters, body and result. */
+final class QueryRoutes {
+
+    private static final String PATH = "/v1/query";
+
+    /** The parameters that hold terms. */
+    static final Set<String> TERMS = Set.of("all", "any", "not", "prefer");
+
+    /** The parameters that filter the instances of a query, a semantic query or a watch. */
+    static final Set<String> FILTERS = Set.of("zone", "region", "node", "service", "tag", Where.METADATA + "*");
+
+    /** All parameters of a query in a URL. */
+    static final Set<String> PARAMETERS = union(TERMS, FILTERS, Set.of("substitutes", "explain", "limit", "near"));
+
+    private final QueryService queries;
+
+    QueryRoutes(QueryService queries) {
+        this.queries = queries;
+    }
+
+    @SafeVarargs
+    static Set<String> union(Set<String>... sets) {
+        Set<String> all = new TreeSet<>();
+        for (Set<String> set : sets) {
+            all.addAll(set);
+        }
+        return all;
+    }
+
+    List<Route> routes() {
+        return List.of(
+                new Route("GET", PATH, PARAMETERS, Operation.QUERY, call -> run(fromParameters(call), call)),
+                new Route("POST", PATH, Set.of(), Operation.QUERY, call -> run(fromBody(call), call)));
+    }
+
+    private CompletionStage<HttpReply> run(InstanceQuery query, HttpCall call) {
+        return queries.query(query, call.context())
+                .thenApply(result -> HttpReply.json(json -> {
+                    json.writeStartObject();
+                    write(json, result);
+                    json.writeEndObject();
+                }));
+    }
+
+    // ------------------------------------------------------------ requests
+
+    /** Reads the filters other than tags. */
+    static Where where(HttpCall call) {
+        Map<String, String> conditions = new HashMap<>();
+        for (String name : call.request().parameters().keySet()) {
+            if (name.startsWith(Where.METADATA)) {
+                conditions.put(name, call.required(name));
+            } else if (FILTERS.contains(name) && !name.equals("tag")) {
+                call.nonEmpty(name).ifPresent(value -> conditions.put(name, value));
+            }
+        }
+        return conditions.isEmpty() ? Where.NONE : new Where(conditions);
+    }
+
+    static Selector selector(HttpCall call) {
+        return new Selector(where(call), Tag.parseAll("tag", call.parameters("tag")));
+    }
+
+    static InstanceQuery fromParameters(HttpCall call) {
+        InstanceQuery.Builder query = InstanceQuery.builder()
+                .all(call.parameters("all"))
+                .any(call.parameters("any"))
+                .not(call.parameters("not"))
+                .prefer(call.parameters("prefer"))
+                .substitutes(call.flag("substitutes"))
+                .explain(call.flag("explain"));
+        where(call).conditions().forEach(query::where);
+        call.parameter("tag").ifPresent(tag -> query.where("tag", tag));
+        call.integer("limit").ifPresent(query::limit);
+        call.near().ifPresent(query::near);
+        return query.build();
+    }
+
+    static InstanceQuery fromBody(HttpCall call) {
+        call.requireJson();
+        InstanceQuery.Builder query = InstanceQuery.builder();
+        return JsonReader.read(call.request().body(), json -> {
+            json.object(Map.of(
+                    "all", () -> query.all(terms(json)),
+                    "any", () -> query.any(terms(json)),
+                    "not", () -> query.not(terms(json)),
+                    "prefer", () -> query.prefer(terms(json)),
+                    "where", () -> json.map(Where.CONDITIONS_MAX, json::text).forEach(query::where),
+                    "substitutes", () -> query.substitutes(json.bool()),
+                    "explain", () -> query.explain(json.bool()),
+                    "limit", () -> query.limit(json.integer()),
+                    "near", () -> query.near(InstanceBody.locality(json, "near"))));
+            return query.build();
+        });
+    }
+
+    private static List<String> terms(JsonReader json) throws IOException {
+        return json.list(InstanceQuery.TERMS_MAX, json::text);
+    }
+
+    // ------------------------------------------------------------ results
+
+    /** Writes the fields of a result into the current object. */
+    static void write(JsonGenerator json, QueryResult result) throws IOException {
+        JsonViews.list(json, "instances", result.instances(), QueryRoutes::instance);
+        json.writeNumberField("total", result.total());
+        json.writeStringField("ontologyVersion", result.ontologyVersion());
+        JsonViews.degraded(json, result);
+        JsonViews.texts(json, "diagnostics", result.diagnostics());
+    }
+
+    private static void instance(JsonGenerator json, RankedInstance ranked) throws IOException {
+        json.writeStartObject();
+        JsonViews.fields(json, ranked.instance());
+        json.writeStringField("status", ranked.instance().status().name());
+        json.writeNumberField("preferred", ranked.preferred());
+        json.writeBooleanField("substitute", ranked.substitute());
+        JsonViews.list(json, "matches", ranked.matches(), QueryRoutes::match);
+        json.writeEndObject();
+    }
+
+    private static void match(JsonGenerator json, TermMatch match) throws IOException {
+        json.writeStartObject();
+        json.writeStringField("term", match.term());
+        json.writeStringField("tag", match.tag());
+        json.writeStringField("degree", match.degree().name());
+        json.writeNumberField("distance", match.distance());
+        if (!match.explanation().isEmpty()) {
+            JsonViews.texts(json, "explanation", match.explanation());
+        }
+        JsonViews.optional(json, "ancestor", match.ancestor());
+        json.writeEndObject();
+    }
+}

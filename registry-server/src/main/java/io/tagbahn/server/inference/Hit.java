@@ -1,0 +1,49 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.server.inference;
+
+import io.tagbahn.model.Degree;
+import io.tagbahn.model.Match;
+import io.tagbahn.model.TagPattern;
+import io.tagbahn.server.store.InstanceView;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * A tag that meets a term, and its instances.
+ *
+ * @param pattern the pattern that the tag matched; empty if it was looked up without inference
+ * @param ancestor for a substitute, the concept under which the tag was found
+ */
+record Hit(
+        Match match, List<InstanceView> peers, Optional<TagPattern> pattern, Optional<ResolvedTerm.Ancestor> ancestor) {
+
+    static final Comparator<Hit> BEST_FIRST =
+            Comparator.comparingInt(Hit::stepsUp).thenComparing(Hit::match, Match.BEST_FIRST);
+
+    /** Returns how far the term had to be generalized: 0 unless this is a substitute. */
+    int stepsUp() {
+        return ancestor.isPresent() ? ancestor.get().steps() : 0;
+    }
+
+    /** Returns how the tag relates to the term. */
+    Degree degree() {
+        if (ancestor.isEmpty()) {
+            return match.degree();
+        }
+        return match.degree() == Degree.EXACT ? Degree.GENERALISES : Degree.OVERLAP;
+    }
+
+    /** Returns the steps from the term to the tag. */
+    int distance() {
+        return stepsUp() + match.distance();
+    }
+
+    static long count(List<Hit> hits) {
+        long instances = 0;
+        for (Hit hit : hits) {
+            instances += hit.peers.size();
+        }
+        return instances;
+    }
+}

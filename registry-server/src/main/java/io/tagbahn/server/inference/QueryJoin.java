@@ -1,0 +1,211 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.server.inference;
+
+import io.tagbahn.model.Degree;
+import io.tagbahn.model.Instance;
+import io.tagbahn.model.InstanceId;
+import io.tagbahn.model.Locality;
+import io.tagbahn.model.Where;
+import io.tagbahn.server.store.InstanceView;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.PriorityQueue;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A hash join of the hits of a query's terms, by instance. The hash table is built from the clause with the fewest
+ * instances, and the other terms only probe it, so a further term costs less than it would alone.
+ */
+final class QueryJoin {
+
+    /** An instance that meets the query, with its best hit for each term of the plan. */
+    static final class Row {
+        private final InstanceView view;
+        private final @Nullable Hit[] hits;
+        private int preferred;
+        private int stepsUp;
+        private Degree degree = Degree.EXACT;
+        private int distance;
+        private int farness;
+
+        private Row(InstanceView view, int terms) {
+            this.view = view;
+            this.hits = new Hit[terms];
+        }
+
+        InstanceView view() {
+            return view;
+        }
+
+        int preferred() {
+            return preferred;
+        }
+
+        @Nullable
+        Hit hit(int term) {
+            return hits[term];
+        }
+
+        private void offer(int term, Hit hit) {
+            hits[term] = better(hits[term], hit);
+        }
+
+        @Nullable
+        Hit best(QueryPlan.Clause clause) {
+            Hit best = null;
+            for (int term = clause.from(); term < clause.to(); term++) {
+                Hit hit = hits[term];
+                best = hit == null ? best : better(best, hit);
+            }
+            return best;
+        }
+
+        private static Hit better(@Nullable Hit one, Hit other) {
+            return one == null || Hit.BEST_FIRST.compare(other, one) < 0 ? other : one;
+        }
+
+        /** Ties are broken by id, so that every node returns the same instances for a limit. */
+        private int compareRank(Row other) {
+            if (preferred != other.preferred) {
+                return other.preferred - preferred;
+            }
+            if (degree != other.degree) {
+                return degree.compareTo(other.degree);
+            }
+            if (distance != other.distance) {
+                return distance - other.distance;
+            }
+            return farness != other.farness
+                    ? farness - other.farness
+                    : view.instance().id().compareTo(other.view.instance().id());
+        }
+    }
+
+    private final QueryPlan plan;
+    private final List<List<Hit>> hits;
+    private final List<Hit> excluded;
+    private final Visibility visibility;
+
+    /** @param hits for each term of the plan */
+    QueryJoin(QueryPlan plan, List<List<Hit>> hits, List<Hit> excluded, Visibility visibility) {
+        this.plan = plan;
+        this.hits = hits;
+        this.excluded = excluded;
+        this.visibility = visibility;
+    }
+
+    /** Returns the instances that meet the clauses, the conditions and no excluded term, in no particular order. */
+    List<Row> rows(List<QueryPlan.Clause> clauses) {
+        QueryPlan.Clause smallest = Collections.min(clauses, Comparator.comparingLong(this::size));
+        Map<InstanceId, Row> byId = build(smallest);
+        for (Hit hit : excluded) {
+            hit.peers().forEach(peer -> byId.remove(peer.instance().id()));
+        }
+        for (int term = 0; term < hits.size() && !byId.isEmpty(); term++) {
+            if (term < smallest.from() || term >= smallest.to()) {
+                probe(byId, term);
+            }
+        }
+        List<Row> rows = new ArrayList<>(byId.size());
+        int leastStepsUp = Integer.MAX_VALUE;
+        for (Row row : byId.values()) {
+            if (score(row, clauses) && row.stepsUp <= leastStepsUp) {
+                // Of substitutes, only the closest count.
+                if (row.stepsUp < leastStepsUp) {
+                    leastStepsUp = row.stepsUp;
+                    rows.clear();
+                }
+                rows.add(row);
+            }
+        }
+        return rows;
+    }
+
+    private long size(QueryPlan.Clause clause) {
+        return hits.subList(clause.from(), clause.to()).stream()
+                .mapToLong(Hit::count)
+                .sum();
+    }
+
+    private Map<InstanceId, Row> build(QueryPlan.Clause clause) {
+        Where where = plan.query().where();
+        Map<InstanceId, Row> byId = new LinkedHashMap<>((int) Math.min(1 << 20, 2 * size(clause)));
+        for (int term = clause.from(); term < clause.to(); term++) {
+            for (Hit hit : hits.get(term)) {
+                for (InstanceView peer : hit.peers()) {
+                    Instance instance = peer.instance();
+                    if (where.accepts(instance) && visibility.allows(hit.match().tag(), instance)) {
+                        byId.computeIfAbsent(instance.id(), id -> new Row(peer, hits.size()))
+                                .offer(term, hit);
+                    }
+                }
+            }
+        }
+        return byId;
+    }
+
+    private void probe(Map<InstanceId, Row> byId, int term) {
+        for (Hit hit : hits.get(term)) {
+            for (InstanceView peer : hit.peers()) {
+                Row row = byId.get(peer.instance().id());
+                if (row != null && visibility.allows(hit.match().tag(), peer.instance())) {
+                    row.offer(term, hit);
+                }
+            }
+        }
+    }
+
+    /**
+     * Computes a row's rank: its degree is that of its weakest clause, and its distance the sum over all clauses.
+     *
+     * @return false if it does not meet the query
+     */
+    private boolean score(Row row, List<QueryPlan.Clause> clauses) {
+        for (QueryPlan.Clause clause : clauses) {
+            Hit best = row.best(clause);
+            if (best == null) {
+                return false;
+            }
+            row.stepsUp += best.stepsUp();
+            row.degree = best.degree().compareTo(row.degree) > 0 ? best.degree() : row.degree;
+            row.distance += best.distance();
+        }
+        for (int term = plan.preferFrom(); term < row.hits.length; term++) {
+            boolean isMet = row.hits[term] != null;
+            if (term < plan.preferTo()) {
+                row.preferred += isMet ? 1 : 0;
+            } else if (!isMet) {
+                return false;
+            }
+        }
+        Optional<Locality> near = plan.query().near();
+        row.farness =
+                near.isPresent() ? near.get().distanceTo(row.view.instance().locality()) : 0;
+        return true;
+    }
+
+    /** Returns the best rows in order, without sorting the others. */
+    static List<Row> best(List<Row> rows, int limit) {
+        Comparator<Row> bestFirst = Row::compareRank;
+        List<Row> best = rows;
+        if (rows.size() > limit) {
+            PriorityQueue<Row> kept = new PriorityQueue<>(limit + 1, bestFirst.reversed());
+            for (Row row : rows) {
+                if (kept.size() < limit) {
+                    kept.add(row);
+                } else if (row.compareRank(kept.element()) < 0) {
+                    kept.remove();
+                    kept.add(row);
+                }
+            }
+            best = new ArrayList<>(kept);
+        }
+        best.sort(bestFirst);
+        return best;
+    }
+}

@@ -1,0 +1,274 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.server.inference;
+
+import io.tagbahn.model.DegradedReason;
+import io.tagbahn.model.Freshness;
+import io.tagbahn.model.NotReady;
+import io.tagbahn.model.QueryResult;
+import io.tagbahn.model.RankedInstance;
+import io.tagbahn.model.TermMatch;
+import io.tagbahn.semantics.MatchQuery;
+import io.tagbahn.server.cluster.read.ReadGap;
+import io.tagbahn.server.store.Utf8;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One query over several terms. The tags of an instance are on different nodes, so the coordinator reads each term
+ * with the ordinary lookups, and joins the results.
+ *
+ * <p>The terms are not read at one instant. Excluded terms are therefore read before and after the others: otherwise
+ * an instance that registers or deregisters in between would appear without the tag that excludes it.
+ */
+final class QueryLookup {
+
+    /** An upper bound on the encoded size of a row or a match, without its strings and its instance. */
+    private static final int FIXED_BYTES = 64;
+
+    /** A join of up to this many instances takes less time than handing it to a matching thread. */
+    private static final int BRIEF_JOIN_MAX = 256;
+
+    private final QueryPlan plan;
+    private final Visibility visibility;
+    private final InferenceEngine engine;
+    private final TermReads reads;
+    private final TermReads exclusionReads;
+    private final long deadlineNanos;
+
+    // One stage runs at a time, so these need no lock.
+    private final List<List<Hit>> hits = new ArrayList<>();
+    private final List<Hit> excluded = new ArrayList<>();
+    private final List<String> unmet = new ArrayList<>();
+
+    QueryLookup(
+            QueryPlan plan,
+            Visibility visibility,
+            InferenceEngine engine,
+            Supplier<TermReads> reads,
+            long deadlineNanos) {
+        this.plan = plan;
+        this.visibility = visibility;
+        this.engine = engine;
+        this.reads = reads.get();
+        this.exclusionReads = reads.get();
+        this.deadlineNanos = deadlineNanos;
+    }
+
+    /** Returns the result, or empty if the ontologies changed meanwhile. */
+    CompletionStage<Optional<QueryLookupResult>> find() {
+        CompletionStage<List<Hit>> before = exclusionReads.read(plan.excluded());
+        return TermReads.inOrder(plan.terms().stream()
+                        .map(term -> reads.read(List.of(term)))
+                        .toList())
+                .thenAcceptBoth(before, (found, unwanted) -> {
+                    found.forEach(ofTerm -> hits.add(new ArrayList<>(ofTerm)));
+                    excluded.addAll(unwanted);
+                })
+                .thenCompose(done -> join())
+                .thenCompose(rows -> rows.isEmpty() ? afterNoMatch() : CompletableFuture.completedFuture(rows))
+                .thenCompose(rows -> reads.isOutdated() || exclusionReads.isOutdated()
+                        ? CompletableFuture.completedFuture(Optional.empty())
+                        : compute(rows.size(), () -> Optional.of(result(rows))));
+    }
+
+    private CompletionStage<List<QueryJoin.Row>> join() {
+        return exclusionReads.read(plan.excluded()).thenCompose(after -> {
+            excluded.addAll(after);
+            return compute(size(), () -> rows(plan.clauses()));
+        });
+    }
+
+    private List<QueryJoin.Row> rows(List<QueryPlan.Clause> clauses) {
+        return new QueryJoin(plan, hits, excluded, visibility).rows(clauses);
+    }
+
+    private long size() {
+        return hits.stream().mapToLong(Hit::count).sum() + Hit.count(excluded);
+    }
+
+    private <T> CompletionStage<T> compute(long instances, Supplier<T> work) {
+        return instances <= BRIEF_JOIN_MAX
+                ? CompletableFuture.completedFuture(work.get())
+                : engine.submit(deadlineNanos, work);
+    }
+
+    // ------------------------------------------------------------ substitutes
+
+    private CompletionStage<List<QueryJoin.Row>> afterNoMatch() {
+        if (reads.degradedReason() == DegradedReason.INCOMPLETE) {
+            throw ReadGap.PARTIAL_DATA.error();
+        }
+        return compute(size(), this::missingClauses).thenCompose(missing -> {
+            missing.forEach(clause -> unmet.add(describe(clause)));
+            return plan.query().substitutes()
+                    ? widen(ancestors(missing.isEmpty() ? plan.clauses() : missing), 1)
+                    : CompletableFuture.completedFuture(new ArrayList<>());
+        });
+    }
+
+    /** Returns the clauses that no instance meets even on their own. */
+    private List<QueryPlan.Clause> missingClauses() {
+        return plan.clauses().stream()
+                .filter(clause -> rows(List.of(clause)).isEmpty())
+                .toList();
+    }
+
+    private String describe(QueryPlan.Clause clause) {
+        boolean isNarrowed =
+                !plan.excluded().isEmpty() || !plan.query().where().conditions().isEmpty();
+        return plan.terms().subList(clause.from(), clause.to()).stream()
+                .map(ResolvedTerm::text)
+                .collect(Collectors.joining(" or ", "no instance matches ", isNarrowed ? " within not and where" : ""));
+    }
+
+    /** Returns the ancestors of the clauses' terms, by the index of the term. */
+    private Map<Integer, List<ResolvedTerm.Ancestor>> ancestors(List<QueryPlan.Clause> clauses) {
+        Map<Integer, List<ResolvedTerm.Ancestor>> ancestors = new TreeMap<>();
+        for (QueryPlan.Clause clause : clauses) {
+            for (int term = clause.from(); term < clause.to(); term++) {
+                ancestors.put(term, plan.terms().get(term).ancestors(plan.closure()));
+            }
+        }
+        return ancestors;
+    }
+
+    /** Widens the terms to their ancestors at the given distance, and further until some instance matches. */
+    private CompletionStage<List<QueryJoin.Row>> widen(Map<Integer, List<ResolvedTerm.Ancestor>> ancestors, int steps) {
+        if (ancestors.values().stream().flatMap(List::stream).noneMatch(ancestor -> ancestor.steps() >= steps)) {
+            return CompletableFuture.completedFuture(new ArrayList<>());
+        }
+        List<Integer> terms = List.copyOf(ancestors.keySet());
+        List<CompletionStage<List<Hit>>> wider = new ArrayList<>();
+        ancestors.forEach((term, above) -> wider.add(reads.readUnder(
+                plan.terms().get(term),
+                above.stream().filter(ancestor -> ancestor.steps() == steps).toList())));
+        return TermReads.inOrder(wider)
+                .thenCompose(found -> {
+                    for (int i = 0; i < terms.size(); i++) {
+                        hits.get(terms.get(i)).addAll(found.get(i));
+                    }
+                    return join();
+                })
+                .thenCompose(
+                        rows -> rows.isEmpty() ? widen(ancestors, steps + 1) : CompletableFuture.completedFuture(rows));
+    }
+
+    // ------------------------------------------------------------ the result
+
+    private QueryLookupResult result(List<QueryJoin.Row> rows) {
+        if (!rows.isEmpty() && exclusionReads.degradedReason() == DegradedReason.INCOMPLETE) {
+            throw new NotReady(
+                    "the instances under the query's not terms are only partly known, so the result could include"
+                            + " excluded ones; retry later",
+                    Optional.of(Duration.ofSeconds(1)));
+        }
+        int total = rows.size();
+        List<QueryJoin.Row> best = QueryJoin.best(rows, plan.query().limit());
+        List<List<Reason>> reasons = best.stream().map(this::reasons).toList();
+        Map<Reason, TermMatch> matches = matches(reasons);
+        List<RankedInstance> instances = new ArrayList<>(best.size());
+        long bytes = 0;
+        for (int i = 0; i < best.size(); i++) {
+            QueryJoin.Row row = best.get(i);
+            List<TermMatch> ofRow = reasons.get(i).stream().map(matches::get).toList();
+            instances.add(new RankedInstance(row.view().instance(), ofRow, row.preferred()));
+            bytes += FIXED_BYTES + row.view().encodedBytesMax() + bytes(ofRow);
+            if (bytes > engine.responseBytesMax()) {
+                throw engine.tooLong();
+            }
+        }
+        Set<String> diagnostics = reads.diagnostics();
+        diagnostics.addAll(exclusionReads.diagnostics());
+        // Suggestions for unknown terms may name what a limited caller must not see.
+        List<String> hints = new ArrayList<>(visibility.equals(Visibility.ALL) ? diagnostics : Set.of());
+        hints.addAll(unmet);
+        Set<String> by = new HashSet<>(reads.by());
+        by.addAll(exclusionReads.by());
+        DegradedReason degraded = reads.degradedReason().worst(exclusionReads.degradedReason());
+        return new QueryLookupResult(
+                new QueryResult(instances, total, plan.closure().version(), hints, degraded, Freshness.NOW), by, bytes);
+    }
+
+    /** A hit of a term. It is compared by identity, because a hit can list very many instances. */
+    private record Reason(int term, Hit hit) {
+        @Override
+        @SuppressWarnings("ReferenceEquality")
+        public boolean equals(@Nullable Object other) {
+            return other instanceof Reason reason && reason.term == term && reason.hit == hit;
+        }
+
+        @Override
+        public int hashCode() {
+            return 31 * term + hit.match().tag().hashCode();
+        }
+    }
+
+    private List<Reason> reasons(QueryJoin.Row row) {
+        Hit bestOfAny = row.best(new QueryPlan.Clause(plan.query().all().size(), plan.preferFrom()));
+        List<Reason> reasons = new ArrayList<>();
+        for (int term = 0; term < plan.preferTo(); term++) {
+            Hit hit = row.hit(term);
+            // An alternative in any needs no substitute if another one is closer.
+            boolean isRequired = term < plan.query().all().size();
+            if (hit != null && (isRequired || bestOfAny == null || hit.stepsUp() <= bestOfAny.stepsUp())) {
+                reasons.add(new Reason(term, hit));
+            }
+        }
+        return reasons;
+    }
+
+    /** Describes each distinct reason once. */
+    private Map<Reason, TermMatch> matches(List<List<Reason>> reasons) {
+        Set<Reason> distinct = new HashSet<>();
+        reasons.forEach(distinct::addAll);
+        Predicate<Hit> needsAxioms = hit -> hit.pattern().isPresent()
+                && (plan.query().explain() || hit.ancestor().isPresent());
+        Explainer explainer = new Explainer(
+                plan.closure(),
+                distinct.stream()
+                        .map(Reason::hit)
+                        .filter(needsAxioms)
+                        .map(hit -> hit.match().tag())
+                        .collect(Collectors.toSet()));
+        Map<Reason, TermMatch> matches = new HashMap<>();
+        for (Reason reason : distinct) {
+            Hit hit = reason.hit();
+            String tag = hit.match().tag();
+            List<String> axioms = new ArrayList<>();
+            hit.ancestor().ifPresent(ancestor -> axioms.addAll(ancestor.axioms()));
+            if (needsAxioms.test(hit)) {
+                axioms.addAll(explainer.explain(MatchQuery.of(hit.pattern().orElseThrow()), tag));
+            }
+            Optional<String> ancestor =
+                    hit.ancestor().map(above -> above.concept().value());
+            String term = plan.terms().get(reason.term()).text();
+            matches.put(reason, new TermMatch(term, tag, hit.degree(), hit.distance(), axioms, ancestor));
+        }
+        return matches;
+    }
+
+    private static long bytes(List<TermMatch> matches) {
+        long bytes = 0;
+        for (TermMatch match : matches) {
+            bytes += FIXED_BYTES + Utf8.length(match.term()) + Utf8.length(match.tag());
+            bytes += Utf8.length(match.ancestor().orElse(""));
+            for (String axiom : match.explanation()) {
+                bytes += Long.BYTES + Utf8.length(axiom);
+            }
+        }
+        return bytes;
+    }
+}

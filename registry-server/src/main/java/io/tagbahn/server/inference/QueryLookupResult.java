@@ -1,0 +1,13 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.server.inference;
+
+import io.tagbahn.model.QueryResult;
+import java.util.Set;
+
+/**
+ * The result of a query over several terms.
+ *
+ * @param by the nodes that supplied the result
+ * @param bytes an upper bound on its encoded size
+ */
+public record QueryLookupResult(QueryResult result, Set<String> by, long bytes) {}

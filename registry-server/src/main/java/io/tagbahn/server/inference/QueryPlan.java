@@ -1,0 +1,70 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.server.inference;
+
+import io.tagbahn.model.InstanceQuery;
+import io.tagbahn.model.TagPattern;
+import io.tagbahn.semantics.Closure;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * A query whose terms are resolved against one set of ontologies.
+ *
+ * @param terms those of all, any and prefer in that order, followed by the tag that {@code where} requires
+ */
+public record QueryPlan(InstanceQuery query, Closure closure, List<ResolvedTerm> terms, List<ResolvedTerm> excluded) {
+
+    /** @throws InvalidArgument if a short name is ambiguous */
+    public static QueryPlan of(InstanceQuery query, Closure closure) {
+        List<ResolvedTerm> terms = new ArrayList<>(ResolvedTerm.of("all", query.all(), closure));
+        terms.addAll(ResolvedTerm.of("any", query.any(), closure));
+        terms.addAll(ResolvedTerm.of("prefer", query.prefer(), closure));
+        query.where().tag().map(ResolvedTerm::exactly).ifPresent(terms::add);
+        return new QueryPlan(query, closure, terms, ResolvedTerm.of("not", query.not(), closure));
+    }
+
+    /** The terms from {@code from} up to {@code to}, of which an instance must meet at least one. */
+    record Clause(int from, int to) {}
+
+    /** Returns one clause for each term of all, and one for the terms of any together. */
+    List<Clause> clauses() {
+        List<Clause> clauses = new ArrayList<>();
+        int all = query.all().size();
+        for (int term = 0; term < all; term++) {
+            clauses.add(new Clause(term, term + 1));
+        }
+        if (!query.any().isEmpty()) {
+            clauses.add(new Clause(all, preferFrom()));
+        }
+        return clauses;
+    }
+
+    int preferFrom() {
+        return query.all().size() + query.any().size();
+    }
+
+    int preferTo() {
+        return preferFrom() + query.prefer().size();
+    }
+
+    /** Returns the entries that the query looks up without inference. */
+    public List<String> entries() {
+        return allTerms().flatMap(term -> term.entry().stream()).distinct().toList();
+    }
+
+    /** Returns every pattern that the query may match, including those that supply substitutes. */
+    public List<TagPattern> patterns() {
+        Stream<TagPattern> ancestors = terms.stream()
+                .limit(query.substitutes() ? preferFrom() : 0)
+                .flatMap(term -> term.ancestors(closure).stream())
+                .map(ancestor -> new TagPattern.Concept(ancestor.concept()));
+        return Stream.concat(allTerms().flatMap(term -> term.patterns().stream()), ancestors)
+                .distinct()
+                .toList();
+    }
+
+    private Stream<ResolvedTerm> allTerms() {
+        return Stream.concat(terms.stream(), excluded.stream());
+    }
+}

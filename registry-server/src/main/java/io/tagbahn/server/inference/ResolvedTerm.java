@@ -1,0 +1,94 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.server.inference;
+
+import io.tagbahn.model.Degree;
+import io.tagbahn.model.InstanceQuery;
+import io.tagbahn.model.InvalidArgument;
+import io.tagbahn.model.Iri;
+import io.tagbahn.model.MatchMode;
+import io.tagbahn.model.Tag;
+import io.tagbahn.model.TagPattern;
+import io.tagbahn.semantics.Closure;
+import io.tagbahn.semantics.MatchQuery;
+import io.tagbahn.semantics.TagIndex;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * A term of a query, resolved against the ontologies into the lookups that find its instances.
+ *
+ * @param field the term's path in the query, for errors
+ * @param text the term as the caller spelled it
+ * @param entry the tag or service name to look up without inference, if any
+ * @param patterns the patterns to match with inference
+ * @param concept the concept whose ancestors supply substitutes, if the term is one
+ */
+record ResolvedTerm(
+        String field, String text, Optional<String> entry, List<TagPattern> patterns, Optional<Iri> concept) {
+
+    /** Maximum number of ancestors, nearest first, under which substitutes for a concept are sought. */
+    static final int ANCESTORS_MAX = 16;
+
+    /**
+     * A concept above a term.
+     *
+     * @param axioms the path from the term up to it
+     */
+    record Ancestor(Iri concept, int steps, List<String> axioms) {}
+
+    /** @throws InvalidArgument if a short name is ambiguous */
+    static List<ResolvedTerm> of(String list, List<String> texts, Closure closure) {
+        List<ResolvedTerm> terms = new ArrayList<>(texts.size());
+        for (String text : texts) {
+            String field = list + "[" + terms.size() + "]";
+            try {
+                terms.add(of(field, text, closure));
+            } catch (InvalidArgument e) {
+                throw e.at(field);
+            }
+        }
+        return terms;
+    }
+
+    private static ResolvedTerm of(String field, String text, Closure closure) {
+        Optional<Iri> named = closure.concepts().find(text);
+        if (InstanceQuery.plainName(text).isEmpty()) {
+            TagPattern pattern = TagPattern.parse(text);
+            Optional<Iri> written =
+                    pattern instanceof TagPattern.Concept concept ? Optional.of(concept.concept()) : Optional.empty();
+            return new ResolvedTerm(field, text, Optional.empty(), List.of(pattern), named.or(() -> written));
+        }
+        // A word means both the plain name and the concept, so that loading an ontology never takes matches away.
+        List<TagPattern> patterns = Stream.concat(named.stream(), closure.plainNames().terms(text).stream())
+                .<TagPattern>map(TagPattern.Concept::new)
+                .toList();
+        return new ResolvedTerm(field, text, Optional.of(text), patterns, named);
+    }
+
+    /** Returns a term that only this very tag meets. */
+    static ResolvedTerm exactly(Tag tag) {
+        return new ResolvedTerm("tag", tag.spelling(), Optional.of(tag.spelling()), List.of(), Optional.empty());
+    }
+
+    /** Returns the concepts above this term, nearest first. Those that cover everything, such as owl:Thing, are left out. */
+    List<Ancestor> ancestors(Closure closure) {
+        if (concept.isEmpty()) {
+            return List.of();
+        }
+        List<Tag> above = closure.termsAnsweredInPlace(concept.get()).stream()
+                .filter(term -> !term.startsWith("<http://www.w3.org/2002/07/owl#")
+                        && !term.startsWith("<http://www.w3.org/2000/01/rdf-schema#"))
+                .map(Tag::parse)
+                .toList();
+        MatchQuery upwards = MatchQuery.of(new TagPattern.Concept(concept.get()))
+                .inMode(MatchMode.COVER)
+                .explained();
+        return TagIndex.of(closure, above).match(upwards).matches().stream()
+                .filter(match -> match.degree() == Degree.GENERALISES)
+                .limit(ANCESTORS_MAX)
+                .map(match -> new Ancestor(new Iri(match.tag()), match.distance(), match.explanation()))
+                .toList();
+    }
+}

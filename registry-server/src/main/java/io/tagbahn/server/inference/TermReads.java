@@ -1,0 +1,127 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.server.inference;
+
+import io.tagbahn.concurrent.Futures;
+import io.tagbahn.model.Degradable;
+import io.tagbahn.model.DegradedReason;
+import io.tagbahn.model.Degree;
+import io.tagbahn.model.InvalidArgument;
+import io.tagbahn.model.Match;
+import io.tagbahn.model.TagPattern;
+import io.tagbahn.semantics.MatchQuery;
+import io.tagbahn.server.cluster.Cluster;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+
+/** Reads the hits of one query's terms from the cluster, and tracks how far they can be trusted. Thread-safe. */
+final class TermReads {
+
+    private final Cluster cluster;
+    private final ClusterInference inference;
+    private final String ontologyVersion;
+    private final long deadlineNanos;
+
+    // Guarded by this.
+    private final Set<String> by = new HashSet<>();
+    private final Set<String> diagnostics = new TreeSet<>();
+    private DegradedReason degradedReason = DegradedReason.NONE;
+    private boolean outdated;
+
+    TermReads(Cluster cluster, ClusterInference inference, String ontologyVersion, long deadlineNanos) {
+        this.cluster = cluster;
+        this.inference = inference;
+        this.ontologyVersion = ontologyVersion;
+        this.deadlineNanos = deadlineNanos;
+    }
+
+    /** Reads the hits of all terms in parallel, and returns them together. */
+    CompletionStage<List<Hit>> read(List<ResolvedTerm> terms) {
+        List<CompletionStage<List<Hit>>> reads = new ArrayList<>();
+        for (ResolvedTerm term : terms) {
+            term.entry().ifPresent(entry -> reads.add(lookUp(entry)));
+            term.patterns().forEach(pattern -> reads.add(match(term, pattern, Optional.empty())));
+        }
+        return concatenated(reads);
+    }
+
+    /** Reads everything under the given ancestors of a term. */
+    CompletionStage<List<Hit>> readUnder(ResolvedTerm term, List<ResolvedTerm.Ancestor> ancestors) {
+        return concatenated(ancestors.stream()
+                .map(ancestor -> match(term, new TagPattern.Concept(ancestor.concept()), Optional.of(ancestor)))
+                .toList());
+    }
+
+    private CompletionStage<List<Hit>> lookUp(String entry) {
+        return cluster.find(List.of(entry), deadlineNanos).thenApply(found -> {
+            record(found, found.by(), ontologyVersion, List.of());
+            Match exact = new Match(entry, Degree.EXACT, 0, List.of());
+            return List.of(new Hit(exact, found.peers().get(0), Optional.empty(), Optional.empty()));
+        });
+    }
+
+    private CompletionStage<List<Hit>> match(
+            ResolvedTerm term, TagPattern pattern, Optional<ResolvedTerm.Ancestor> ancestor) {
+        Optional<TagPattern> source = Optional.of(pattern);
+        return inference.matchAll(MatchQuery.of(pattern), deadlineNanos).handle((found, error) -> {
+            if (error != null) {
+                Throwable cause = Futures.cause(error);
+                throw new CompletionException(
+                        cause instanceof InvalidArgument invalid ? invalid.at(term.field()) : cause);
+            }
+            record(found, found.by(), found.ontologyVersion(), found.diagnostics());
+            List<Hit> hits = new ArrayList<>(found.found().size());
+            found.found().forEach(each -> hits.add(new Hit(each.match(), each.peers(), source, ancestor)));
+            return hits;
+        });
+    }
+
+    private synchronized void record(Degradable result, Set<String> nodes, String version, List<String> hints) {
+        degradedReason = degradedReason.worst(result.degradedReason());
+        by.addAll(nodes);
+        diagnostics.addAll(hints);
+        outdated |= !version.equals(ontologyVersion);
+    }
+
+    private static CompletionStage<List<Hit>> concatenated(List<CompletionStage<List<Hit>>> reads) {
+        return inOrder(reads)
+                .thenApply(lists -> lists.size() == 1
+                        ? lists.get(0)
+                        : lists.stream().flatMap(List::stream).toList());
+    }
+
+    /** Collects the results of stages that run in parallel. Fails if one of them does. */
+    static <T> CompletionStage<List<T>> inOrder(List<CompletionStage<T>> stages) {
+        CompletionStage<List<T>> all = CompletableFuture.completedFuture(new ArrayList<>(stages.size()));
+        for (CompletionStage<T> stage : stages) {
+            all = all.thenCombine(stage, (results, result) -> {
+                results.add(result);
+                return results;
+            });
+        }
+        return all;
+    }
+
+    synchronized Set<String> by() {
+        return Set.copyOf(by);
+    }
+
+    synchronized Set<String> diagnostics() {
+        return new TreeSet<>(diagnostics);
+    }
+
+    synchronized DegradedReason degradedReason() {
+        return degradedReason;
+    }
+
+    /** Returns true if the ontologies changed after the terms were resolved. */
+    synchronized boolean isOutdated() {
+        return outdated;
+    }
+}
