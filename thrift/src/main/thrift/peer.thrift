@@ -84,6 +84,7 @@ struct RecordCopy {
   /** The service name and all tags, sorted. */
   2: required list<string> entries
   3: required i64 generation
+  /** 2147483647 marks a persistent registration. */
   4: required i32 leaseMillis
   /** Remaining lease time. */
   5: required i64 leftMillis
@@ -139,6 +140,8 @@ struct Outcome {
   2: required i64 generation
   /** Entries that the change removed from the receiver's record. */
   3: optional list<string> removed
+  /** For a removal: the receiver knows the instance as persistent, now or in the past. */
+  4: optional bool persistent
 }
 
 /** A write for the primary home to apply. */
@@ -160,6 +163,8 @@ struct Decided {
   5: required list<string> removed
   /** The record has exactly the entries of the request, so they are omitted. */
   6: optional bool asNamed
+  /** For a deregistration: the primary knows the instance as persistent, now or in the past. */
+  7: optional bool persistent
 }
 
 struct Applied {
@@ -335,6 +340,27 @@ struct OverridePage {
   4: required i64 hybridMillis
 }
 
+/** A persistent registration or its tombstone. Nodes also write this struct to their data directory. */
+struct PersistentCopy {
+  1: required string instanceId
+  2: required i64 generation
+  /** Absent for a tombstone. */
+  3: optional RecordCopy record
+  /** For a tombstone: the day of the deletion, counted from the epoch. */
+  4: optional i32 deletedDay
+}
+
+struct PersistentPage {
+  1: required list<PersistentCopy> copies
+  2: required bool more
+}
+
+/** The highest generations of an instance that a node knows as registered and as deregistered; 0 for none. */
+struct KnownGenerations {
+  1: required i64 registered
+  2: required i64 removed
+}
+
 service Peer {
 
   NodeView hello(1: required Caller caller)
@@ -437,6 +463,26 @@ service Peer {
    * @param digest of the caller's overrides; 0 to get the page in any case
    */
   OverridePage overrides(1: required Caller caller, 2: required i64 digest, 3: string after)
+    throws (1: tagbahn.Unauthorized unauthorized, 2: tagbahn.NotReady notReady, 3: tagbahn.Overloaded overloaded,
+            4: tagbahn.InvalidArgument invalidArgument)
+
+  /** The read before a persistent write. */
+  KnownGenerations generations(1: required Caller caller, 2: required string instanceId)
+    throws (1: tagbahn.Unauthorized unauthorized, 2: tagbahn.NotReady notReady, 3: tagbahn.Overloaded overloaded,
+            4: tagbahn.InvalidArgument invalidArgument)
+
+  /** Merges a persistent registration. Returns true once it or a newer one is on disk, and false if it is only in memory. */
+  bool storePersistent(1: required Caller caller, 2: required PersistentCopy copy)
+    throws (1: tagbahn.Unauthorized unauthorized, 2: tagbahn.NotReady notReady, 3: tagbahn.Overloaded overloaded,
+            4: tagbahn.InvalidArgument invalidArgument)
+
+  /** Returns the digests of the receiver's persistent registrations by bucket; none if their sum is `digest`. */
+  list<i64> persistentDigests(1: required Caller caller, 2: required i64 digest)
+    throws (1: tagbahn.Unauthorized unauthorized, 2: tagbahn.NotReady notReady, 3: tagbahn.Overloaded overloaded,
+            4: tagbahn.InvalidArgument invalidArgument)
+
+  /** Returns a page of the persistent registrations and tombstones in some buckets, ordered by bucket and id. */
+  PersistentPage persistentPage(1: required Caller caller, 2: required list<i32> buckets, 3: string after)
     throws (1: tagbahn.Unauthorized unauthorized, 2: tagbahn.NotReady notReady, 3: tagbahn.Overloaded overloaded,
             4: tagbahn.InvalidArgument invalidArgument)
 

@@ -25,6 +25,7 @@ import io.tagbahn.server.cluster.repair.AntiEntropySchedule;
 import io.tagbahn.server.cluster.repair.CopyTransfer;
 import io.tagbahn.server.cluster.repair.HintedHandoff;
 import io.tagbahn.server.cluster.repair.OverrideRepair;
+import io.tagbahn.server.cluster.repair.PersistentRepair;
 import io.tagbahn.server.cluster.replica.LocalStore;
 import io.tagbahn.server.cluster.replica.PeerConnections;
 import io.tagbahn.server.cluster.replica.Replica;
@@ -34,8 +35,10 @@ import io.tagbahn.server.cluster.view.Membership;
 import io.tagbahn.server.cluster.write.LeaseExpiry;
 import io.tagbahn.server.cluster.write.WriteCoordinator;
 import io.tagbahn.server.protocol.Change;
+import io.tagbahn.server.protocol.PersistentPage;
 import io.tagbahn.server.protocol.ScanCursor;
 import io.tagbahn.server.replication.Hints;
+import io.tagbahn.server.store.Buckets;
 import io.tagbahn.server.store.Now;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -72,6 +75,7 @@ public final class Cluster implements AutoCloseable {
     private final AntiEntropySchedule antiEntropy;
     private final HintedHandoff handoff;
     private final OverrideRepair overrides;
+    private final PersistentRepair persistent;
     private final InstantSource hybridClock;
     private final Decommission decommission;
     private final HedgeDelay hedgeDelay = new HedgeDelay();
@@ -115,6 +119,7 @@ public final class Cluster implements AutoCloseable {
         this.coordinator = new WriteCoordinator(
                 local, ownership, peers, hints, transfer, config.peerTimeout(), timer, ticker, hybridClock);
         this.overrides = new OverrideRepair(ownership, local, peers, timer, now, random);
+        this.persistent = new PersistentRepair(ownership, local, peers, timer, ticker);
         this.antiEntropy = new AntiEntropySchedule(
                 new AntiEntropy(ownership, local, peers, transfer, ticker), config.repairInterval(), timer, random);
         this.handoff = new HintedHandoff(hints, ownership, peers, config, timer, ticker);
@@ -134,9 +139,10 @@ public final class Cluster implements AutoCloseable {
         local.onExpiry(expiry::accept);
         ownership.start(
                 peers,
-                new StateTransfer(ownership::view, membership, local, peers, timer, ticker, random),
+                new StateTransfer(ownership::view, membership, local, peers, persistent::pull, timer, ticker, random),
                 () -> readiness.stream().allMatch(BooleanSupplier::getAsBoolean) && overrides.isReady());
         overrides.start();
+        persistent.start();
         handoff.start();
         antiEntropy.start();
     }
@@ -242,6 +248,18 @@ public final class Cluster implements AutoCloseable {
         return new RecordReader(ownership, peers).of(id, deadlineNanos);
     }
 
+    /**
+     * Returns a page of the persistent registrations and their tombstones. The listing has every write that was acknowledged
+     * before its first page.
+     *
+     * @return the first page fails with {@link io.tagbahn.model.NotReady} without a majority
+     */
+    public CompletionStage<PersistentPage> persistentRegistrations(Optional<InstanceId> after, long deadlineNanos) {
+        CompletionStage<Void> current =
+                after.isEmpty() ? persistent.pullFromMajority() : CompletableFuture.completedFuture(null);
+        return current.thenCompose(done -> self().persistent().page(Buckets.ALL, after, deadlineNanos));
+    }
+
     /** Returns a reader of the additions and removals of entries in the whole cluster. */
     public CatalogReader catalog() {
         return new CatalogReader(ownership, peers, changeLogs.readCharsMax());
@@ -272,6 +290,7 @@ public final class Cluster implements AutoCloseable {
     @Override
     public void close() {
         overrides.close();
+        persistent.close();
         handoff.close();
         coordinator.close();
         antiEntropy.close();

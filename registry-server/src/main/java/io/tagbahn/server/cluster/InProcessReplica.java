@@ -13,6 +13,7 @@ import io.tagbahn.server.cluster.read.BucketCounter;
 import io.tagbahn.server.cluster.read.RecordPage;
 import io.tagbahn.server.cluster.repair.CopyPages;
 import io.tagbahn.server.cluster.replica.LocalStore;
+import io.tagbahn.server.cluster.replica.PersistentReplica;
 import io.tagbahn.server.cluster.replica.Replica;
 import io.tagbahn.server.cluster.view.ClusterView;
 import io.tagbahn.server.protocol.ApplyResponse;
@@ -66,6 +67,7 @@ final class InProcessReplica implements Replica {
     private final Ownership ownership;
     private final ChangeLogServer changeLogs;
     private final int copyBytesMax;
+    private final PersistentReplica persistent;
 
     /** @param copyBytesMax bytes of copies in one response; a single copy may be larger */
     InProcessReplica(String id, LocalStore local, Ownership ownership, ChangeLogServer changeLogs, int copyBytesMax) {
@@ -74,6 +76,7 @@ final class InProcessReplica implements Replica {
         this.ownership = ownership;
         this.changeLogs = changeLogs;
         this.copyBytesMax = copyBytesMax;
+        this.persistent = new InProcessPersistentReplica(local, copyBytesMax);
     }
 
     @Override
@@ -105,7 +108,12 @@ final class InProcessReplica implements Replica {
             return local.write(request.id(), 0, deadlineNanos, (store, now) -> {
                 DeregisterResult done = store.deregister(deregistration.lease(), now);
                 return new WriteResponse(
-                        ownership.status(), done.generation(), done.known(), Optional.empty(), done.removed());
+                        ownership.status(),
+                        done.generation(),
+                        done.known(),
+                        Optional.empty(),
+                        done.removed(),
+                        store.persistent().find(request.id()).isPresent());
             });
         } else if (request instanceof WriteRequest.StatusChange change) {
             return local.setStatusOf(change.id(), change.status(), change.reason(), deadlineNanos)
@@ -301,6 +309,11 @@ final class InProcessReplica implements Replica {
                     new ClockReading(now.epochMillis(), store.clock().millis(now));
             return new OverridePage(page, page.size() < next.size(), clock);
         });
+    }
+
+    @Override
+    public PersistentReplica persistent() {
+        return persistent;
     }
 
     @Override

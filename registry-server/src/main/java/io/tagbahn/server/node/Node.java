@@ -38,6 +38,7 @@ import io.tagbahn.server.node.disk.DataDirectory;
 import io.tagbahn.server.node.disk.DiskWriter;
 import io.tagbahn.server.node.disk.OntologyFolder;
 import io.tagbahn.server.node.disk.OperatorStatusFile;
+import io.tagbahn.server.node.disk.PersistentLog;
 import io.tagbahn.server.security.ClusterKeys;
 import io.tagbahn.server.service.Audit;
 import io.tagbahn.server.service.DiscoveryService;
@@ -85,6 +86,7 @@ import org.slf4j.LoggerFactory;
 public final class Node implements AutoCloseable {
 
     private static final Logger log = LoggerFactory.getLogger(Node.class);
+    private static final String REGISTRATIONS = "persistent-registrations";
     private static final String OPERATOR_STATUSES = "operator-statuses";
     private static final String ONTOLOGIES = "ontologies";
 
@@ -131,6 +133,8 @@ public final class Node implements AutoCloseable {
             this.access = resources.access();
             OperatorStatusFile statuses =
                     opened.add(new OperatorStatusFile(directory.file(OPERATOR_STATUSES), directory.writer()));
+            PersistentLog registrations =
+                    opened.add(new PersistentLog(directory.file(REGISTRATIONS), directory.writer()));
             LocalStore store = opened.add(new LocalStore(
                     config.limits().store(),
                     config.lease(),
@@ -153,6 +157,7 @@ public final class Node implements AutoCloseable {
                             config.limits().service().answerBytesMax()),
                     sources.ticker());
             store.onEntries(EntryListener.both(inference.indexer(), changeLogs));
+            store.restorePersistent(registrations.load(), registrations);
             inference.start();
             store.start();
             this.guard = new RequestGuard(access.access(), inference::closure, id, sources.ticker());

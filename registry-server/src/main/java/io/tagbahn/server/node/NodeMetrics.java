@@ -141,6 +141,10 @@ final class NodeMetrics {
                 "tagbahn_leases",
                 "Leases for which this node is a home.",
                 () -> parts.store().leaseCount());
+        metrics.gauge(
+                "tagbahn_persistent_registrations",
+                "Persistent registrations in the cluster; every node stores all of them.",
+                () -> parts.store().persistentCount());
         metrics.counter(
                 "tagbahn_leases_expired",
                 "Leases that expired on this node.",

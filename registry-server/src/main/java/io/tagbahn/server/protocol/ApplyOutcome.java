@@ -8,8 +8,9 @@ import java.util.List;
  *
  * @param generation the newest generation of the instance on that node
  * @param removed the entries that the change removed from that node's record
+ * @param persistent for a removal, whether the node knows the instance as persistent, now or in the past
  */
-public record ApplyOutcome(Kind kind, long generation, List<String> removed) {
+public record ApplyOutcome(Kind kind, long generation, List<String> removed, boolean persistent) {
 
     public ApplyOutcome {
         removed = List.copyOf(removed);
@@ -17,6 +18,14 @@ public record ApplyOutcome(Kind kind, long generation, List<String> removed) {
 
     public ApplyOutcome(Kind kind, long generation) {
         this(kind, generation, List.of());
+    }
+
+    public ApplyOutcome(Kind kind, long generation, List<String> removed) {
+        this(kind, generation, removed, false);
+    }
+
+    public ApplyOutcome asPersistent() {
+        return new ApplyOutcome(kind, generation, removed, true);
     }
 
     /** The kinds of outcome. */

@@ -73,6 +73,10 @@ public sealed interface Change {
             return leaseMillis == NO_LEASE;
         }
 
+        public RecordCopy withVerdict(HealthVerdict newVerdict) {
+            return new RecordCopy(instance, entries, generation, leaseMillis, leftMillis, override, origin, newVerdict);
+        }
+
         public RecordCopy withOverride(StatusOverride newOverride) {
             return new RecordCopy(instance, entries, generation, leaseMillis, leftMillis, newOverride, origin, verdict);
         }

@@ -7,6 +7,7 @@ import io.tagbahn.server.protocol.CheckResult;
 import io.tagbahn.server.protocol.HealthVerdict;
 import io.tagbahn.server.protocol.InstanceDigest;
 import io.tagbahn.server.protocol.OverrideCopy;
+import io.tagbahn.server.protocol.PersistentCopy;
 import io.tagbahn.server.protocol.StatusOverride;
 import io.tagbahn.server.store.InstanceView;
 import io.tagbahn.server.store.Utf8;
@@ -71,6 +72,13 @@ public final class BatchLimits {
     /** Returns an upper bound on the encoded size of an instance id. */
     public static long bytesOf(InstanceId id) {
         return TEXT_BYTES + Utf8.length(id.value());
+    }
+
+    /** Returns an upper bound on the encoded size of a persistent registration or its tombstone. */
+    public static long bytesOf(PersistentCopy copy) {
+        return CHANGE_BYTES
+                + bytesOf(copy.id())
+                + copy.record().map(BatchLimits::bytesOf).orElse(0L);
     }
 
     /** Returns an upper bound on the encoded size of a status override. */

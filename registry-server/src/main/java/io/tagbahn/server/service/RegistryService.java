@@ -25,6 +25,7 @@ import io.tagbahn.server.access.Permissions;
 import io.tagbahn.server.access.Principal;
 import io.tagbahn.server.cluster.Cluster;
 import io.tagbahn.server.cluster.replica.LocalStore;
+import io.tagbahn.server.cluster.write.WriteCoordinator;
 import io.tagbahn.server.cluster.write.WriteResult;
 import io.tagbahn.server.protocol.Change;
 import io.tagbahn.server.protocol.RegisterCommand;
@@ -109,7 +110,11 @@ public final class RegistryService {
                                 .ifPresent(record -> guard.check(
                                         caller,
                                         Permissions.removeTags(record.instance(), record.entries(), request.tags())));
-                        return cluster.get().coordinator().register(RegisterCommand.of(request), deadlineNanos);
+                        WriteCoordinator coordinator = cluster.get().coordinator();
+                        RegisterCommand command = RegisterCommand.of(request);
+                        return request.persistent()
+                                ? coordinator.registerPersistent(command, deadlineNanos)
+                                : coordinator.register(command, deadlineNanos);
                     });
             // Computed while the write is in flight.
             List<TagWarning> warnings = warnings(request.tags());
@@ -120,7 +125,8 @@ public final class RegistryService {
                     written.lease().dividedBy(3),
                     written.copiesMade(),
                     written.copiesWanted(),
-                    first(RegistrationWarnings.ofInstance(request, written.lease()), warnings)));
+                    first(RegistrationWarnings.ofInstance(request, written.lease()), warnings),
+                    request.persistent()));
         });
     }
 

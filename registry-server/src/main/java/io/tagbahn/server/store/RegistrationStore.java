@@ -13,7 +13,6 @@ import io.tagbahn.model.StaleGeneration;
 import io.tagbahn.server.protocol.ApplyOutcome;
 import io.tagbahn.server.protocol.Change;
 import io.tagbahn.server.protocol.HealthVerdict;
-import io.tagbahn.server.protocol.NamedChecks;
 import io.tagbahn.server.protocol.OverrideCopy;
 import io.tagbahn.server.protocol.RegisterCommand;
 import io.tagbahn.server.protocol.StatusOverride;
@@ -50,12 +49,12 @@ public final class RegistrationStore {
     public static final Duration GRACE_PERIOD = Duration.ofMillis(400);
 
     private final StoreState state;
-    private final ReplicaMerge merge;
+    private final PersistentRegistrations persistent;
     private boolean usesGracePeriod;
 
     public RegistrationStore(StoreLimits limits, LeaseTerms leaseLimits, SelfPreservationConfig preservation) {
         this.state = new StoreState(limits, leaseLimits, preservation);
-        this.merge = new ReplicaMerge(state);
+        this.persistent = new PersistentRegistrations(state, new ReplicaMerge(state));
     }
 
     /** Creates a store without self-preservation. */
@@ -80,16 +79,22 @@ public final class RegistrationStore {
     public RegisterResult register(RegisterCommand command, Now now) {
         InstanceId id = command.instance().id();
         StoredInstance known = state.find(id);
-        checkAhead("generation", id, command.generation().orElse(0), now);
+        state.checkAhead("generation", id, command.generation().orElse(0), now);
         if (command.mode() == RegisterMode.REPLACE) {
-            long newest = known == null ? state.tombstones.newest(id, now.nanos()) : known.generation();
+            long newest = state.newest(id, now);
             // If only postings are stored, the record of the same generation may have been lost in transit.
-            long lowest = known == null || known.isHome() ? newest + 1 : newest;
+            boolean mayRepeat = known != null && !known.isHome() && newest > state.persistent.generation(id);
+            long lowest = mayRepeat ? newest : newest + 1;
             long generation = generation(command, newest, lowest, now);
-            return replace(known, command, generation, now);
+            RegisterResult result = replace(known, command, generation, now);
+            persistent.supersede(id, now);
+            return result;
         }
         if (known == null || !known.isHome()) {
             throw new NotFound("instance " + id + " is not registered; send a full registration first");
+        }
+        if (known.isPersistent()) {
+            throw new InvalidArgument("mode", "instance " + id + " is persistent; register it again with all its tags");
         }
         long lowest = known.generation() + (command.mode() == RegisterMode.ADD ? 0 : 1);
         long generation = generation(command, known.generation(), lowest, now);
@@ -110,28 +115,12 @@ public final class RegistrationStore {
         return requested;
     }
 
-    /** The successor of a known generation is always accepted, so that no clock can lock an instance out. */
-    private void checkAhead(String field, InstanceId id, long generation, Now now) {
-        long max = state.clock.millis(now) + GENERATION_AHEAD_MAX.toMillis();
-        if (generation <= max) {
-            return;
-        }
-        StoredInstance known = state.find(id);
-        long newest = known == null ? state.tombstones.newest(id, now.nanos()) : known.generation();
-        if (generation - 1 > newest) {
-            throw new InvalidArgument(
-                    field,
-                    "must be between 1 and " + max + " (the registry's clock plus five minutes, in milliseconds since"
-                            + " 1970), got " + generation + "; synchronize the clocks or omit the generation");
-        }
-    }
-
     private RegisterResult replace(@Nullable StoredInstance known, RegisterCommand command, long generation, Now now) {
         Instance instance = command.instance();
         List<String> entries = command.entries();
         List<String> before = known == null ? List.of() : Arrays.asList(known.entries());
         List<String> removed = EntrySets.minus(before, entries);
-        checkTags(entries.size() - 1);
+        state.checkTags(entries.size() - 1);
         state.checkBytes(entries);
         PostingDiff diff = state.postingDiff(known, state.ownedOf(entries));
         state.checkEntryLimit(diff.added());
@@ -144,28 +133,13 @@ public final class RegistrationStore {
         return grantLease(stored, generation, state.leaseLimits.clampedMillis(command.lease()), removed, now);
     }
 
-    /**
-     * A new registration, or one with a different check, starts as not checked. The verdict gets a version even
-     * if none is known here, because a node that missed the end of the previous registration still has its verdict.
-     */
     private HealthVerdict newVerdict(@Nullable StoredInstance known, Instance instance, Now now) {
-        long before = known == null ? 0 : known.verdict().version();
-        if (NamedChecks.areDeclaredBy(instance)) {
-            long version = state.clock.after(before, now);
-            return known != null && known.instance().host().equals(instance.host())
-                    ? NamedChecks.of(instance).registered(NamedChecks.of(known.instance()), known.verdict(), version)
-                    : NamedChecks.of(instance).registered(NamedChecks.NONE, HealthVerdict.NONE, version);
-        }
-        boolean checkedAsBefore = known != null
-                && known.instance().isCheckedAs(instance)
-                && known.verdict().checks().isEmpty();
-        if (checkedAsBefore || (before == 0 && instance.check().isEmpty())) {
-            return HealthVerdict.NONE;
-        }
-        long version = state.clock.after(before, now);
-        return instance.check()
-                .map(check -> HealthVerdict.initial(check.hiddenUntilPass(), version))
-                .orElseGet(() -> new HealthVerdict(false, "", version));
+        HealthVerdict previous = known == null ? HealthVerdict.NONE : known.verdict();
+        return InitialVerdicts.registered(
+                instance,
+                known == null ? null : known.instance(),
+                previous,
+                () -> state.clock.after(previous.version(), now));
     }
 
     private RegisterResult amend(StoredInstance known, RegisterCommand command, long generation, Now now) {
@@ -175,7 +149,7 @@ public final class RegistrationStore {
         List<String> removed = List.of();
         if (command.mode() == RegisterMode.ADD) {
             List<String> added = EntrySets.minus(named, before);
-            checkTags(before.size() + added.size() - 1);
+            state.checkTags(before.size() + added.size() - 1);
             after = EntrySets.union(before, added);
             state.checkBytes(after);
         } else {
@@ -192,14 +166,6 @@ public final class RegistrationStore {
         int leaseMillis =
                 command.lease().isPresent() ? state.leaseLimits.clampedMillis(command.lease()) : known.leaseMillis();
         return grantLease(known, generation, leaseMillis, removed, now);
-    }
-
-    private void checkTags(int tags) {
-        if (tags > state.limits.tagsPerRegistrationMax()) {
-            throw new InvalidArgument(
-                    "serviceTags",
-                    "an instance may have at most " + state.limits.tagsPerRegistrationMax() + " tags, got " + tags);
-        }
     }
 
     private RegisterResult grantLease(
@@ -235,7 +201,7 @@ public final class RegistrationStore {
      * @throws InvalidArgument if the generation is too far ahead
      */
     public DeregisterResult deregister(LeaseRef lease, Now now) {
-        checkAhead("lease.generation", lease.instanceId(), lease.generation(), now);
+        state.checkAhead("lease.generation", lease.instanceId(), lease.generation(), now);
         InstanceId id = lease.instanceId();
         StoredInstance stored = state.find(id);
         if (stored == null) {
@@ -243,6 +209,7 @@ public final class RegistrationStore {
             if (lease.generation() > newest
                     || (lease.generation() == newest && newest > 0 && state.tombstones.isEnded(id, now.nanos()))) {
                 state.tombstones.put(id, lease.generation(), now.nanos());
+                persistent.supersede(id, now);
             }
             return new DeregisterResult(false, Math.max(newest, lease.generation()), List.of());
         }
@@ -256,6 +223,7 @@ public final class RegistrationStore {
         List<String> removed = Arrays.asList(home ? stored.entries() : stored.posted());
         long generation = Math.max(stored.generation(), lease.generation());
         state.drop(stored, generation, false, now);
+        persistent.supersede(id, now);
         return new DeregisterResult(home, generation, removed);
     }
 
@@ -345,8 +313,13 @@ public final class RegistrationStore {
         boolean more = due.size() == EXPIRED_PER_TICK_MAX;
         if (!more) {
             state.tombstones.forget(now.nanos());
+            persistent.purge(now);
         }
         return new Expiry(ended, ending, more);
+    }
+
+    public PersistentRegistrations persistent() {
+        return persistent;
     }
 
     /** Returns the status overrides. Writer only. */
@@ -383,7 +356,7 @@ public final class RegistrationStore {
 
     /** Merges a change from another node and marks the instance as confirmed. Idempotent and commutative. */
     public ApplyOutcome apply(Change change, Now now) {
-        ApplyOutcome outcome = merge.apply(change, now);
+        ApplyOutcome outcome = persistent.apply(change, now);
         StoredInstance stored = state.find(change.id());
         if (stored != null) {
             state.confirm(stored);
@@ -399,7 +372,7 @@ public final class RegistrationStore {
         StoredInstance before = state.find(change.id());
         boolean confirmed = before != null && state.isConfirmed(before);
         long generation = before == null ? 0 : before.generation();
-        ApplyOutcome outcome = merge.apply(change, now);
+        ApplyOutcome outcome = persistent.apply(change, now);
         StoredInstance after = state.find(change.id());
         if (after != null && !(confirmed && after.generation() == generation)) {
             state.markUnconfirmed(after);

@@ -8,6 +8,7 @@ import io.tagbahn.server.protocol.ApplyOutcome;
 import io.tagbahn.server.protocol.Change;
 import io.tagbahn.server.protocol.HealthVerdict;
 import io.tagbahn.server.protocol.OverrideCopy;
+import io.tagbahn.server.protocol.PersistentCopy;
 import io.tagbahn.server.protocol.StatusOverride;
 import java.util.Arrays;
 import java.util.List;
@@ -23,6 +24,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>A deregistration wins over its own generation and all earlier ones.
  *   <li>A lease expiry wins over its own generation only if the lease has expired here too. Otherwise the minority side
  *       of a healed partition could remove instances that stayed alive on the other side.
+ *   <li>Up to its generation, an entry of the {@link PersistentTable} decides, and no expiry removes its record.
  *   <li>Status overrides are merged by their own version. So are health verdicts, as long as the check is the same.
  * </ul>
  */
@@ -152,7 +154,7 @@ final class ReplicaMerge {
                 && known.isHome()
                 && known.generation() == removal.generation()
                 && state.leftMillis(known, now) > 0;
-        if (liveHere) {
+        if (liveHere || (removal.ended() && state.persistent.isLive(known.id(), known.generation()))) {
             return new ApplyOutcome(ApplyOutcome.Kind.STALE, known.generation());
         }
         List<String> removed = recorded(known);
@@ -170,6 +172,19 @@ final class ReplicaMerge {
 
     /** Orders an incoming copy relative to the local state. */
     private Order order(@Nullable StoredInstance known, Instance instance, long generation, long origin, Now now) {
+        PersistentCopy persisted = state.persistent.get(instance.id());
+        if (persisted != null && generation <= persisted.generation()) {
+            if (!persisted.isLive()) {
+                return Order.GONE;
+            }
+            if (generation < persisted.generation()
+                    || origin != persisted.record().orElseThrow().origin()) {
+                return Order.OLDER;
+            }
+            if (known == null || (known.generation() == generation && known.origin() != origin)) {
+                return Order.NEWER;
+            }
+        }
         if (known != null) {
             if (generation != known.generation()) {
                 return generation < known.generation() ? Order.OLDER : Order.NEWER;
@@ -186,13 +201,13 @@ final class ReplicaMerge {
     }
 
     private ApplyOutcome rejected(Order order, InstanceId id, @Nullable StoredInstance known, Now now) {
-        if (known != null) {
-            return new ApplyOutcome(ApplyOutcome.Kind.STALE, known.generation());
-        }
-        boolean ended = state.tombstones.isEnded(id, now.nanos());
-        return new ApplyOutcome(
-                order == Order.GONE && !ended ? ApplyOutcome.Kind.GONE : ApplyOutcome.Kind.STALE,
-                state.tombstones.newest(id, now.nanos()));
+        long newest = state.newest(id, now);
+        boolean deregistered = known == null
+                && order == Order.GONE
+                && (newest == state.persistent.generation(id)
+                        ? !state.persistent.isLive(id, newest)
+                        : !state.tombstones.isEnded(id, now.nanos()));
+        return new ApplyOutcome(deregistered ? ApplyOutcome.Kind.GONE : ApplyOutcome.Kind.STALE, newest);
     }
 
     private void mergeOverride(InstanceId id, StatusOverride override, Now now) {

@@ -5,6 +5,7 @@ import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InstanceStatus;
 import io.tagbahn.model.InvalidArgument;
+import io.tagbahn.server.protocol.Change;
 import io.tagbahn.server.protocol.HealthVerdict;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -28,6 +29,7 @@ final class StoreState {
     final Postings postings = new Postings();
     final Tombstones tombstones;
     final StatusOverrides overrides;
+    final PersistentTable persistent = new PersistentTable();
     final HybridClock clock = new HybridClock();
     final CheckedInstances checked = new CheckedInstances();
 
@@ -115,6 +117,35 @@ final class StoreState {
 
     List<StoredInstance> sorted(int bucket) {
         return instances.sorted(bucket);
+    }
+
+    /** Returns the highest generation of an instance that is registered or remembered as removed, or 0. */
+    long newest(InstanceId id, Now now) {
+        StoredInstance known = find(id);
+        return Math.max(
+                persistent.generation(id), known == null ? tombstones.newest(id, now.nanos()) : known.generation());
+    }
+
+    /** The successor of a known generation is always accepted, so that no clock can lock an instance out. */
+    void checkAhead(String field, InstanceId id, long generation, Now now) {
+        long max = clock.millis(now) + RegistrationStore.GENERATION_AHEAD_MAX.toMillis();
+        if (generation <= max) {
+            return;
+        }
+        if (generation - 1 > newest(id, now)) {
+            throw new InvalidArgument(
+                    field,
+                    "must be between 1 and " + max + " (the registry's clock plus five minutes, in milliseconds since"
+                            + " 1970), got " + generation + "; synchronize the clocks or omit the generation");
+        }
+    }
+
+    void checkTags(int tags) {
+        if (tags > limits.tagsPerRegistrationMax()) {
+            throw new InvalidArgument(
+                    "serviceTags",
+                    "an instance may have at most " + limits.tagsPerRegistrationMax() + " tags, got " + tags);
+        }
     }
 
     void checkInstanceLimit() {
@@ -239,14 +270,21 @@ final class StoreState {
 
     /** Makes this node a home of the instance, or renews its lease. */
     void lease(StoredInstance stored, int leaseMillis, long leftMillis, Now now) {
+        boolean hadLease = stored.hasLease();
         stored.leaseMillis(leaseMillis);
-        long expiresNanos = now.nanos() + leftMillis * NANOS_PER_MILLI;
         stored.ending(false);
-        if (stored.isHome()) {
+        long expiresNanos = now.nanos() + leftMillis * NANOS_PER_MILLI;
+        if (leaseMillis == Change.RecordCopy.NO_LEASE) {
+            if (hadLease) {
+                leases.remove(stored);
+            }
+        } else if (hadLease) {
             leases.renew(stored, expiresNanos, now.nanos());
         } else {
-            stored.home(true);
             leases.add(stored, expiresNanos, now.nanos());
+        }
+        if (!stored.isHome()) {
+            stored.home(true);
             checked.update(stored);
         }
     }
@@ -259,14 +297,18 @@ final class StoreState {
         if (!stored.isHome() || stored.isEnding()) {
             return 0;
         }
-        return leases.promisedNanos(stored, now.nanos()) / NANOS_PER_MILLI;
+        return stored.isPersistent()
+                ? Change.RecordCopy.NO_LEASE
+                : leases.promisedNanos(stored, now.nanos()) / NANOS_PER_MILLI;
     }
 
     /** Drops the record and its lease but keeps the postings. */
     void dropRecord(StoredInstance stored) {
         changed(stored);
-        if (stored.isHome()) {
+        if (stored.hasLease()) {
             leases.remove(stored);
+        }
+        if (stored.isHome()) {
             stored.home(false);
             checked.update(stored);
             stored.ending(false);

@@ -4,6 +4,7 @@ package io.tagbahn.server.store;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InstanceStatus;
+import io.tagbahn.server.protocol.Change;
 import io.tagbahn.server.protocol.HealthVerdict;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -123,6 +124,16 @@ final class StoredInstance implements Posting {
     /** Returns whether this node has the full record and its lease, rather than only postings. */
     boolean isHome() {
         return home;
+    }
+
+    /** Returns whether this node has the record, and it never expires. */
+    boolean isPersistent() {
+        return home && leaseMillis == Change.RecordCopy.NO_LEASE;
+    }
+
+    /** Returns whether this node has the record, and it is in the {@link LeaseTable}. */
+    boolean hasLease() {
+        return home && leaseMillis != Change.RecordCopy.NO_LEASE;
     }
 
     void home(boolean newHome) {

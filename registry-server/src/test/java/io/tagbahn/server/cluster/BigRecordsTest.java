@@ -105,6 +105,7 @@ class BigRecordsTest {
 
     @Test
     void heartbeatsRestoreLargeRecordsToTheirHomes() {
+        cluster.delayNanosMax = SimulatedCluster.MILLI; // all 20 pages must fit into one peer timeout
         start(3);
         giveAll(cluster.node("n0"));
         List<LeaseRef> leases = new ArrayList<>();

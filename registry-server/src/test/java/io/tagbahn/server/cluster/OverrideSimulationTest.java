@@ -15,6 +15,7 @@ import io.tagbahn.model.NotFound;
 import io.tagbahn.model.NotReady;
 import io.tagbahn.model.RegisterMode;
 import io.tagbahn.model.RegisterRequest;
+import io.tagbahn.model.RegistryFault;
 import io.tagbahn.model.ServiceName;
 import io.tagbahn.server.cluster.SimulatedCluster.SimulatedNode;
 import io.tagbahn.server.cluster.write.WriteCoordinator;
@@ -150,6 +151,18 @@ class OverrideSimulationTest {
                         .isEqualTo(stored.posted().isEmpty() || statusOn(node, id) != UP);
             });
         }
+    }
+
+    @Test
+    void onlyNodesThatLackTheMethodAreLeftOutOfTheMajority() {
+        startDrained(3, Duration.ofDays(7));
+        List.of("n1", "n2").forEach(node -> cluster.newMethodFaults.put(node, new RegistryFault("internal error")));
+        assertThat(finished(at("n0").setStatus(ID, UP, "", cluster.deadline()))).isCompletedExceptionally();
+        assertThat(statusOn(cluster.node("n0"), ID)).isEqualTo(DRAINING);
+
+        cluster.newMethodFaults.replaceAll((node, fault) -> RegistryFault.unknownMethod("unknown method", fault));
+        finished(at("n0").setStatus(ID, UP, "", cluster.deadline())).join();
+        assertThat(statusOn(cluster.node("n1"), ID)).isEqualTo(UP);
     }
 
     @Test

@@ -3,6 +3,7 @@ package io.tagbahn.server.cluster;
 
 import io.tagbahn.concurrent.Scheduler;
 import io.tagbahn.model.Instance;
+import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.Locality;
 import io.tagbahn.model.MemberState;
 import io.tagbahn.model.RegistryFault;
@@ -26,6 +27,7 @@ import io.tagbahn.server.inference.LocalMatcher;
 import io.tagbahn.server.node.NodeConfig;
 import io.tagbahn.server.ontology.OntologyFiles;
 import io.tagbahn.server.ontology.cluster.OntologyReplicator;
+import io.tagbahn.server.protocol.PersistentCopy;
 import io.tagbahn.server.ring.RingMember;
 import io.tagbahn.server.sim.SimProcess;
 import io.tagbahn.server.sim.SwimCluster;
@@ -113,6 +115,12 @@ public final class SimulatedCluster {
     /** The status overrides on each node's disk. */
     final Map<String, List<OperatorStatus>> disks = new HashMap<>();
 
+    /** The persistent registrations on each node's disk. */
+    final Map<String, Map<InstanceId, PersistentCopy>> logs = new HashMap<>();
+
+    /** The error with which a node answers the methods that the last release lacks. */
+    final Map<String, RegistryFault> newMethodFaults = new HashMap<>();
+
     final Set<String> fullDisks = new HashSet<>();
 
     private final int replicas;
@@ -184,6 +192,13 @@ public final class SimulatedCluster {
                     ticker);
             ChangeLogs changeLogs = new ChangeLogs(1, Retention.of(1_000, 1 << 20, 1 << 20), ticker);
             replica.onEntries(EntryListener.both(meaning.indexer(), changeLogs));
+            Map<InstanceId, PersistentCopy> log = logs.computeIfAbsent(id, node -> new LinkedHashMap<>());
+            replica.restorePersistent(
+                    log.values(),
+                    new SimulatedLog(
+                            log,
+                            write -> later(Duration.ofNanos(random.nextLong(10 * MILLI)), write),
+                            () -> fullDisks.contains(id)));
             meaning.start();
             ClusterConfig config = new ClusterConfig(
                     "simulated",

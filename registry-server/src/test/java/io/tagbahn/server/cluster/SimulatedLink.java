@@ -9,6 +9,7 @@ import io.tagbahn.model.RegistryFault;
 import io.tagbahn.model.Unreachable;
 import io.tagbahn.server.changes.ChangeLogs;
 import io.tagbahn.server.cluster.SimulatedCluster.SimulatedNode;
+import io.tagbahn.server.cluster.replica.PersistentReplica;
 import io.tagbahn.server.cluster.replica.RemoteReplica;
 import io.tagbahn.server.cluster.replica.Replica;
 import io.tagbahn.server.cluster.replica.StallDetector;
@@ -60,6 +61,14 @@ final class SimulatedLink implements RemoteReplica {
 
     private <T> CompletionStage<T> call(long deadlineNanos, Function<Replica, CompletionStage<T>> question) {
         return callNode(deadlineNanos, node -> question.apply(node.cluster.self()));
+    }
+
+    /** Calls a method that the last release lacks. */
+    <T> CompletionStage<T> callNewMethod(long deadlineNanos, Function<Replica, CompletionStage<T>> question) {
+        return call(deadlineNanos, node -> {
+            RegistryFault fault = cluster.newMethodFaults.get(to);
+            return fault == null ? question.apply(node) : CompletableFuture.failedFuture(fault);
+        });
     }
 
     <T> CompletionStage<T> callNode(long deadlineNanos, Function<SimulatedNode, CompletionStage<T>> question) {
@@ -239,24 +248,29 @@ final class SimulatedLink implements RemoteReplica {
 
     @Override
     public CompletionStage<StatusOverride> override(InstanceId id, long deadlineNanos) {
-        return call(deadlineNanos, node -> node.override(id, deadlineNanos));
+        return callNewMethod(deadlineNanos, node -> node.override(id, deadlineNanos));
     }
 
     @Override
     public CompletionStage<Boolean> storeOverride(InstanceId id, StatusOverride override, long deadlineNanos) {
-        return call(deadlineNanos, node -> node.storeOverride(id, override, deadlineNanos));
+        return callNewMethod(deadlineNanos, node -> node.storeOverride(id, override, deadlineNanos));
     }
 
     @Override
     public CompletionStage<OverridePage> overrides(
             OptionalLong digest, Optional<InstanceId> after, long deadlineNanos) {
-        return call(deadlineNanos, node -> node.overrides(digest, after, deadlineNanos));
+        return callNewMethod(deadlineNanos, node -> node.overrides(digest, after, deadlineNanos));
     }
 
     @Override
     public CompletionStage<LoggedChanges> changes(
             ChangeLogs.Log log, Optional<LogPosition> since, int limit, Duration wait, long deadlineNanos) {
         return call(deadlineNanos, node -> node.changes(log, since, limit, wait, deadlineNanos));
+    }
+
+    @Override
+    public PersistentReplica persistent() {
+        return new SimulatedPersistentLink(this);
     }
 
     @Override

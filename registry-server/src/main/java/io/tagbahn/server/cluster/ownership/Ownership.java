@@ -318,9 +318,12 @@ public final class Ownership {
                         } else {
                             store.own(view::ownsForWrites, true);
                         }
+                        store.persistent()
+                                .homeOf(instance -> view.homes(instance).contains(self));
                         return null;
                     })
                     .thenCompose(done -> local.walk(deadlineNanos, (store, bucket, now) -> {
+                        store.persistent().project(bucket, now);
                         for (InstanceSnapshot stored : store.snapshots(bucket, Optional.empty(), now)) {
                             store.releasePosted(stored.id(), now);
                         }

@@ -39,6 +39,8 @@ import org.slf4j.LoggerFactory;
  * so it misses nothing during the copy. A write that began earlier has either reached the source by then, or is sent to
  * the owners on the new ring before it completes (see {@code WriteFanOut}).
  *
+ * <p>Meanwhile it pulls the persistent registrations of all nodes. Even a node that is still joining has them on disk.
+ *
  * <p>Last, it asks the homes about every local copy that the transfer has not confirmed. If this node may have missed
  * deletions, it drops those that a quorum of their homes does not know.
  *
@@ -77,16 +79,21 @@ public final class StateTransfer {
     private final Membership membership;
     private final LocalStore local;
     private final Replicas peers;
+    private final Function<Replica, CompletionStage<Void>> pullPersistent;
     private final Scheduler timer;
     private final LongSupplier ticker;
     private final RandomGenerator random;
 
-    /** @param random jitters retries */
+    /**
+     * @param pullPersistent merges another node's persistent registrations into this node's
+     * @param random jitters retries
+     */
     public StateTransfer(
             Supplier<ClusterView> latestView,
             Membership membership,
             LocalStore local,
             Replicas peers,
+            Function<Replica, CompletionStage<Void>> pullPersistent,
             Scheduler timer,
             LongSupplier ticker,
             RandomGenerator random) {
@@ -94,6 +101,7 @@ public final class StateTransfer {
         this.membership = membership;
         this.local = local;
         this.peers = peers;
+        this.pullPersistent = pullPersistent;
         this.timer = timer;
         this.ticker = ticker;
         this.random = random;
@@ -115,8 +123,16 @@ public final class StateTransfer {
                         others, (other, agreed) -> run.awaitSameRings(other, RETRY_MIN, ticker.getAsLong(), agreed)))
                 .thenCompose(done -> {
                     listener.accept(new OwnershipEvent.RingsAgreed(order.id()));
-                    return run.copyAndVerify(
-                            others.stream().filter(run.sources::contains).toList());
+                    return run.copyAndVerify(others.stream()
+                                    .filter(run.sources::contains)
+                                    .toList())
+                            .thenCombine(
+                                    forEach(
+                                            others.stream()
+                                                    .filter(run.responsive::contains)
+                                                    .toList(),
+                                            run::pull),
+                                    (copied, pulled) -> null);
                 })
                 .thenCompose(done -> order.sweep() ? run.sweep() : CompletableFuture.completedFuture(null))
                 .whenComplete((done, error) -> {
@@ -157,6 +173,9 @@ public final class StateTransfer {
     final class Run {
         private final ClusterView view;
         private final UnconfirmedCopies unconfirmed;
+        /** The nodes that responded and see the same rings. */
+        private final Set<String> responsive = ConcurrentHashMap.newKeySet();
+
         /** The nodes that have data to copy. */
         private final Set<String> sources = ConcurrentHashMap.newKeySet();
         /** The sources whose own data may be incomplete for the ring. */
@@ -190,6 +209,7 @@ public final class StateTransfer {
                     .ifPresent(peer -> peer.hello(deadlineNanos()).whenComplete((node, error) -> {
                         long nowNanos = ticker.getAsLong();
                         if (error == null && hasSameRings(node)) {
+                            responsive.add(other);
                             // Gossip may lag behind the other node's stage, so trust its own report too.
                             if (node.bootstrapped() || !view.isJoining(other)) {
                                 sources.add(other);
@@ -218,6 +238,11 @@ public final class StateTransfer {
                     .thenCompose(done -> retried(() -> unconfirmed.byHome(walkDeadlineNanos())))
                     .thenCompose(byHome -> forEach(
                             from, (home, verified) -> verify(home, byHome.getOrDefault(home, List.of()), verified)));
+        }
+
+        private void pull(String source, Runnable pulled) {
+            retried(() -> peer(source).map(pullPersistent).orElseGet(CompletableFuture::new))
+                    .thenRun(pulled);
         }
 
         private void copy(String source, ScanCursor cursor, Runnable copied) {

@@ -8,6 +8,7 @@ import io.tagbahn.model.LeaseRef;
 import io.tagbahn.server.protocol.ApplyOutcome;
 import io.tagbahn.server.protocol.Change;
 import io.tagbahn.server.protocol.OverrideCopy;
+import io.tagbahn.server.protocol.PersistentCopy;
 import io.tagbahn.server.protocol.RegisterCommand;
 import io.tagbahn.server.protocol.StatusOverride;
 import io.tagbahn.server.store.Buckets;
@@ -26,6 +27,7 @@ import io.tagbahn.server.store.StoreLimits;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -63,6 +65,7 @@ public final class LocalStore implements AutoCloseable {
     private final RegistrationStore store;
     private final OverrideSaver saver;
     private final StoreWriter writes;
+    private volatile PersistentStore persistentStore = PersistentStore.NONE;
     private volatile Consumer<Expiry> expiryListener = expiry -> {};
     private volatile Runnable rejectionListener = () -> {};
 
@@ -101,11 +104,22 @@ public final class LocalStore implements AutoCloseable {
         this.expiryLog = new ExpiryLog(now.nanos());
         store.overrides().restore(persisted, now);
         this.saver = new OverrideSaver(store.overrides(), overrides, now);
+        store.persistent().onRejection(() -> rejectionListener.run());
     }
 
     /** Sets the listener for additions and removals of entries. Call before {@link #start}. */
     public void onEntries(EntryListener listener) {
         store.onEntries(listener);
+    }
+
+    /**
+     * Loads the persistent registrations, and writes all later changes of them to a disk. Call after {@link #onEntries} and
+     * before {@link #start}.
+     */
+    public void restorePersistent(Collection<PersistentCopy> persisted, PersistentStore disk) {
+        persisted.forEach(copy -> store.persistent().merge(copy, ticked));
+        store.persistent().onChange(disk::append);
+        persistentStore = disk;
     }
 
     public void start() {
@@ -164,6 +178,16 @@ public final class LocalStore implements AutoCloseable {
             return saver.save(now).handle((done, error) -> error == null);
         };
         return writes.submit(deadlineNanos, write).thenCompose(Function.identity());
+    }
+
+    /** Merges a persistent registration. Returns true once it or a newer one is on disk, and false if the write failed. */
+    public CompletionStage<Boolean> storePersistent(PersistentCopy copy, long deadlineNanos) {
+        int entries = copy.record().map(record -> record.entries().size()).orElse(0);
+        return write(copy.id(), entries, deadlineNanos, (locked, now) -> {
+                    locked.persistent().merge(copy, now);
+                    return persistentStore.sync().handle((done, error) -> error == null);
+                })
+                .thenCompose(Function.identity());
     }
 
     /** Queues work that needs exclusive access to the store. */
@@ -265,6 +289,7 @@ public final class LocalStore implements AutoCloseable {
         expiryLog.add(expiry.ended(), now.nanos());
         ticked = now;
         saver.tick(now);
+        persistentStore.compactIfDue(store.persistent()::all);
         return expiry.more();
     }
 
@@ -295,6 +320,16 @@ public final class LocalStore implements AutoCloseable {
     /** Visits the entries with a prefix in order, starting after a given one, while the visitor returns true. */
     public void visitEntries(String prefix, Optional<String> after, Predicate<String> visitor) {
         store.visitEntries(prefix, after, visitor);
+    }
+
+    /** Returns the record or tombstone of an instance that is or was persistent, without locking. */
+    public Optional<PersistentCopy> findPersistent(InstanceId id) {
+        return store.persistent().find(id);
+    }
+
+    /** Returns the number of persistent registrations in the cluster, as far as this node knows. */
+    public int persistentCount() {
+        return store.persistent().liveCount();
     }
 
     /** Returns the clock from which generations and versions are drawn. */

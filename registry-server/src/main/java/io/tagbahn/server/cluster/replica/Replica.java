@@ -97,6 +97,9 @@ public interface Replica {
     /** Returns a page of the node's status overrides, which is empty if they have the given digest. */
     CompletionStage<OverridePage> overrides(OptionalLong digest, Optional<InstanceId> after, long deadlineNanos);
 
+    /** Returns the node's role of storing persistent registrations. */
+    PersistentReplica persistent();
+
     /**
      * Reads the node's change log from a position. If there are no changes yet, waits for some (a long poll).
      *

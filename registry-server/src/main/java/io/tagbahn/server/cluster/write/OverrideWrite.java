@@ -2,14 +2,11 @@
 package io.tagbahn.server.cluster.write;
 
 import io.tagbahn.concurrent.Futures;
-import io.tagbahn.concurrent.Scheduler;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InstanceStatus;
 import io.tagbahn.model.NotReady;
-import io.tagbahn.server.cluster.replica.LocalStore;
 import io.tagbahn.server.cluster.replica.OlderNodes;
 import io.tagbahn.server.cluster.replica.Replica;
-import io.tagbahn.server.cluster.replica.Replicas;
 import io.tagbahn.server.cluster.view.ClusterView;
 import io.tagbahn.server.protocol.Change;
 import io.tagbahn.server.protocol.StatusOverride;
@@ -23,11 +20,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.LongSupplier;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -43,27 +37,16 @@ import org.slf4j.LoggerFactory;
  */
 final class OverrideWrite {
 
-    /** What all writes share. */
-    record Context(
-            Supplier<ClusterView> view,
-            LocalStore local,
-            Replicas peers,
-            WriteFanOut fanOut,
-            Duration peerTimeout,
-            Scheduler timer,
-            LongSupplier ticker) {}
-
     private static final Duration RETRY_AFTER = Duration.ofSeconds(1);
 
     private static final Logger log = LoggerFactory.getLogger(OverrideWrite.class);
 
-    private final Context context;
+    private final MajorityWrite.Context context;
     private final WriteRequest.StatusChange change;
     private final InstanceId id;
     private final long deadlineNanos;
-    private final CompletableFuture<Void> written = new CompletableFuture<>();
 
-    // The read phase. Guarded by this, like the fields below.
+    // Guarded by this.
     private final Set<String> responsive = new HashSet<>();
     private final Set<String> older = new HashSet<>();
     private StatusOverride newest = StatusOverride.NONE;
@@ -71,20 +54,17 @@ final class OverrideWrite {
     private long removedUpTo;
     private int homesRead;
 
-    // The write phase.
-    private final Set<String> pending = new HashSet<>();
-    private final Set<String> diskFailed = new TreeSet<>();
     private int voters;
-    private int durable;
 
-    private OverrideWrite(Context context, WriteRequest.StatusChange change, long deadlineNanos) {
+    private OverrideWrite(MajorityWrite.Context context, WriteRequest.StatusChange change, long deadlineNanos) {
         this.context = context;
         this.change = change;
         this.id = change.id();
         this.deadlineNanos = deadlineNanos;
     }
 
-    static CompletionStage<Void> execute(Context context, WriteRequest.StatusChange change, long deadlineNanos) {
+    static CompletionStage<Void> execute(
+            MajorityWrite.Context context, WriteRequest.StatusChange change, long deadlineNanos) {
         return new OverrideWrite(context, change, deadlineNanos).execute();
     }
 
@@ -100,11 +80,10 @@ final class OverrideWrite {
     }
 
     private CompletionStage<Void> read(ClusterView view) {
-        long nowNanos = context.ticker().getAsLong();
-        long untilNanos = context.fanOut().untilNanos(nowNanos + (deadlineNanos - nowNanos) / 2);
+        long untilNanos = context.readDeadline(deadlineNanos);
         Collection<String> homes = view.homes(id);
         List<CompletionStage<?>> calls = new ArrayList<>();
-        for (Replica node : replicas(view)) {
+        for (Replica node : context.replicas(view)) {
             if (node.isStalled()) {
                 continue;
             }
@@ -114,12 +93,6 @@ final class OverrideWrite {
             }
         }
         return Futures.all(calls);
-    }
-
-    private List<Replica> replicas(ClusterView view) {
-        return view.reachable().keySet().stream()
-                .flatMap(node -> context.peers().get(node, view).stream())
-                .toList();
     }
 
     private synchronized void onRead(Replica node, StatusOverride override, @Nullable Throwable error) {
@@ -192,7 +165,7 @@ final class OverrideWrite {
     /** Has older nodes change their override of an unregistered instance. Returns true if any of them had one. */
     private CompletionStage<Boolean> askOlder(ClusterView view) {
         CompletionStage<Boolean> known = CompletableFuture.completedFuture(false);
-        for (Replica node : replicas(view)) {
+        for (Replica node : context.replicas(view)) {
             if (older.contains(node.id())) {
                 known = known.thenCombine(
                         node.applyAsPrimary(change, context.fanOut().untilNanos(deadlineNanos))
@@ -204,65 +177,15 @@ final class OverrideWrite {
     }
 
     private synchronized CompletionStage<Void> write(StatusOverride override) {
-        List<Replica> nodes = replicas(context.view().get()).stream()
+        List<Replica> nodes = context.replicas(context.view().get()).stream()
                 .filter(node -> !older.contains(node.id()))
                 .toList();
         voters = Math.max(voters, nodes.size());
-        nodes.forEach(node -> pending.add(node.id()));
-        Scheduler timer = context.timer();
-        // With a majority, wait no longer than a peer timeout for the rest. Anti-entropy reaches them.
-        Scheduler.Scheduled patience = timer.after(context.peerTimeout(), this::stopWaitingForAll);
-        Scheduler.Scheduled deadline = timer.after(
-                Duration.ofNanos(Math.max(0, deadlineNanos - context.ticker().getAsLong())), this::finish);
-        for (Replica node : nodes) {
-            node.storeOverride(id, override, deadlineNanos).whenComplete((saved, error) -> onWrite(node, saved));
-        }
-        return written.whenComplete((done, error) -> {
-            patience.cancel();
-            deadline.cancel();
-            if (error == null) {
-                String reason = change.reason().isEmpty() ? "" : ": " + change.reason();
-                log.info("status of instance {} overridden to {}{}", id, change.status(), reason);
-            }
-        });
-    }
-
-    /** @param saved null if the node did not respond */
-    private synchronized void onWrite(Replica node, @Nullable Boolean saved) {
-        pending.remove(node.id());
-        if (saved != null && saved) {
-            durable++;
-        } else if (saved != null) {
-            diskFailed.add(node.id());
-        }
-        finishIfDecided();
-    }
-
-    private synchronized void stopWaitingForAll() {
-        responsive.clear();
-        finishIfDecided();
-    }
-
-    private void finishIfDecided() {
-        if (pending.isEmpty() || (durable > voters / 2 && pending.stream().noneMatch(responsive::contains))) {
-            finish();
-        }
-    }
-
-    private synchronized void finish() {
-        if (durable > voters / 2) {
-            written.complete(null);
-        } else {
-            written.completeExceptionally(failure());
-        }
-    }
-
-    private NotReady failure() {
-        String outcome = "the status may be in effect, but only " + durable + " of " + voters
-                + " nodes have it on disk, so it may be lost; ";
-        String advice = diskFailed.isEmpty()
-                ? "retry the call"
-                : "check the free space and the logs of " + String.join(", ", diskFailed);
-        return new NotReady(outcome + advice, Optional.of(RETRY_AFTER));
+        return new MajorityWrite("the status", voters, responsive)
+                .execute(context, nodes, node -> node.storeOverride(id, override, deadlineNanos), deadlineNanos)
+                .thenRun(() -> {
+                    String reason = change.reason().isEmpty() ? "" : ": " + change.reason();
+                    log.info("status of instance {} overridden to {}{}", id, change.status(), reason);
+                });
     }
 }

@@ -90,7 +90,9 @@ final class PrimaryWrite {
             return;
         }
         Result before = best;
-        if (before == null || before.response().generation() < next.response().generation()) {
+        if (before == null
+                || before.response().generation() < next.response().generation()
+                || (before.response().generation() == 0 && next.response().persistent())) {
             best = next;
         }
         tryHome(index + 1);

@@ -19,6 +19,7 @@ import io.tagbahn.server.cluster.view.ClusterView;
 import io.tagbahn.server.protocol.ApplyOutcome;
 import io.tagbahn.server.protocol.ApplyResponse;
 import io.tagbahn.server.protocol.Change;
+import io.tagbahn.server.protocol.PersistentCopy;
 import io.tagbahn.server.protocol.RegisterCommand;
 import io.tagbahn.server.protocol.RenewResponse;
 import io.tagbahn.server.protocol.WriteRequest;
@@ -41,6 +42,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 
 /**
@@ -69,7 +71,7 @@ public final class WriteCoordinator {
     private final RegistrationWrite registrations;
     private final TagAdditionBatcher additions;
     private final HeartbeatBatcher heartbeats;
-    private final OverrideWrite.Context overrides;
+    private final MajorityWrite.Context majority;
     private final CopyTransfer transfer;
     private final Duration peerTimeout;
     private final LongSupplier ticker;
@@ -95,7 +97,7 @@ public final class WriteCoordinator {
                         registrations.register(ownership.view(), command, deadlineNanos, RegistrationWrite.Raise.NEVER),
                 ticker);
         this.heartbeats = new HeartbeatBatcher(this::renew, timer, ticker);
-        this.overrides = new OverrideWrite.Context(ownership::view, local, peers, fanOut, peerTimeout, timer, ticker);
+        this.majority = new MajorityWrite.Context(ownership::view, local, peers, fanOut, peerTimeout, timer, ticker);
         this.transfer = transfer;
         this.peerTimeout = peerTimeout;
         this.ticker = ticker;
@@ -107,6 +109,34 @@ public final class WriteCoordinator {
      * above any that a home knows.
      */
     public CompletionStage<WriteResult> register(RegisterCommand command, long deadlineNanos) {
+        InstanceId id = command.instance().id();
+        Optional<PersistentCopy> replaced = local.findPersistent(id).filter(PersistentCopy::isLive);
+        CompletionStage<WriteResult> written = registerLeased(command, deadlineNanos);
+        return replaced.isEmpty() || command.mode() != RegisterMode.REPLACE
+                ? written
+                : written.thenCompose(result -> new PersistentWrite(majority, id, deadlineNanos)
+                        .supersede(replaced.get().generation(), clock.millis())
+                        .thenApply(done -> result));
+    }
+
+    /** Registers an instance without a lease. Completes once a majority of the nodes has it on disk. */
+    public CompletionStage<WriteResult> registerPersistent(RegisterCommand command, long deadlineNanos) {
+        return persistentWrite(command.instance().id(), deadlineNanos, write -> write.register(command));
+    }
+
+    private <T> CompletionStage<T> persistentWrite(
+            InstanceId id, long deadlineNanos, Function<PersistentWrite, CompletionStage<T>> write) {
+        ClusterView view = ownership.view();
+        if (view.voters() > 1 && view.isJoining(view.self())) {
+            return CompletableFuture.failedFuture(joining());
+        }
+        if (view.voters() > 1 && (ownership.isResuming() || ownership.isCutOff())) {
+            return CompletableFuture.failedFuture(Ownership.refusalAfterPause());
+        }
+        return write.apply(new PersistentWrite(majority, id, deadlineNanos));
+    }
+
+    private CompletionStage<WriteResult> registerLeased(RegisterCommand command, long deadlineNanos) {
         ClusterView view = ownership.view();
         if (view.isAlone()) {
             return local.register(command, deadlineNanos)
@@ -131,14 +161,32 @@ public final class WriteCoordinator {
                 RegistrationWrite.Raise.upTo(nowMillis + GENERATION_RAISED_MAX.toMillis()));
     }
 
-    /** Deregisters an instance. Also succeeds if it is not registered. */
+    /**
+     * Deregisters an instance. Also succeeds if it is not registered.
+     *
+     * <p>If this node or a home knows that the instance is or was persistent, its tombstone goes to a majority's disks. That
+     * also holds if it has one already, which may come from a call that failed halfway.
+     */
     public CompletionStage<Void> deregister(LeaseRef lease, long deadlineNanos) {
+        Optional<PersistentCopy> known = local.findPersistent(lease.instanceId());
+        CompletionStage<Boolean> persistent =
+                known.filter(PersistentCopy::isLive).isPresent()
+                        ? CompletableFuture.completedFuture(true)
+                        : deregisterLeased(lease, deadlineNanos);
+        return persistent.thenCompose(onHomes -> onHomes || known.isPresent()
+                ? persistentWrite(lease.instanceId(), deadlineNanos, write -> write.deregister(lease))
+                : CompletableFuture.completedFuture(null));
+    }
+
+    /** Removes an instance from its homes and owners. Returns true if one of them knows it as persistent. */
+    private CompletionStage<Boolean> deregisterLeased(LeaseRef lease, long deadlineNanos) {
         ClusterView view = ownership.view();
         if (lease.generation() == 0 && view.voters() > 1 && ownership.isResuming()) {
             return CompletableFuture.failedFuture(Ownership.refusalAfterPause());
         }
         if (view.isAlone()) {
-            return local.deregister(lease, deadlineNanos).thenAccept(done -> {});
+            return local.deregister(lease, deadlineNanos)
+                    .thenApply(done -> local.findPersistent(lease.instanceId()).isPresent());
         }
         if (view.isJoining(view.self())) {
             return CompletableFuture.failedFuture(joining());
@@ -161,19 +209,20 @@ public final class WriteCoordinator {
         });
     }
 
-    private CompletionStage<Void> deregister(ClusterView view, LeaseRef lease, long deadlineNanos) {
+    private CompletionStage<Boolean> deregister(ClusterView view, LeaseRef lease, long deadlineNanos) {
         return applyAsPrimary(view, new WriteRequest.Deregistration(lease), deadlineNanos)
                 .thenCompose(applied -> {
                     long generation = applied.response().generation();
                     if (generation == 0) {
-                        return CompletableFuture.completedFuture(null);
+                        return CompletableFuture.completedFuture(
+                                applied.response().persistent());
                     }
                     return replicateRemoval(
                             view, applied, new Change.Removal(lease.instanceId(), generation, false), deadlineNanos);
                 });
     }
 
-    private CompletionStage<Void> replicateRemoval(
+    private CompletionStage<Boolean> replicateRemoval(
             ClusterView view, PrimaryWrite.Result applied, Change.Removal removal, long deadlineNanos) {
         Map<String, Change> sent = removals(view, removal, applied.response().removed());
         Map<String, Change> others = new LinkedHashMap<>(sent);
@@ -186,7 +235,11 @@ public final class WriteCoordinator {
                             removed.addAll(response.outcomes().get(0).removed()));
             boolean more = removed.size() > applied.response().removed().size();
             return fanOut.follow(view, more, seen -> removals(seen, removal, removed), sent, deadlineNanos)
-                    .thenCompose(done -> checkQuorum(view, removal, responses));
+                    .thenCompose(done -> checkQuorum(view, removal, responses))
+                    .thenApply(done -> applied.response().persistent()
+                            || responses.values().stream()
+                                    .anyMatch(response ->
+                                            response.outcomes().get(0).persistent()));
         });
     }
 
@@ -233,7 +286,7 @@ public final class WriteCoordinator {
         if (ownership.isResuming()) {
             return CompletableFuture.failedFuture(Ownership.refusalAfterPause());
         }
-        return OverrideWrite.execute(overrides, new WriteRequest.StatusChange(id, status, reason), deadlineNanos);
+        return OverrideWrite.execute(majority, new WriteRequest.StatusChange(id, status, reason), deadlineNanos);
     }
 
     private static NotReady joining() {

@@ -11,6 +11,7 @@ import io.tagbahn.model.RegistryFault;
 import io.tagbahn.model.Unreachable;
 import io.tagbahn.rpc.RpcClient;
 import io.tagbahn.server.changes.ChangeLogs;
+import io.tagbahn.server.cluster.replica.PersistentReplica;
 import io.tagbahn.server.cluster.replica.RemoteReplica;
 import io.tagbahn.server.cluster.replica.StallDetector;
 import io.tagbahn.server.protocol.ApplyResponse;
@@ -335,6 +336,11 @@ public final class PeerClient implements RemoteReplica {
                 },
                 Peer.changes_result::new,
                 result -> WireLog.fromWire(result.getSuccess()));
+    }
+
+    @Override
+    public PersistentReplica persistent() {
+        return new PersistentClient(this);
     }
 
     /** Returns the node's other roles, on the same connection. */

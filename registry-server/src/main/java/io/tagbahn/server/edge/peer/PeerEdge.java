@@ -63,6 +63,7 @@ public final class PeerEdge {
         edge.addReads();
         edge.addRepair();
         edge.addOverrides();
+        edge.addPersistent();
         edge.addSemantics();
         edge.addTokensAndQuotas();
         edge.addChecks();
@@ -309,6 +310,47 @@ public final class PeerEdge {
                                 Optional.ofNullable(arguments.getAfter()).map(InstanceId::new),
                                 deadline)
                         .thenApply(WireOverride::toWire));
+    }
+
+    private void addPersistent() {
+        method(
+                "generations",
+                Peer.generations_args::new,
+                Peer.generations_args::getCaller,
+                Peer.generations_result::new,
+                Peer.generations_result::setSuccess,
+                (local, arguments, deadline) -> local.replica()
+                        .persistent()
+                        .generations(new InstanceId(arguments.getInstanceId()), deadline)
+                        .thenApply(WirePersistent::toWire));
+        method(
+                "storePersistent",
+                Peer.storePersistent_args::new,
+                Peer.storePersistent_args::getCaller,
+                Peer.storePersistent_result::new,
+                (result, saved) -> result.setSuccess(saved),
+                (local, arguments, deadline) ->
+                        local.replica().persistent().store(WirePersistent.fromWire(arguments.getCopy()), deadline));
+        method(
+                "persistentDigests",
+                Peer.persistentDigests_args::new,
+                Peer.persistentDigests_args::getCaller,
+                Peer.persistentDigests_result::new,
+                Peer.persistentDigests_result::setSuccess,
+                (local, arguments, deadline) -> local.replica().persistent().digests(arguments.getDigest(), deadline));
+        method(
+                "persistentPage",
+                Peer.persistentPage_args::new,
+                Peer.persistentPage_args::getCaller,
+                Peer.persistentPage_result::new,
+                Peer.persistentPage_result::setSuccess,
+                (local, arguments, deadline) -> local.replica()
+                        .persistent()
+                        .page(
+                                arguments.getBuckets(),
+                                Optional.ofNullable(arguments.getAfter()).map(InstanceId::new),
+                                deadline)
+                        .thenApply(WirePersistent::toWire));
     }
 
     private void addSemantics() {

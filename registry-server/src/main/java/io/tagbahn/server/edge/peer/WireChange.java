@@ -107,7 +107,7 @@ public final class WireChange {
                 verdict(wire.getVerdict()));
     }
 
-    private static long positive(String field, long value) {
+    static long positive(String field, long value) {
         if (value < 1) {
             throw new InvalidArgument(field, "must be at least 1, got " + value);
         }

@@ -111,6 +111,9 @@ public final class WirePeer {
         io.tagbahn.thrift.peer.Decided wire = new io.tagbahn.thrift.peer.Decided(
                 toWire(response.node()), response.generation(), response.known(), response.removed());
         response.record().ifPresent(record -> wire.setRecord(WireChange.record(record)));
+        if (response.persistent()) {
+            wire.setPersistent(true);
+        }
         return wire;
     }
 
@@ -124,7 +127,8 @@ public final class WirePeer {
                 wire.getGeneration(),
                 wire.isKnown(),
                 wire.isSetRecord() ? Optional.of(WireChange.record(wire.getRecord())) : Optional.empty(),
-                wire.getRemoved());
+                wire.getRemoved(),
+                wire.isPersistent());
     }
 
     // ------------------------------------------------------------ changes and leases
@@ -143,6 +147,9 @@ public final class WirePeer {
             if (!outcome.removed().isEmpty()) {
                 written.setRemoved(outcome.removed());
             }
+            if (outcome.persistent()) {
+                written.setPersistent(true);
+            }
             outcomes.add(written);
         }
         return new io.tagbahn.thrift.peer.Applied(toWire(applied.node()), outcomes);
@@ -158,7 +165,8 @@ public final class WirePeer {
                 case REFUSED -> ApplyOutcome.Kind.REFUSED;
             };
             List<String> removed = outcome.getRemoved();
-            outcomes.add(new ApplyOutcome(kind, outcome.getGeneration(), removed == null ? List.of() : removed));
+            outcomes.add(new ApplyOutcome(
+                    kind, outcome.getGeneration(), removed == null ? List.of() : removed, outcome.isPersistent()));
         }
         return new ApplyResponse(fromWire(wire.getNode()), outcomes);
     }

@@ -34,7 +34,8 @@ public final class DiskWriter implements AutoCloseable {
         TOKENS,
         OVERRIDES,
         AUDIT,
-        MEMBERS
+        MEMBERS,
+        REGISTRATIONS
     }
 
     /** Writes a file. May run more than once. */

@@ -1,0 +1,143 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.server.cluster.write;
+
+import io.tagbahn.concurrent.Scheduler;
+import io.tagbahn.model.NotReady;
+import io.tagbahn.server.cluster.replica.LocalStore;
+import io.tagbahn.server.cluster.replica.Replica;
+import io.tagbahn.server.cluster.replica.Replicas;
+import io.tagbahn.server.cluster.view.ClusterView;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sends a write to all nodes, and succeeds once a majority has it on disk.
+ *
+ * <p>It also waits for the other responsive nodes, so that their lookups show the write, but no longer than a peer
+ * timeout. Anti-entropy reaches the rest.
+ */
+final class MajorityWrite {
+
+    /** What all writes to a majority share. */
+    record Context(
+            Supplier<ClusterView> view,
+            LocalStore local,
+            Replicas peers,
+            WriteFanOut fanOut,
+            Duration peerTimeout,
+            Scheduler timer,
+            LongSupplier ticker) {
+
+        /** Returns all reachable nodes, including this one. */
+        List<Replica> replicas(ClusterView of) {
+            return of.reachable().keySet().stream()
+                    .flatMap(node -> peers.get(node, of).stream())
+                    .toList();
+        }
+
+        /** Returns the deadline for the read that precedes a write. */
+        long readDeadline(long deadlineNanos) {
+            long nowNanos = ticker.getAsLong();
+            return fanOut.untilNanos(nowNanos + (deadlineNanos - nowNanos) / 2);
+        }
+    }
+
+    static final Duration RETRY_AFTER = Duration.ofSeconds(1);
+
+    private final String subject;
+    private final int voters;
+    private final CompletableFuture<Integer> written = new CompletableFuture<>();
+
+    // Guarded by this.
+    private final Set<String> awaited;
+    private final Set<String> pending = new HashSet<>();
+    private final Set<String> diskFailed = new TreeSet<>();
+    private int durable;
+
+    /**
+     * @param subject what is written, for error messages
+     * @param voters the number of nodes of which a majority is needed
+     * @param responsive the nodes to wait for even if a majority has responded
+     */
+    MajorityWrite(String subject, int voters, Collection<String> responsive) {
+        this.subject = subject;
+        this.voters = voters;
+        this.awaited = new HashSet<>(responsive);
+    }
+
+    /**
+     * @param store completes with true if the node has the write on disk
+     * @return the number of nodes that have it on disk
+     */
+    CompletionStage<Integer> execute(
+            Context context,
+            List<Replica> nodes,
+            Function<Replica, CompletionStage<Boolean>> store,
+            long deadlineNanos) {
+        synchronized (this) {
+            nodes.forEach(node -> pending.add(node.id()));
+        }
+        Scheduler timer = context.timer();
+        Scheduler.Scheduled patience = timer.after(context.peerTimeout(), () -> update(awaited::clear));
+        Scheduler.Scheduled deadline = timer.after(
+                Duration.ofNanos(Math.max(0, deadlineNanos - context.ticker().getAsLong())),
+                () -> update(pending::clear));
+        for (Replica node : nodes) {
+            store.apply(node).whenComplete((saved, error) -> update(() -> count(node, saved)));
+        }
+        return written.whenComplete((done, error) -> {
+            patience.cancel();
+            deadline.cancel();
+        });
+    }
+
+    /** @param saved null if the node did not respond */
+    private void count(Replica node, @Nullable Boolean saved) {
+        pending.remove(node.id());
+        if (saved != null && saved) {
+            durable++;
+        } else if (saved != null) {
+            diskFailed.add(node.id());
+        }
+    }
+
+    /** Changes the state, and completes the write if that decides it. Continuations run outside the lock. */
+    private void update(Runnable change) {
+        int copies;
+        NotReady failure;
+        synchronized (this) {
+            change.run();
+            boolean majority = durable > voters / 2;
+            if (!pending.isEmpty() && (!majority || pending.stream().anyMatch(awaited::contains))) {
+                return;
+            }
+            copies = durable;
+            failure = majority ? null : failure();
+        }
+        if (failure == null) {
+            written.complete(copies);
+        } else {
+            written.completeExceptionally(failure);
+        }
+    }
+
+    private NotReady failure() {
+        String outcome = subject + " may be in effect, but only " + durable + " of " + voters
+                + " nodes have it on disk, so it may be lost; ";
+        String advice = diskFailed.isEmpty()
+                ? "retry the call"
+                : "check the free space and the logs of " + String.join(", ", diskFailed);
+        return new NotReady(outcome + advice, Optional.of(RETRY_AFTER));
+    }
+}

@@ -1,0 +1,235 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.server.cluster.write;
+
+import io.tagbahn.concurrent.Futures;
+import io.tagbahn.model.Instance;
+import io.tagbahn.model.InstanceId;
+import io.tagbahn.model.LeaseRef;
+import io.tagbahn.model.NotReady;
+import io.tagbahn.model.StaleGeneration;
+import io.tagbahn.server.cluster.replica.OlderNodes;
+import io.tagbahn.server.cluster.replica.Replica;
+import io.tagbahn.server.cluster.view.ClusterView;
+import io.tagbahn.server.protocol.Change;
+import io.tagbahn.server.protocol.CopyPage;
+import io.tagbahn.server.protocol.HealthVerdict;
+import io.tagbahn.server.protocol.KnownGenerations;
+import io.tagbahn.server.protocol.PersistentCopy;
+import io.tagbahn.server.protocol.RegisterCommand;
+import io.tagbahn.server.store.InitialVerdicts;
+import io.tagbahn.server.store.PersistentRegistrations;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Registers or deregisters one persistent instance with a quorum read and a quorum write, like {@link OverrideWrite}.
+ *
+ * <p>The read finds the newest generation on a majority of the nodes. The write sends the record or a tombstone to all
+ * nodes, each of which applies its own share to its store.
+ *
+ * <p>Nodes of earlier releases never count towards the majority. While one responds, registrations are refused, because
+ * it would treat them as leases.
+ */
+final class PersistentWrite {
+
+    /** Generations above this are taken to be times in milliseconds; it is one in 2004. Lower ones are counters. */
+    private static final long TIMESTAMP_MIN = 1L << 40;
+
+    private final MajorityWrite.Context context;
+    private final ClusterView view;
+    private final InstanceId id;
+    private final long deadlineNanos;
+
+    // The result of the read. Guarded by this.
+    private final Set<String> responsive = new HashSet<>();
+    private final Set<String> older = new TreeSet<>();
+    private Change.@Nullable RecordCopy replaced;
+    private KnownGenerations known = KnownGenerations.NONE;
+
+    PersistentWrite(MajorityWrite.Context context, InstanceId id, long deadlineNanos) {
+        this.context = context;
+        this.view = context.view().get();
+        this.id = id;
+        this.deadlineNanos = deadlineNanos;
+    }
+
+    CompletionStage<WriteResult> register(RegisterCommand command) {
+        // Read the clock first, so that this write does not become newer if the process is paused halfway.
+        return context.local()
+                .write(id, command.tags().size(), deadlineNanos, (store, now) -> {
+                    store.persistent().checkRegistration(command, now);
+                    return store.clock().millis(now);
+                })
+                .thenCompose(millis -> readGenerations()
+                        .thenCompose(done -> readReplaced())
+                        .thenApply(done -> record(command, millis)))
+                .thenCompose(record -> write("the registration", PersistentCopy.of(record))
+                        .thenApply(copies -> new WriteResult(
+                                record.generation(), Duration.ZERO, copies, Math.max(copies, view.voters()))));
+    }
+
+    CompletionStage<Void> deregister(LeaseRef lease) {
+        return context.local()
+                .write(id, 0, deadlineNanos, (store, now) -> {
+                    store.persistent().checkDeregistration(lease, now);
+                    return store.clock().millis(now);
+                })
+                .thenCompose(millis -> readGenerations()
+                        .thenCompose(done -> writeTombstone(removedGeneration(lease, millis), millis)));
+    }
+
+    /** Makes it durable that a leased registration has replaced this generation. */
+    CompletionStage<Void> supersede(long generation, long epochMillis) {
+        synchronized (this) {
+            context.replicas(view).stream()
+                    .filter(node -> !node.isStalled())
+                    .forEach(node -> responsive.add(node.id()));
+        }
+        return writeTombstone(generation, epochMillis);
+    }
+
+    private CompletionStage<Void> readGenerations() {
+        long untilNanos = context.readDeadline(deadlineNanos);
+        return Futures.all(context.replicas(view).stream()
+                .filter(node -> !node.isStalled())
+                .map(node -> node.persistent()
+                        .generations(id, untilNanos)
+                        .whenComplete((generations, error) -> onRead(node, generations, error)))
+                .toList());
+    }
+
+    private synchronized void onRead(Replica node, KnownGenerations generations, @Nullable Throwable error) {
+        if (error == null) {
+            responsive.add(node.id());
+            known = known.union(generations);
+        } else if (OlderNodes.lacksMethod(error)) {
+            older.add(node.id());
+        }
+    }
+
+    /** Reads the record that is being replaced from its homes, because its health verdict carries over. */
+    private CompletionStage<Void> readReplaced() {
+        Collection<String> homes = isRegistered() ? view.homes(id) : List.of();
+        long untilNanos = context.readDeadline(deadlineNanos);
+        return Futures.all(homes.stream()
+                .flatMap(home -> context.peers().get(home, view).stream())
+                .filter(home -> !home.isStalled())
+                .map(home -> home.copiesOf(home.id(), List.of(id), untilNanos).thenAccept(this::onHome))
+                .toList());
+    }
+
+    private synchronized boolean isRegistered() {
+        return known.registered() > known.removed();
+    }
+
+    private synchronized void onHome(CopyPage page) {
+        for (Change change : page.changes()) {
+            if (change instanceof Change.RecordCopy record
+                    && record.generation() > known.removed()
+                    && isNewer(record)) {
+                replaced = record;
+            }
+        }
+    }
+
+    private boolean isNewer(Change.RecordCopy record) {
+        return replaced == null
+                || record.generation() > replaced.generation()
+                || (record.generation() == replaced.generation()
+                        && record.verdict().supersedes(replaced.verdict()));
+    }
+
+    private synchronized Change.RecordCopy record(RegisterCommand command, long millis) {
+        if (!older.isEmpty()) {
+            throw new NotReady(
+                    "persistent registrations need all nodes to be upgraded; an earlier release runs on "
+                            + String.join(", ", older),
+                    Optional.empty());
+        }
+        checkMajority();
+        long generation = command.generation().orElse(Math.max(millis, known.newest() + 1));
+        if (generation <= known.newest()) {
+            throw new StaleGeneration(
+                    "instance " + id + " is already at generation " + known.newest() + ", got " + generation,
+                    known.newest());
+        }
+        Instance instance = command.instance();
+        HealthVerdict previous = replaced == null ? HealthVerdict.NONE : replaced.verdict();
+        HealthVerdict verdict = InitialVerdicts.registered(
+                instance,
+                replaced == null ? null : replaced.instance(),
+                previous,
+                () -> Math.max(millis, previous.version() + 1));
+        return PersistentRegistrations.record(instance, command.entries(), generation)
+                .withVerdict(verdict);
+    }
+
+    private synchronized long removedGeneration(LeaseRef lease, long millis) {
+        checkMajority();
+        if (lease.generation() == 0) {
+            // Also remove the earlier writes that only absent nodes have, unless that would overtake a caller's
+            // counter.
+            return known.newest() < TIMESTAMP_MIN ? known.newest() : Math.max(known.newest(), millis);
+        }
+        if (known.registered() > Math.max(lease.generation(), known.removed())) {
+            throw new StaleGeneration(
+                    "instance " + id + " is registered with generation " + known.registered() + ", got "
+                            + lease.generation(),
+                    known.registered());
+        }
+        return Math.max(lease.generation(), known.removed());
+    }
+
+    private void checkMajority() {
+        if (context.ticker().getAsLong() - deadlineNanos >= 0) {
+            throw new NotReady("the deadline has passed; retry the call", Optional.of(MajorityWrite.RETRY_AFTER));
+        }
+        if (responsive.size() <= view.voters() / 2) {
+            throw new NotReady(
+                    "only " + responsive.size() + " of " + view.voters()
+                            + " nodes responded, and a change of a persistent registration needs a majority",
+                    Optional.of(MajorityWrite.RETRY_AFTER));
+        }
+    }
+
+    private CompletionStage<Void> writeTombstone(long generation, long epochMillis) {
+        if (generation == 0) {
+            return CompletableFuture.completedFuture(null);
+        }
+        return write(
+                        "the removal of the persistent registration",
+                        PersistentCopy.tombstone(id, generation, PersistentRegistrations.day(epochMillis)))
+                .thenAccept(copies -> {});
+    }
+
+    private CompletionStage<Integer> write(String subject, PersistentCopy copy) {
+        ClusterView sentIn = context.view().get();
+        MajorityWrite write;
+        synchronized (this) {
+            write = new MajorityWrite(subject, Math.max(view.voters(), sentIn.voters()), responsive);
+        }
+        return write.execute(
+                        context,
+                        context.replicas(sentIn),
+                        node -> node.persistent().store(copy, deadlineNanos),
+                        deadlineNanos)
+                .thenCompose(copies -> sendToNewNodes(sentIn, copy).thenApply(done -> copies));
+    }
+
+    /** A node that has appeared meanwhile may have finished its state transfer before the write reached its sources. */
+    private CompletionStage<Void> sendToNewNodes(ClusterView sentIn, PersistentCopy copy) {
+        long untilNanos = context.fanOut().untilNanos(deadlineNanos);
+        return Futures.all(context.replicas(context.view().get()).stream()
+                .filter(node -> !sentIn.reachable().containsKey(node.id()))
+                .map(node -> node.persistent().store(copy, untilNanos))
+                .toList());
+    }
+}

@@ -1,0 +1,72 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.server.edge.peer;
+
+import io.tagbahn.model.InstanceId;
+import io.tagbahn.model.InvalidArgument;
+import io.tagbahn.server.cluster.replica.PersistentReplica;
+import io.tagbahn.server.protocol.KnownGenerations;
+import io.tagbahn.server.protocol.PersistentCopy;
+import io.tagbahn.server.protocol.PersistentPage;
+import io.tagbahn.server.store.Buckets;
+import io.tagbahn.thrift.peer.Peer;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+
+/** Another node's persistent registrations. Calls share the connection of its {@link PeerClient}. */
+final class PersistentClient implements PersistentReplica {
+
+    private final PeerClient client;
+
+    PersistentClient(PeerClient client) {
+        this.client = client;
+    }
+
+    @Override
+    public CompletionStage<KnownGenerations> generations(InstanceId id, long deadlineNanos) {
+        return client.call(
+                "generations",
+                deadlineNanos,
+                from -> new Peer.generations_args(from, id.value()),
+                Peer.generations_result::new,
+                result -> WirePersistent.fromWire(result.getSuccess()));
+    }
+
+    @Override
+    public CompletionStage<Boolean> store(PersistentCopy copy, long deadlineNanos) {
+        return client.call(
+                "storePersistent",
+                deadlineNanos,
+                from -> new Peer.storePersistent_args(from, WirePersistent.toWire(copy)),
+                Peer.storePersistent_result::new,
+                Peer.storePersistent_result::isSuccess);
+    }
+
+    @Override
+    public CompletionStage<List<Long>> digests(long digest, long deadlineNanos) {
+        return client.call(
+                "persistentDigests",
+                deadlineNanos,
+                from -> new Peer.persistentDigests_args(from, digest),
+                Peer.persistentDigests_result::new,
+                result -> {
+                    if (result.getSuccessSize() != 0 && result.getSuccessSize() != Buckets.COUNT) {
+                        throw new InvalidArgument(
+                                "digests",
+                                "must have 0 or " + Buckets.COUNT + " elements, got " + result.getSuccessSize());
+                    }
+                    return result.isSetSuccess() ? result.getSuccess() : List.of();
+                });
+    }
+
+    @Override
+    public CompletionStage<PersistentPage> page(List<Integer> buckets, Optional<InstanceId> after, long deadlineNanos) {
+        return client.call(
+                "persistentPage",
+                deadlineNanos,
+                from -> new Peer.persistentPage_args(
+                        from, buckets, after.map(InstanceId::value).orElse(null)),
+                Peer.persistentPage_result::new,
+                result -> WirePersistent.fromWire(result.getSuccess()));
+    }
+}

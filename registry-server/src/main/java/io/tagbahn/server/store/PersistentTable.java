@@ -1,0 +1,92 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.server.store;
+
+import io.tagbahn.model.InstanceId;
+import io.tagbahn.server.protocol.PersistentCopy;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The persistent registrations and tombstones of the whole cluster, with a digest per bucket. Confined to the store's
+ * writer, except for {@link #get}.
+ */
+final class PersistentTable {
+
+    private final List<NavigableMap<InstanceId, PersistentCopy>> buckets = new ArrayList<>(Buckets.COUNT);
+    private final long[] digests = new long[Buckets.COUNT];
+    private long digest;
+    private volatile int liveCount;
+    private volatile int size;
+
+    PersistentTable() {
+        for (int i = 0; i < Buckets.COUNT; i++) {
+            buckets.add(new ConcurrentSkipListMap<>());
+        }
+    }
+
+    @Nullable
+    PersistentCopy get(InstanceId id) {
+        return size == 0 ? null : bucket(Buckets.of(id)).get(id);
+    }
+
+    /** Returns the generation of the instance's record or tombstone, or 0 if it has neither. */
+    long generation(InstanceId id) {
+        PersistentCopy copy = get(id);
+        return copy == null ? 0 : copy.generation();
+    }
+
+    /** Returns true if this generation is the instance's current persistent registration. */
+    boolean isLive(InstanceId id, long generation) {
+        PersistentCopy copy = get(id);
+        return copy != null && copy.isLive() && copy.generation() == generation;
+    }
+
+    /** Returns a bucket's copies, which the caller must not modify. */
+    NavigableMap<InstanceId, PersistentCopy> bucket(int bucket) {
+        return buckets.get(bucket);
+    }
+
+    void put(PersistentCopy copy) {
+        count(copy, 1);
+        PersistentCopy replaced = bucket(Buckets.of(copy.id())).put(copy.id(), copy);
+        if (replaced != null) {
+            count(replaced, -1);
+        }
+    }
+
+    void remove(PersistentCopy copy) {
+        bucket(Buckets.of(copy.id())).remove(copy.id());
+        count(copy, -1);
+    }
+
+    @SuppressWarnings("NonAtomicVolatileUpdate") // one writer
+    private void count(PersistentCopy copy, int sign) {
+        long hash = ContentHash.mixed(ContentHash.of(copy.id().value()), copy.generation());
+        hash = ContentHash.mixed(
+                hash, copy.isLive() ? copy.record().orElseThrow().origin() : copy.deletedDay());
+        digests[Buckets.of(copy.id())] += sign * hash;
+        digest += sign * hash;
+        size += sign;
+        liveCount += copy.isLive() ? sign : 0;
+    }
+
+    long digest() {
+        return digest;
+    }
+
+    long digest(int bucket) {
+        return digests[bucket];
+    }
+
+    int liveCount() {
+        return liveCount;
+    }
+
+    /** Returns the number of records and tombstones. */
+    int size() {
+        return size;
+    }
+}

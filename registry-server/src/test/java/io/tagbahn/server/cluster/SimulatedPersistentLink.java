@@ -1,0 +1,40 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.server.cluster;
+
+import io.tagbahn.model.InstanceId;
+import io.tagbahn.server.cluster.replica.PersistentReplica;
+import io.tagbahn.server.protocol.KnownGenerations;
+import io.tagbahn.server.protocol.PersistentCopy;
+import io.tagbahn.server.protocol.PersistentPage;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+
+/** A simulated node's persistent registrations, reached over the same lossy link as its replica. */
+record SimulatedPersistentLink(SimulatedLink link) implements PersistentReplica {
+
+    private <T> CompletionStage<T> call(long deadlineNanos, Function<PersistentReplica, CompletionStage<T>> request) {
+        return link.callNewMethod(deadlineNanos, node -> request.apply(node.persistent()));
+    }
+
+    @Override
+    public CompletionStage<KnownGenerations> generations(InstanceId id, long deadlineNanos) {
+        return call(deadlineNanos, node -> node.generations(id, deadlineNanos));
+    }
+
+    @Override
+    public CompletionStage<Boolean> store(PersistentCopy copy, long deadlineNanos) {
+        return call(deadlineNanos, node -> node.store(copy, deadlineNanos));
+    }
+
+    @Override
+    public CompletionStage<List<Long>> digests(long digest, long deadlineNanos) {
+        return call(deadlineNanos, node -> node.digests(digest, deadlineNanos));
+    }
+
+    @Override
+    public CompletionStage<PersistentPage> page(List<Integer> buckets, Optional<InstanceId> after, long deadlineNanos) {
+        return call(deadlineNanos, node -> node.page(buckets, after, deadlineNanos));
+    }
+}
