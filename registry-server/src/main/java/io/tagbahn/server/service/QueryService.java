@@ -5,12 +5,12 @@ import io.tagbahn.model.CallContext;
 import io.tagbahn.model.InstanceQuery;
 import io.tagbahn.model.Locality;
 import io.tagbahn.model.QueryResult;
+import io.tagbahn.model.Selector;
 import io.tagbahn.semantics.MatchQuery;
 import io.tagbahn.server.access.Permission;
 import io.tagbahn.server.access.Permissions;
 import io.tagbahn.server.inference.ClusterQueries;
 import io.tagbahn.server.inference.QueryLookupResult;
-import io.tagbahn.server.store.Selector;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 

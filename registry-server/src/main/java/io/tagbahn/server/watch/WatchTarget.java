@@ -2,10 +2,10 @@
 package io.tagbahn.server.watch;
 
 import io.tagbahn.model.InstanceQuery;
+import io.tagbahn.model.Selector;
 import io.tagbahn.model.Where;
 import io.tagbahn.semantics.MatchQuery;
 import io.tagbahn.server.inference.Visibility;
-import io.tagbahn.server.store.Selector;
 import java.util.List;
 import java.util.stream.Stream;
 

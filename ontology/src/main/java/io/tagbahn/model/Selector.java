@@ -1,9 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.tagbahn.server.store;
+package io.tagbahn.model;
 
-import io.tagbahn.model.InvalidArgument;
-import io.tagbahn.model.Tag;
-import io.tagbahn.model.Where;
 import java.util.List;
 import java.util.stream.Stream;
 
