@@ -108,7 +108,7 @@ final class ProtocolDetector {
                     + "the node, or connect without --tls)";
         }
         if (count >= 4 && bytes.getByte(at + 2) == 1 && bytes.getByte(at + 3) == 0 && length > 0) {
-            return "a TChannel init";
+            return "a TChannel init (point Hyperbahn clients at 'tagbahn route --tchannel')";
         }
         return "neither framed nor unframed Thrift";
     }

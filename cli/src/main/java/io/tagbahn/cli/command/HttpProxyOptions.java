@@ -33,7 +33,7 @@ final class HttpProxyOptions {
             names = "--listen",
             paramLabel = "HOST:PORT",
             description = "Accept HTTP, gRPC and WebSocket here. Default: 127.0.0.1:3000.")
-    private String listen = "127.0.0.1:3000";
+    private @Nullable String listen;
 
     @Option(
             names = "--ingress",
@@ -86,9 +86,13 @@ final class HttpProxyOptions {
     @Option(names = "--upstream-key", paramLabel = "FILE", description = "Use this PEM key for --upstream-cert.")
     private @Nullable Path upstreamKey;
 
-    List<Listener.Factory> listeners() {
+    /** @param otherProtocol whether the router has another use, so that the default HTTP port opens only on demand */
+    List<Listener.Factory> listeners(boolean otherProtocol) {
         HttpConfig config = config();
-        List<Listener.Factory> listeners = new ArrayList<>(List.of(HttpListener.factory(config)));
+        List<Listener.Factory> listeners = new ArrayList<>();
+        if (!otherProtocol || listen != null || routes != null || to != null) {
+            listeners.add(HttpListener.factory(config));
+        }
         if (ingress != null) {
             listeners.add(HttpListener.factory(config.ingressOn(address("--ingress", ingress))));
         }
@@ -102,7 +106,7 @@ final class HttpProxyOptions {
         if (threads < 1 || threads > THREADS_MAX) {
             throw new InvalidArgument("--threads", "must be between 1 and " + THREADS_MAX + ", got " + threads);
         }
-        InetSocketAddress address = address("--listen", listen);
+        InetSocketAddress address = address("--listen", listen == null ? "127.0.0.1:3000" : listen);
         return new HttpConfig(
                 "http",
                 address,

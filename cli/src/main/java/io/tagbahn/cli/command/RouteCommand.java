@@ -13,6 +13,7 @@ import java.io.OutputStream;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
@@ -43,6 +44,9 @@ public final class RouteCommand implements Callable<Integer> {
     private RouterOptions options = new RouterOptions();
 
     @Mixin
+    private TChannelOptions tchannel = new TChannelOptions();
+
+    @Mixin
     private RegistryOptions registry = new RegistryOptions();
 
     public RouteCommand(Environment environment) {
@@ -52,7 +56,9 @@ public final class RouteCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException {
         RouterConfig config = options.config(environment);
-        List<Listener.Factory> listeners = new ArrayList<>(http.listeners());
+        Optional<Listener.Factory> hyperbahn = tchannel.listener();
+        List<Listener.Factory> listeners = new ArrayList<>(http.listeners(hyperbahn.isPresent()));
+        hyperbahn.ifPresent(listeners::add);
         environment.stop().enableGracefulStop();
         try (OutputStream accessLog = options.openAccessLog(environment);
                 RegistryClient client = registry.connect(environment);

@@ -147,7 +147,7 @@ public final class RouterOptions {
         return perSecond;
     }
 
-    private static Duration within(String option, Duration value, Duration min, Duration max) {
+    static Duration within(String option, Duration value, Duration min, Duration max) {
         if (value.compareTo(min) < 0 || value.compareTo(max) > 0) {
             throw new InvalidArgument(
                     option,

@@ -31,7 +31,6 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -49,7 +48,10 @@ final class Advertisements {
 
     private static final Logger log = LoggerFactory.getLogger(Advertisements.class);
 
+    /** Instances with a write in flight. */
     private static final int WRITING_MAX = 10_000;
+    /** Writes of one instance that wait for the one in flight. Only alternating kinds add to them. */
+    private static final int WAITING_MAX = 8;
     /** Further instances are registered, but only their lease ends them. */
     private static final int REMEMBERED_MAX = 100_000;
 
@@ -59,10 +61,18 @@ final class Advertisements {
 
     private static final int PROBES_MAX = 3;
 
-    /** A pending write: an advertisement, or a withdrawal if the instance is null. */
-    private record Write(@Nullable Instance instance, Set<Tag> tags, CompletableFuture<Void> done) {}
+    private enum Kind {
+        ADVERTISE,
+        WITHDRAW
+    }
 
-    private record Grant(long generation, long expiresAtNanos) {}
+    private record Write(Kind kind, Set<Tag> tags, CompletableFuture<Void> done) {}
+
+    private record Grant(long generation, long expiresAtNanos) {
+        boolean hasExpired(long nowNanos) {
+            return expiresAtNanos - nowNanos < 0;
+        }
+    }
 
     private final RegistryClient registry;
     private final Connections connections;
@@ -84,44 +94,45 @@ final class Advertisements {
 
     /** Registers an instance, or renews its lease, and adds the tags to those that it has. */
     CompletableFuture<Void> advertise(Instance instance, List<Tag> tags) {
-        Deque<Write> queue = waiting.get(instance.id());
-        Write last = queue == null ? null : queue.peekLast();
-        if (last != null && last.instance() != null) {
-            last.tags().addAll(tags);
-            return last.done();
-        }
-        return submit(instance.id(), new Write(instance, new LinkedHashSet<>(tags), new CompletableFuture<>()));
+        return submit(instance, new Write(Kind.ADVERTISE, new LinkedHashSet<>(tags), new CompletableFuture<>()));
     }
 
     /** Deregisters an instance with all its tags. */
-    CompletableFuture<Void> withdraw(InstanceId id) {
-        return submit(id, new Write(null, Set.of(), new CompletableFuture<>()));
+    CompletableFuture<Void> withdraw(Instance instance) {
+        return submit(instance, new Write(Kind.WITHDRAW, new HashSet<>(), new CompletableFuture<>()));
     }
 
-    private CompletableFuture<Void> submit(InstanceId id, Write write) {
-        Deque<Write> queue = waiting.get(id);
-        if (queue != null) {
-            queue.add(write);
-        } else if (waiting.size() >= WRITING_MAX) {
-            write.done()
-                    .completeExceptionally(new Overloaded(
-                            WRITING_MAX + " advertisements are waiting for the registry",
-                            Signal.TRY_ELSEWHERE,
-                            Optional.empty()));
-        } else {
+    private CompletableFuture<Void> submit(Instance instance, Write write) {
+        Deque<Write> queue = waiting.get(instance.id());
+        Write last = queue == null ? null : queue.peekLast();
+        if (last != null && last.kind() == write.kind()) {
+            last.tags().addAll(write.tags());
+            return last.done();
+        }
+        if (queue == null ? waiting.size() >= WRITING_MAX : queue.size() >= WAITING_MAX) {
+            return CompletableFuture.failedFuture(new Overloaded(
+                    "too many advertisements are waiting for the registry", Signal.TRY_ELSEWHERE, Optional.empty()));
+        }
+        if (queue == null) {
             queue = new ArrayDeque<>();
-            waiting.put(id, queue);
-            execute(id, write, queue);
+            waiting.put(instance.id(), queue);
+            execute(instance, write, queue);
+        } else {
+            queue.add(write);
         }
         return write.done();
     }
 
-    private void execute(InstanceId id, Write write, Deque<Write> queue) {
-        Instance instance = write.instance();
-        CompletionStage<Void> written = instance == null
-                ? registry.deregisterAsync(new LeaseRef(id, 0))
-                : add(instance, List.copyOf(write.tags()), 0, CREATE_ATTEMPTS_MAX)
+    private void execute(Instance instance, Write write, Deque<Write> queue) {
+        InstanceId id = instance.id();
+        CompletionStage<Void> written = switch (write.kind()) {
+            case ADVERTISE ->
+                add(instance, List.copyOf(write.tags()), 0, CREATE_ATTEMPTS_MAX)
                         .thenAcceptAsync(grant -> remember(instance.address(), grant), connections.loop());
+            case WITHDRAW ->
+                registry.deregisterAsync(new LeaseRef(id, 0))
+                        .thenRunAsync(() -> grantsOf(instance.address()).remove(id), connections.loop());
+        };
         written.whenCompleteAsync(
                 (nothing, error) -> {
                     if (error == null) {
@@ -132,7 +143,7 @@ final class Advertisements {
                     if (queue.isEmpty()) {
                         waiting.remove(id);
                     } else {
-                        execute(id, queue.remove(), queue);
+                        execute(instance, queue.remove(), queue);
                     }
                 },
                 connections.loop());
@@ -166,8 +177,7 @@ final class Advertisements {
 
     private void remember(HostPort address, LeaseGrant granted) {
         InstanceId id = granted.instanceId();
-        if (remembered < REMEMBERED_MAX
-                || grants.getOrDefault(address, Map.of()).containsKey(id)) {
+        if (remembered < REMEMBERED_MAX || grantsOf(address).containsKey(id)) {
             Grant grant = new Grant(
                     granted.generation(),
                     connections.nowNanos() + granted.lease().toNanos());
@@ -177,12 +187,16 @@ final class Advertisements {
         }
     }
 
+    private Map<InstanceId, Grant> grantsOf(HostPort address) {
+        return grants.getOrDefault(address, new HashMap<>());
+    }
+
     private void forgetExpired() {
         long nowNanos = connections.nowNanos();
-        grants.values().forEach(each -> each.values().removeIf(grant -> grant.expiresAtNanos() - nowNanos < 0));
+        grants.values().forEach(each -> each.values().removeIf(grant -> grant.hasExpired(nowNanos)));
         grants.values().removeIf(Map::isEmpty);
         remembered = grants.values().stream().mapToInt(Map::size).sum();
-        connections.timer().after(lease, this::forgetExpired);
+        connections.loop().after(lease, this::forgetExpired);
     }
 
     /** Checks the instances that were advertised here from an address whose connection has closed. */
@@ -199,9 +213,14 @@ final class Advertisements {
     }
 
     private void probeLater(HostPort address, int probesLeft) {
-        connections.timer().after(PROBE_DELAY, () -> {
+        connections.loop().after(PROBE_DELAY, () -> {
             // Taken before dialling: a process that restarts on the same port meanwhile gets a newer generation.
-            Map<InstanceId, Grant> before = Map.copyOf(grants.getOrDefault(address, Map.of()));
+            Map<InstanceId, Grant> before = new HashMap<>(grantsOf(address));
+            before.values().removeIf(grant -> grant.hasExpired(connections.nowNanos()));
+            if (before.isEmpty()) {
+                probing.remove(address);
+                return;
+            }
             connections.connect(address).whenComplete((connection, error) -> {
                 if (error != null && isRefusal(Futures.cause(error))) {
                     before.forEach((id, grant) -> deregister(address, id, grant));
@@ -220,10 +239,7 @@ final class Advertisements {
     }
 
     private void deregister(HostPort address, InstanceId id, Grant grant) {
-        Map<InstanceId, Grant> known = grants.get(address);
-        if (known != null && known.remove(id, grant) && known.isEmpty()) {
-            grants.remove(address);
-        }
+        grantsOf(address).remove(id, grant);
         registry.deregisterAsync(new LeaseRef(id, grant.generation())).whenComplete((nothing, error) -> {
             if (error == null) {
                 log.info("deregistered {}: its port refuses connections", id);

@@ -54,6 +54,11 @@ final class CallRelay extends IncomingCall implements RelayedCall<Void> {
 
     @Override
     void onRequest(Frame.Part part) {
+        if (part instanceof Frame.CallRequest && part.fragment().pieces().size() < 2) {
+            // A Node instance would close the connection, which other callers share.
+            fail(ErrorCode.BAD_REQUEST, "arg1 must end in the first frame");
+            return;
+        }
         if (replayable && !hold(part)) {
             return;
         }
@@ -83,7 +88,7 @@ final class CallRelay extends IncomingCall implements RelayedCall<Void> {
         outcome.whenComplete((nothing, error) -> {
             if (error != null && !isDone()) {
                 // Deferred, so that an attempt that has a more precise error can end the call first.
-                connections.timer().execute(() -> onFailure(target, Futures.cause(error)));
+                connections.loop().execute(() -> onFailure(target, Futures.cause(error)));
             }
         });
     }
@@ -149,7 +154,7 @@ final class CallRelay extends IncomingCall implements RelayedCall<Void> {
 
     @Override
     public Scheduler loop() {
-        return connections.timer();
+        return connections.loop();
     }
 
     @Override

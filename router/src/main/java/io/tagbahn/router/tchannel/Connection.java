@@ -242,7 +242,7 @@ final class Connection extends SimpleChannelInboundHandler<Frame> {
                 && incoming.values().stream().allMatch(IncomingCall::isCongested)
                 && outgoing.values().stream().allMatch(Attempt::isCallerCongested);
         if (paused) {
-            connections.timer().after(RESUME_POLL, this::applyBackpressure);
+            connections.loop().after(RESUME_POLL, this::applyBackpressure);
         }
         if (paused != wasPaused) {
             readProgressNanos = connections.nowNanos();

@@ -221,11 +221,8 @@ final class Connections {
         return config.limits();
     }
 
-    EventLoop loop() {
-        return loop;
-    }
-
-    Scheduler timer() {
+    /** Returns the event loop, which drops tasks once the listener is closed. */
+    Scheduler loop() {
         return timer;
     }
 

@@ -73,7 +73,7 @@ final class HyperbahnEndpoints {
     private CompletionStage<Reply> dispatch(Connection caller, String scheme, String endpoint, byte[] body) {
         return switch (scheme + " " + endpoint) {
             case JSON + " ad" -> update(caller, body, advertisements::advertise);
-            case JSON + " unad" -> update(caller, body, (instance, tags) -> advertisements.withdraw(instance.id()));
+            case JSON + " unad" -> update(caller, body, (instance, tags) -> advertisements.withdraw(instance));
             case JSON + " serviceNames" -> registry.allNamesAsync().thenApply(page -> JsonBodies.names(page.names()));
             case THRIFT + " Meta::health" -> CompletableFuture.completedFuture(ThriftBodies.healthy());
             case THRIFT + " Hyperbahn::discover" -> discover(ThriftBodies.query(body, new DiscoveryQuery()));

@@ -132,7 +132,7 @@ abstract sealed class IncomingCall permits EndpointCall, CallRelay {
     /** Replaces the call's timeout. */
     final void expireAfter(Duration delay) {
         timeout.cancel();
-        timeout = connections.timer().after(delay, () -> {
+        timeout = connections.loop().after(delay, () -> {
             onTimeout();
             fail(ErrorCode.TIMEOUT, "no response from " + destination(head) + " within " + delay.toMillis() + " ms");
         });

@@ -80,7 +80,7 @@ public final class TChannelListener implements Listener {
         if (connections.isIdle()) {
             drained.complete(null);
         } else {
-            connections.timer().after(DRAIN_POLL, () -> awaitIdle(drained));
+            connections.loop().after(DRAIN_POLL, () -> awaitIdle(drained));
         }
     }
 

@@ -14,7 +14,9 @@ import io.tagbahn.net.Addresses;
 import io.tagbahn.router.RateLimit;
 import io.tagbahn.router.Router;
 import io.tagbahn.router.RouterConfig;
+import io.tagbahn.router.tchannel.codec.ChecksumType;
 import io.tagbahn.router.tchannel.codec.ErrorCode;
+import io.tagbahn.router.tchannel.codec.Fragment;
 import io.tagbahn.router.tchannel.codec.Frame;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -154,6 +156,27 @@ class RelayTest extends RouterFixture {
     }
 
     @Test
+    void streamRespondsBeforeItsRequestEndsAndKeepsAFarmhashChecksum() throws IOException {
+        Backend backend = registered("stream");
+        Peer caller = caller(router());
+        Frame.CallRequest plain = caller.request("stream", Peer.PATIENCE_MILLIS, new byte[0]);
+        Fragment open =
+                new Fragment(true, ChecksumType.FARMHASH, 7, plain.fragment().pieces());
+        Fragment last = new Fragment(false, ChecksumType.FARMHASH, 8, List.of(new byte[1]));
+
+        caller.send(new Frame.CallRequest(5, true, plain.ttlMillis(), Peer.TRACING, "stream", plain.headers(), open));
+        Peer instance = backend.accept();
+        Frame.CallRequest request = (Frame.CallRequest) instance.read();
+        instance.send(new Frame.CallResponse(request.id(), true, 0, Peer.TRACING, plain.headers(), open));
+        Frame.CallResponse response = (Frame.CallResponse) caller.read();
+        caller.send(new Frame.Continuation(5, false, last));
+        instance.send(new Frame.Continuation(request.id(), true, ((Frame.Part) instance.read()).fragment()));
+
+        assertThat(request.streaming() && response.streaming()).isTrue();
+        assertThat(((Frame.Part) caller.read()).fragment().checksum()).isEqualTo(8);
+    }
+
+    @Test
     void badCallsFailAloneAndTheirRemainingFramesAreDropped() throws IOException {
         Backend backend = registered("strict");
         Peer caller = caller(router());
@@ -165,6 +188,8 @@ class RelayTest extends RouterFixture {
         Frame.CallRequest unsummed = caller.request("strict", 1000, new byte[1]);
         caller.send(unsummed);
         caller.expectError(unsummed.id(), ErrorCode.BAD_REQUEST, "checksum");
+        caller.send(unsummed.with(99, new Fragment(true, ChecksumType.NONE, 0, List.of(Peer.bytes("ec")))));
+        caller.expectError(99, ErrorCode.BAD_REQUEST, "arg1 must end");
 
         int id = caller.call("strict", "");
         Peer instance = backend.accept();

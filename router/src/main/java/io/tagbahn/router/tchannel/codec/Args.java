@@ -5,7 +5,7 @@ import java.io.ByteArrayOutputStream;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Joins the fragments of a verified message into its three args. An arg that was not sent is empty. */
+/** Joins the fragments of a verified message into its three args. */
 public final class Args {
 
     private Args() {}

@@ -45,6 +45,10 @@ public final class MessageVerifier {
         if (openArg >= Fragment.ARGS) {
             throw new ProtocolViolation("the message has more than " + Fragment.ARGS + " args");
         }
+        if (complete && openArg < Fragment.ARGS - 1) {
+            // Node drops arg3 if arg2 ends with its frame, and a Node instance closes the connection on such a message.
+            throw new ProtocolViolation("the message has fewer than " + Fragment.ARGS + " args");
+        }
         if (checksum != null) {
             pieces.forEach(checksum::update);
             if ((int) checksum.getValue() != fragment.checksum()) {

@@ -68,9 +68,10 @@ class CodecTest {
         Fragment last = new Fragment(false, ChecksumType.NONE, 0, List.of(bytes(1)));
 
         assertRejected("more than 3 args", open, open);
-        assertRejected("follows the last frame", last, last);
+        assertRejected("fewer than 3 args", last);
+        assertRejected("follows the last frame", open, last, last);
         assertRejected("type changes", open, new Fragment(false, ChecksumType.CRC_32, 0, List.of()));
-        assertRejected("wrong CRC_32 checksum", new Fragment(false, ChecksumType.CRC_32, 1, List.of()));
+        assertRejected("wrong CRC_32 checksum", new Fragment(true, ChecksumType.CRC_32, 1, List.of()));
         assertRejected("arg1", new Fragment(false, ChecksumType.NONE, 0, List.of(bytes(16_385))));
     }
 
