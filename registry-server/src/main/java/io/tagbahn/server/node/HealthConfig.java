@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.node;
 
+import io.tagbahn.model.AddressRange;
 import io.tagbahn.model.Host;
-import io.tagbahn.net.AddressRange;
 import io.tagbahn.server.health.HealthLimits;
 import io.tagbahn.server.health.probe.ProbeTargets;
 import io.tagbahn.server.node.config.HealthSettings;

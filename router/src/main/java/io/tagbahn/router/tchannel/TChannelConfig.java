@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.router.tchannel;
 
+import io.tagbahn.model.AddressRange;
 import io.tagbahn.model.HostPort;
 import io.tagbahn.model.InvalidArgument;
-import io.tagbahn.net.AddressRange;
 import io.tagbahn.net.Addresses;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.tagbahn.model.AddressRange;
 import io.tagbahn.model.HostPort;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InvalidArgument;
-import io.tagbahn.net.AddressRange;
 import io.tagbahn.router.tchannel.codec.ErrorCode;
 import io.tagbahn.router.tchannel.codec.Frame;
 import io.tagbahn.thrift.Discovery;

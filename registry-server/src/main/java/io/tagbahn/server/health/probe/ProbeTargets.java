@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.health.probe;
 
+import io.tagbahn.model.AddressRange;
 import io.tagbahn.model.Host;
-import io.tagbahn.net.AddressRange;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.Arrays;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.node.config;
 
-import io.tagbahn.net.AddressRange;
+import io.tagbahn.model.AddressRange;
 import java.util.List;
 
 /** The {@code health.*} settings: active health checks. */

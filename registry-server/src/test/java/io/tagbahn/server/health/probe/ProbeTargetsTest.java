@@ -4,8 +4,8 @@ package io.tagbahn.server.health.probe;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.tagbahn.model.AddressRange;
 import io.tagbahn.model.InvalidArgument;
-import io.tagbahn.net.AddressRange;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.List;

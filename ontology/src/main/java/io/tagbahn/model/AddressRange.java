@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.tagbahn.net;
+package io.tagbahn.model;
 
-import io.tagbahn.model.Host;
-import io.tagbahn.model.InvalidArgument;
 import java.net.InetAddress;
 import java.util.Optional;
 
