@@ -365,7 +365,7 @@ enum MatchMode {
 }
 
 struct SemanticQuery {
-  /** A concept IRI, with or without angle brackets, or a statement whose terms may be `*`. */
+  /** A concept by IRI, `prefix:name` or short name, or a statement whose terms may be `*`. */
   1: required string pattern
   2: optional MatchMode mode
   3: optional bool explain
@@ -621,6 +621,47 @@ struct OntologyQuery {
   10: optional CallContext context
 }
 
+/** Selects concepts. All conditions must hold. */
+struct ConceptSearch {
+  /** Text that the name, the label or a synonym contains, in any letter case. */
+  1: optional string search
+  /** Only this concept, by IRI or name. */
+  2: optional string concept
+  /** Only the direct children of this concept, by IRI or name. */
+  3: optional string parent
+  /** Only concepts without a parent. */
+  4: optional bool roots
+  /** Only concepts that have available instances. */
+  5: optional bool offered
+  /** Whether to count instances. Default true. */
+  6: optional bool counts
+  /** Default 100, at most 10000. */
+  7: optional i32 limit
+  10: optional CallContext context
+}
+
+struct ConceptSummary {
+  1: required string iri
+  /** The shortest text that identifies the concept in a query. */
+  2: required string name
+  3: required list<string> synonyms
+  /** IRIs, at most 100 of each. */
+  4: required list<string> parents
+  5: required list<string> children
+  6: required i32 childCount
+  7: optional string label
+  /** Available instances under the concept. Absent if not counted, or if the token may not query the concept. */
+  8: optional i32 instances
+}
+
+struct ConceptList {
+  1: required list<ConceptSummary> concepts
+  /** The number of concepts before the limit was applied. */
+  2: required i32 total
+  3: optional bool degraded
+  4: optional DegradedReason degradedReason
+}
+
 struct OntologyDocument {
   1: required OntologyInfo info
   2: required binary document
@@ -800,6 +841,9 @@ service Discovery {
 
   list<OntologyInfo> listOntologies(1: CallContext context)
     throws (3: NotReady notReady, 4: Overloaded overloaded, 5: Unauthorized unauthorized)
+
+  ConceptList concepts(1: required ConceptSearch query)
+    throws (2: InvalidArgument invalidArgument, 3: NotReady notReady, 4: Overloaded overloaded, 5: Unauthorized unauthorized)
 
   void removeOntology(1: required OntologyQuery query)
     throws (1: NotFound notFound, 3: NotReady notReady, 4: Overloaded overloaded, 5: Unauthorized unauthorized)

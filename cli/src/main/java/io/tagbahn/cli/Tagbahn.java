@@ -4,6 +4,7 @@ package io.tagbahn.cli;
 import io.tagbahn.bench.calls.Policy;
 import io.tagbahn.cli.bench.BenchCommand;
 import io.tagbahn.cli.command.ClusterCommand;
+import io.tagbahn.cli.command.ConceptsCommand;
 import io.tagbahn.cli.command.DemoCommand;
 import io.tagbahn.cli.command.DeregisterCommand;
 import io.tagbahn.cli.command.DiscoverCommand;
@@ -159,6 +160,7 @@ final class Tagbahn {
         commands.put("watch", () -> new WatchCommand(environment));
         commands.put("services", () -> new ServicesCommand(environment));
         commands.put("instances", () -> new InstancesCommand(environment));
+        commands.put("concepts", () -> new ConceptsCommand(environment));
         commands.put("names", () -> new NamesCommand(environment));
         commands.put("node", () -> new NodeCommand(environment));
         commands.put("members", () -> new MembersCommand(environment));

@@ -242,7 +242,8 @@ public final class Concepts {
         return !shortName(concept).isEmpty() && resolvesTo(shortName(concept), concept);
     }
 
-    private Optional<String> prefixedName(Iri concept) {
+    /** Returns a concept as {@code prefix:name}, if an ontology declares a prefix that resolves to it. */
+    public Optional<String> prefixedName(Iri concept) {
         return prefixesByNamespace.getOrDefault(Vocabulary.namespace(concept.value()), Set.of()).stream()
                 .filter(prefix -> !prefix.isEmpty())
                 .map(prefix -> prefix + ":" + shortName(concept))

@@ -19,7 +19,6 @@ import io.tagbahn.model.RegisterRequest;
 import io.tagbahn.model.RegistryException;
 import io.tagbahn.model.ServiceName;
 import io.tagbahn.model.Tag;
-import io.tagbahn.model.TagPattern;
 import io.tagbahn.model.TagPeers;
 import io.tagbahn.semantics.MatchQuery;
 import java.time.Duration;
@@ -193,11 +192,11 @@ public final class RegistryClient implements AutoCloseable {
      * Finds the live instances whose tags match a pattern or something more specific. The registry does the inference
      * and explains each match. If nothing matches, the result is empty.
      *
-     * @param pattern a concept IRI, or a statement whose terms may be {@code *}
+     * @param pattern a concept by IRI, {@code prefix:name} or short name, or a statement whose terms may be {@code *}
      * @throws RegistryException {@code InvalidArgument} if the pattern is invalid
      */
     public SemanticAnswer semanticDiscover(String pattern) {
-        return semanticDiscover(MatchQuery.of(TagPattern.parse(pattern)).explained(), Optional.empty());
+        return semanticDiscover(MatchQuery.parse(pattern).explained(), Optional.empty());
     }
 
     /**

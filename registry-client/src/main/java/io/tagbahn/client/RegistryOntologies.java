@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client;
 
+import io.tagbahn.model.ConceptPage;
+import io.tagbahn.model.ConceptQuery;
 import io.tagbahn.model.Criticality;
 import io.tagbahn.model.Iri;
 import io.tagbahn.model.OntologyDocument;
@@ -100,6 +102,24 @@ public final class RegistryOntologies {
 
     CompletableFuture<List<OntologyInfo>> listing() {
         return call((node, context) -> node.semantics().listOntologies(context));
+    }
+
+    /**
+     * Searches the concepts of all documents, and counts their instances.
+     *
+     * @throws RegistryException {@code InvalidArgument} if the query names a concept that is unknown or ambiguous
+     */
+    public ConceptPage concepts(ConceptQuery query) {
+        return await(searching(query));
+    }
+
+    /** Asynchronous version of {@link #concepts}. */
+    public CompletionStage<ConceptPage> conceptsAsync(ConceptQuery query) {
+        return runtime.callbacks().on(searching(query));
+    }
+
+    private CompletableFuture<ConceptPage> searching(ConceptQuery query) {
+        return call((node, context) -> node.semantics().concepts(query, context));
     }
 
     /**

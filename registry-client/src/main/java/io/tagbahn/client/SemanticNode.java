@@ -3,6 +3,8 @@ package io.tagbahn.client;
 
 import io.tagbahn.model.CallContext;
 import io.tagbahn.model.CatalogPage;
+import io.tagbahn.model.ConceptPage;
+import io.tagbahn.model.ConceptQuery;
 import io.tagbahn.model.InstanceQuery;
 import io.tagbahn.model.Iri;
 import io.tagbahn.model.Locality;
@@ -35,6 +37,8 @@ interface SemanticNode {
     CompletionStage<OntologyDocument> getOntology(Iri iri, CallContext context);
 
     CompletionStage<List<OntologyInfo>> listOntologies(CallContext context);
+
+    CompletionStage<ConceptPage> concepts(ConceptQuery query, CallContext context);
 
     CompletionStage<Void> removeOntology(Iri iri, CallContext context);
 }

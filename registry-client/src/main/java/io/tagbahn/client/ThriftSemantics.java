@@ -4,6 +4,8 @@ package io.tagbahn.client;
 import io.tagbahn.concurrent.Futures;
 import io.tagbahn.model.CallContext;
 import io.tagbahn.model.CatalogPage;
+import io.tagbahn.model.ConceptPage;
+import io.tagbahn.model.ConceptQuery;
 import io.tagbahn.model.Freshness;
 import io.tagbahn.model.InstanceQuery;
 import io.tagbahn.model.InvalidArgument;
@@ -25,6 +27,7 @@ import io.tagbahn.thrift.SemanticResult;
 import io.tagbahn.thrift.WatchQuery;
 import io.tagbahn.thrift.WatchResult;
 import io.tagbahn.thrift.WatchTarget;
+import io.tagbahn.wire.WireConcepts;
 import io.tagbahn.wire.WireContext;
 import io.tagbahn.wire.WireDiscovery;
 import io.tagbahn.wire.WireInstance;
@@ -209,6 +212,16 @@ final class ThriftSemantics implements SemanticNode {
                 result -> ThriftNode.present(result.getSuccess()).stream()
                         .map(WireOntology::fromWire)
                         .toList());
+    }
+
+    @Override
+    public CompletionStage<ConceptPage> concepts(ConceptQuery query, CallContext context) {
+        return node.call(
+                "concepts",
+                new Discovery.concepts_args(WireConcepts.toWire(query).setContext(WireContext.toWire(context))),
+                Discovery.concepts_result::new,
+                context,
+                result -> WireConcepts.fromWire(ThriftNode.present(result.getSuccess())));
     }
 
     @Override

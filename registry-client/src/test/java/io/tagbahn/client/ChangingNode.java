@@ -3,6 +3,8 @@ package io.tagbahn.client;
 
 import io.tagbahn.model.CallContext;
 import io.tagbahn.model.CatalogPage;
+import io.tagbahn.model.ConceptPage;
+import io.tagbahn.model.ConceptQuery;
 import io.tagbahn.model.InstanceQuery;
 import io.tagbahn.model.Iri;
 import io.tagbahn.model.Locality;
@@ -93,6 +95,11 @@ final class ChangingNode implements SemanticNode {
 
     @Override
     public CompletionStage<List<OntologyInfo>> listOntologies(CallContext context) {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public CompletionStage<ConceptPage> concepts(ConceptQuery query, CallContext context) {
         throw new UnsupportedOperationException();
     }
 

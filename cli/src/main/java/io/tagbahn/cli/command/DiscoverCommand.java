@@ -123,7 +123,8 @@ public final class DiscoverCommand implements Callable<Integer> {
     @Option(
             names = "--concept",
             paramLabel = "IRI",
-            description = "Find tags that advertise this concept, or a narrower or broader one (see --mode).")
+            description =
+                    "Find tags that advertise this concept (an IRI, prefix:name or short name), or a narrower or broader one (see --mode).")
     private @Nullable String concept;
 
     @Option(

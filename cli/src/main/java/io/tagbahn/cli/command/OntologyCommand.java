@@ -103,7 +103,7 @@ public final class OntologyCommand implements Callable<Integer> {
     @Command(
             name = "put",
             description = "Upload an ontology to all nodes, replacing any with the same IRI.",
-            footer = {"", "Example:", "  tagbahn ontology put shop.ttl --dry-run"})
+            footer = {"", "Example:", "  tagbahn ontology put shop.yaml --dry-run"})
     public static final class Put extends Subcommand {
 
         @Parameters(

@@ -247,6 +247,9 @@ public final class WatchCommand implements Callable<Integer> {
             }
             if (event.get().error().isPresent()) {
                 RegistryException error = event.get().error().get();
+                if (error instanceof InvalidArgument invalid && invalid.field().equals("pattern")) {
+                    throw invalid.at("--concept"); // a name that does not resolve
+                }
                 if (error instanceof InvalidArgument || error instanceof Unauthorized) {
                     throw error; // retrying cannot help
                 }

@@ -134,7 +134,8 @@ public final class TermExpander {
             String start = "<" + entry.getValue();
             if (bracketed.startsWith(start)) {
                 String local = bracketed.substring(start.length(), bracketed.length() - 1);
-                if (!local.isEmpty() && local.chars().allMatch(c -> Character.isLetterOrDigit(c) || c == '_')) {
+                if (!local.isEmpty()
+                        && local.chars().allMatch(c -> Character.isLetterOrDigit(c) || c == '_' || c == '-')) {
                     return entry.getKey() + ":" + local;
                 }
             }

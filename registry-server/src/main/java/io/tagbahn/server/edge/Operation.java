@@ -35,6 +35,7 @@ public enum Operation {
     LIST_INSTANCES("listInstances", Criticality.SHEDDABLE, false),
     SEMANTIC_DISCOVER("semanticDiscover", Criticality.SHEDDABLE, false),
     QUERY("query", Criticality.SHEDDABLE, false),
+    CONCEPTS("concepts", Criticality.SHEDDABLE, false),
     CATALOG("catalog", Criticality.SHEDDABLE, false),
     WATCH("watch", Criticality.SHEDDABLE, false),
 

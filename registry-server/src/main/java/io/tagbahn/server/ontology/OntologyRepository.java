@@ -264,7 +264,7 @@ public final class OntologyRepository {
     public <T> CompletionStage<T> submit(Supplier<T> work) {
         CompletableFuture<T> done = new CompletableFuture<>();
         try {
-            executor.execute(() -> {
+            execute(() -> {
                 try {
                     done.complete(work.get());
                 } catch (RegistryException e) {
@@ -275,11 +275,24 @@ public final class OntologyRepository {
                     done.completeExceptionally(new RegistryFault("ontology task failed: " + Causes.describe(e), e));
                 }
             });
-        } catch (RejectedExecutionException e) {
-            done.completeExceptionally(new Overloaded(
-                    "too many pending ontology operations on this node", Signal.TRY_ELSEWHERE, Optional.of(RETRY)));
+        } catch (Overloaded e) {
+            done.completeExceptionally(e);
         }
         return done;
+    }
+
+    /**
+     * Like {@link #submit}, for a task that reports its own outcome.
+     *
+     * @throws Overloaded if too many tasks are waiting
+     */
+    public void execute(Runnable task) {
+        try {
+            executor.execute(task);
+        } catch (RejectedExecutionException e) {
+            throw new Overloaded(
+                    "too many pending ontology operations on this node", Signal.TRY_ELSEWHERE, Optional.of(RETRY));
+        }
     }
 
     private static final Duration RETRY = Duration.ofSeconds(1);

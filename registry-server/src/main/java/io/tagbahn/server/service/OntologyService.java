@@ -2,6 +2,8 @@
 package io.tagbahn.server.service;
 
 import io.tagbahn.model.CallContext;
+import io.tagbahn.model.ConceptPage;
+import io.tagbahn.model.ConceptQuery;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Iri;
 import io.tagbahn.model.NotFound;
@@ -55,6 +57,7 @@ public final class OntologyService {
     private final Supplier<Cluster> cluster;
     private final Supplier<OntologyReplicator> replicator;
     private final ServiceLimits limits;
+    private final ConceptBrowser browser;
     private final Semaphore drafts = new Semaphore(DRAFTS_MAX);
     /** The version of the latest change in progress, by ontology. */
     private final Map<Iri, Long> changing = new ConcurrentHashMap<>();
@@ -68,6 +71,7 @@ public final class OntologyService {
         this.cluster = cluster;
         this.replicator = replicator;
         this.limits = limits;
+        this.browser = new ConceptBrowser(cluster, limits, guard::nanoTime);
     }
 
     private OntologyRepository repository() {
@@ -334,6 +338,19 @@ public final class OntologyService {
                         new OntologyDocument(info, sent, head.mediaType()),
                         gzip ? Optional.of(Compression.GZIP) : Optional.empty());
             });
+        });
+    }
+
+    /**
+     * Returns the concepts that a query selects. A limited token gets only the counts of the concepts that it may query.
+     * The page ends early at the size limit of a response.
+     *
+     * @return fails with {@link InvalidArgument} if the query names a concept that is unknown or ambiguous
+     */
+    public CompletionStage<ConceptPage> concepts(ConceptQuery query, CallContext context) {
+        return guard.admitted(context, Permissions.READ, PUT_DEADLINE_DEFAULT, (deadlineNanos, caller) -> {
+            OntologyRepository repository = repository();
+            return browser.find(query, repository.active().closure(), caller, repository::execute);
         });
     }
 

@@ -223,6 +223,11 @@ public final class RequestGuard {
         }
     }
 
+    /** Returns the time of the clock used for deadlines. */
+    long nanoTime() {
+        return ticker.getAsLong();
+    }
+
     /** Returns the time of the clock used for token expiry. */
     long epochMillis() {
         return access.epochMillis();

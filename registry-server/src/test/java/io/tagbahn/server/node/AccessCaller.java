@@ -5,6 +5,7 @@ import static io.tagbahn.server.node.TestingCaller.instance;
 
 import io.tagbahn.thrift.CallContext;
 import io.tagbahn.thrift.CatalogQuery;
+import io.tagbahn.thrift.ConceptSearch;
 import io.tagbahn.thrift.DeregisterQuery;
 import io.tagbahn.thrift.Discovery;
 import io.tagbahn.thrift.DiscoveryQuery;
@@ -179,6 +180,14 @@ final class AccessCaller implements AutoCloseable {
                     Discovery.removeOntology_result::new,
                     result -> "done");
         }
+    }
+
+    void concepts() {
+        calls.call(
+                "concepts",
+                new Discovery.concepts_args(new ConceptSearch().setContext(context())),
+                Discovery.concepts_result::new,
+                Discovery.concepts_result::getSuccess);
     }
 
     void listOntologies() {

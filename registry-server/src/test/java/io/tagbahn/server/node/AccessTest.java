@@ -150,6 +150,7 @@ class AccessTest {
         all.put("watch", caller -> caller.watch(null, 0, "svc"));
         all.put("putOntology", AccessCaller::putOntology);
         all.put("getOntology", caller -> caller.ontology("getOntology"));
+        all.put("concepts", AccessCaller::concepts);
         all.put("listOntologies", AccessCaller::listOntologies);
         all.put("removeOntology", caller -> caller.ontology("removeOntology"));
         all.put("members", AccessCaller::members);
@@ -283,6 +284,7 @@ class AccessTest {
                         "catalog",
                         "watch",
                         "getOntology",
+                        "concepts",
                         "listOntologies"),
                 Scope.REGISTER,
                 List.of("advertise", "heartbeat", "deregister"),

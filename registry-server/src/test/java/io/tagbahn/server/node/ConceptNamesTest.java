@@ -12,6 +12,8 @@ import java.net.http.HttpRequest;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -120,6 +122,37 @@ final class ConceptNamesTest {
         assertThat(ids(web.get("/v1/matches?concept=" + concept))).containsExactlyInAnyOrder("both", "tagged");
     }
 
+    /** Returns each concept's name and count. */
+    private static List<String> concepts(String parameters, String token) {
+        Answer answer = send("GET", "/v1/concepts?" + parameters, "", token);
+        assertThat(answer.status()).as(answer.response().body()).isEqualTo(200);
+        List<String> found = new ArrayList<>();
+        answer.json()
+                .path("concepts")
+                .forEach(each -> found.add(each.path("name").asText() + " "
+                        + each.path("instances").asText("?")));
+        return found;
+    }
+
+    @Test
+    void conceptsAreSearchedAndBrowsedWithDistinctInstanceCounts() {
+        assertThat(concepts("search=PAY", operator)).containsExactly("payment 2", "wallet-payment 2", "card-payment 1");
+        assertThat(concepts("search=money", operator)).containsExactly("payment 2");
+        assertThat(concepts("search=bill&counts=false", operator)).containsExactly("payment ?");
+        assertThat(concepts("search=shop:ref", operator)).containsExactly("refund 0");
+        assertThat(concepts("roots", operator)).containsExactly("payment 2", "shipping 1", "refund 0");
+        assertThat(concepts("roots&offered&limit=1", operator)).containsExactly("payment 2");
+        assertThat(concepts("parent=shop:payment", operator)).containsExactly("wallet-payment 2", "card-payment 1");
+        assertThat(web.get("/v1/concepts?concept=card-payment")
+                        .json()
+                        .at("/concepts/0/parents/0")
+                        .asText())
+                .isEqualTo("https://shop.example/ns#payment");
+        for (String bad : List.of("parent=nope", "limit=10001", "search=" + "x".repeat(256))) {
+            assertThat(web.get("/v1/concepts?" + bad).status()).as(bad).isEqualTo(400);
+        }
+    }
+
     @Test
     void badTaxonomyChangesNothing() {
         Answer answer = put("https://shop.example/ns", SHOP + "  gift: {is-a: paymnt}\n", "");
@@ -188,6 +221,7 @@ final class ConceptNamesTest {
         assertThat(send("PUT", "/v1/instances/x", "{'service':'adyen','host':'10.0.0.9','port':9}", cards)
                         .status())
                 .isEqualTo(403);
+        assertThat(concepts("search=pay", cards)).containsExactly("payment ?", "card-payment 1", "wallet-payment ?");
         // This limit covers the query as a literal tag, but not what its expansion finds.
         String literal = tokenLimitedTo("{'tagPrefixes':['shop:']}");
         assertThat(ids(send("GET", "/v1/matches?concept=shop:payment", "", literal)))

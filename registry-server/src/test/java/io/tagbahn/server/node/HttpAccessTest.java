@@ -129,6 +129,7 @@ final class HttpAccessTest {
                 new Call("GET /v1/matches", "?concept=Book&tag=payments", "", 401, 403, 200),
                 new Call("POST /v1/query", "", "{'any':['shop','Work']}", 401, 403, 200),
                 new Call("GET /v1/catalog", "", "", 401, 403, 200),
+                new Call("GET /v1/concepts", "", "", 401, 200, 200),
                 new Call("GET /v1/ontologies", "", "", 401, 200, 200),
                 new Call("GET /v1/ontologies/{iri}", "", "", 401, 404, 404),
                 new Call("PUT /v1/ontologies/{iri}", "?dryRun=true", "<urn:x:a> a <urn:x:b> .", 401, 403, 200),

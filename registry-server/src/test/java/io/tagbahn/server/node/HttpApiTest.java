@@ -543,6 +543,7 @@ final class HttpApiTest {
                 "/v1/services?limit=1",
                 "/v1/summary?limit=1",
                 "/v1/instances?limit=1",
+                "/v1/concepts",
                 "/v1/ontologies",
                 "/v1/catalog",
                 "/v1/openapi.json",

@@ -55,6 +55,7 @@ final class SemanticRoutes {
                         QueryRoutes.union(QUERY, QueryRoutes.FILTERS),
                         Operation.SEMANTIC_DISCOVER,
                         this::matches),
+                new ConceptRoute(ontologies).route(),
                 new Route("GET", ONTOLOGIES, Set.of(), Operation.LIST_ONTOLOGIES, this::list),
                 new Route("GET", ONTOLOGY, Set.of(), Operation.GET_ONTOLOGY, this::get),
                 new Route("PUT", ONTOLOGY, Set.of("dryRun"), Operation.PUT_ONTOLOGY, this::put),

@@ -19,6 +19,7 @@ import io.tagbahn.thrift.PutOntologyQuery;
 import io.tagbahn.thrift.SemanticMatch;
 import io.tagbahn.thrift.SemanticQuery;
 import io.tagbahn.thrift.SemanticResult;
+import io.tagbahn.wire.WireConcepts;
 import io.tagbahn.wire.WireDiscovery;
 import io.tagbahn.wire.WireOntology;
 import io.tagbahn.wire.WireSemantics;
@@ -60,6 +61,16 @@ final class SemanticEdge {
     }
 
     private void addOntologies(ThriftMethods service) {
+        service.method(
+                "concepts",
+                Discovery.concepts_args::new,
+                Discovery.concepts_result::new,
+                Discovery.concepts_result::setSuccess,
+                (arguments, call) -> ontologies
+                        .concepts(
+                                WireConcepts.fromWire(arguments.getQuery()),
+                                context(arguments.getQuery().getContext(), call))
+                        .thenApply(WireConcepts::toWire));
         service.method(
                 "putOntology",
                 Discovery.putOntology_args::new,
