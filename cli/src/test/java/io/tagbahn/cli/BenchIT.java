@@ -200,7 +200,7 @@ final class BenchIT {
 
     @Test
     void resiliencePrintsARowForEachPolicy() throws IOException {
-        JsonArray rows = rows("resilience", "--quick", "--policy", "none,all", "--backends", "2", "--duration", "1s");
+        JsonArray rows = rows("resilience", "--quick", "--policy", "all,none", "--backends", "2", "--duration", "1s");
         assertThat(rows).hasSize(2).allSatisfy(each -> {
             JsonObject row = each.getAsJsonObject();
             assertThat(row.keySet())
@@ -214,7 +214,16 @@ final class BenchIT {
                             "amplification");
             assertThat(row.get("requests").getAsInt()).isEqualTo(60);
         });
-        assertThat(folder.resolve("results").resolve("resilience.html")).isNotEmptyFile();
+        assertThat(folder.resolve("results").resolve("resilience.html"))
+                .content()
+                .contains("Quick run: ");
+        assertThat(folder.resolve("results").resolve("resilience.json"))
+                .content()
+                .contains("\"quickRun\"");
+        // No backend is killed this early, so a refused connection would be to a backend of the previous policy.
+        assertThat(Files.readAllLines(folder.resolve("results").resolve("resilience-outcomes.csv")))
+                .extracting(line -> line.split(",", -1)[3])
+                .containsExactly("notSent", "0", "0");
     }
 
     @Test
@@ -226,6 +235,16 @@ final class BenchIT {
             assertThat(row.get("completed").getAsInt()).isPositive();
         });
         assertThat(folder.resolve("results").resolve("affinity-latency.svg")).isNotEmptyFile();
+    }
+
+    @Test
+    void peersMeasuresWatchesWithoutAnyOtherProgram() throws IOException {
+        JsonArray rows = rows("peers", "--quick", "--row=watch", "--peer=none", "--services=10");
+        JsonObject row = rows.get(0).getAsJsonObject();
+        assertThat(row.get("program").getAsString()).isEqualTo("tagbahn");
+        assertThat(row.get("median").getAsDouble()).isPositive();
+        assertThat(row.get("errors").getAsInt()).isZero();
+        assertThat(folder.resolve("results").resolve("peers-watch.svg")).isNotEmptyFile();
     }
 
     @Test
@@ -296,6 +315,13 @@ final class BenchIT {
                 "resilience --policy some",
                 "resilience --backends 0",
                 "resilience --rate 0",
+                "peers --row thrift",
+                "peers --peer zookeeper",
+                "peers --nodes 0",
+                "peers --duration 1500ms",
+                "peers --build nowhere",
+                "route --rounds 0",
+                "route --stream-mib 0",
                 "affinity --rate 0",
                 "affinity --delay 5s",
                 "chain --rate 0"

@@ -14,6 +14,8 @@ import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /** Compares resilience policies against backends that leak memory and are killed and restarted. */
 public final class ResilienceBench {
@@ -57,9 +59,9 @@ public final class ResilienceBench {
             for (SupervisedBackend backend : backends) {
                 backend.supervise();
             }
-            warmUp(client, http);
+            warmUp(client, http, backends);
             try (Caller caller = Caller.of(client, CallTarget.named(LeakingBackend.SERVICE), policy.config(plan))) {
-                awaitAll(caller);
+                awaitAll(caller, backends);
                 CallLoad.Outcome outcome = CallLoad.offer(
                         plan.ratePerSecond(),
                         plan.duration(),
@@ -80,9 +82,10 @@ public final class ResilienceBench {
     }
 
     /** Warms up this process's JIT before the measurement. */
-    private void warmUp(RegistryClient client, HttpCalls http) throws InterruptedException {
+    private void warmUp(RegistryClient client, HttpCalls http, List<SupervisedBackend> backends)
+            throws InterruptedException {
         try (Caller caller = Caller.of(client, CallTarget.named(LeakingBackend.SERVICE), Policy.ALL.config(plan))) {
-            awaitAll(caller);
+            awaitAll(caller, backends);
             CallLoad.offer(
                     50,
                     WARM_UP,
@@ -92,7 +95,15 @@ public final class ResilienceBench {
         }
     }
 
-    private void awaitAll(Caller caller) throws InterruptedException {
-        Patience.await("the backends to register", () -> caller.hosts().size() == plan.backends());
+    /** Compares addresses, because the previous policy's dead backends are still registered under the same ids. */
+    private static void awaitAll(Caller caller, List<SupervisedBackend> backends) throws InterruptedException {
+        Set<HostPort> addresses =
+                backends.stream().map(SupervisedBackend::address).collect(Collectors.toSet());
+        Patience.await(
+                "the backends to register",
+                () -> caller.hosts().stream()
+                        .map(host -> host.instance().address())
+                        .collect(Collectors.toSet())
+                        .equals(addresses));
     }
 }

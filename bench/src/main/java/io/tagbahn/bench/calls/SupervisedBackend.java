@@ -2,6 +2,7 @@
 package io.tagbahn.bench.calls;
 
 import io.tagbahn.bench.harness.JavaProcess;
+import io.tagbahn.bench.harness.Ports;
 import io.tagbahn.model.HostPort;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -38,7 +39,7 @@ final class SupervisedBackend implements AutoCloseable {
         this.number = number;
         this.plan = plan;
         // Stagger the initial memory use, so that the backends fail at different times.
-        start((double) number / plan.backends());
+        start((number + plan.headStart()) / plan.backends());
         this.thread = new Thread(this::runHealthChecks, "supervisor-" + number);
         thread.setDaemon(true);
     }
@@ -92,7 +93,7 @@ final class SupervisedBackend implements AutoCloseable {
 
     private boolean isHealthy() throws InterruptedException {
         try {
-            http.get(HostPort.parse("127.0.0.1:" + port), LeakingBackend.HEALTH, plan.healthInterval());
+            http.get(address(), LeakingBackend.HEALTH, plan.healthInterval());
             return true;
         } catch (IOException e) {
             log.debug("health check of backend {} failed: {}", number, e.toString());
@@ -108,6 +109,10 @@ final class SupervisedBackend implements AutoCloseable {
         restarts.incrementAndGet();
         start(0);
         awaitReady();
+    }
+
+    HostPort address() {
+        return Ports.loopback(port);
     }
 
     /** The number of restarts so far. */

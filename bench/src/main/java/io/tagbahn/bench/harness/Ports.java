@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.bench.harness;
 
+import io.tagbahn.model.HostPort;
 import java.io.IOException;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
@@ -37,6 +38,10 @@ public final class Ports {
                     "cannot find " + nodes + " free port pairs between " + FIRST + " and " + LAST);
         }
         return found;
+    }
+
+    public static HostPort loopback(int port) {
+        return HostPort.parse("127.0.0.1:" + port);
     }
 
     private static boolean isFree(int port) {

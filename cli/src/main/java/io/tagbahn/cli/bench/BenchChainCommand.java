@@ -88,6 +88,9 @@ final class BenchChainCommand implements Callable<Integer> {
         } finally {
             Folders.remove(data);
         }
+        resultFiles.noteQuickRun(
+                quick,
+                "the slow phase is short and a cascade takes seconds to build, so it understates the failures without the overload protocol");
         resultFiles.publish("chain", document(rows), new ChainReport(rows), environment);
         return ExitCode.DONE;
     }

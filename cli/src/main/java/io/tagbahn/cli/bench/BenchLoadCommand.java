@@ -169,6 +169,9 @@ final class BenchLoadCommand implements Callable<Integer> {
         } finally {
             Folders.remove(data);
         }
+        resultFiles.noteQuickRun(
+                quick,
+                "the nodes have not warmed up, so it understates throughput and overstates latency. It cannot confirm the figures in the manual");
         resultFiles.publish("load", document(rows), new LoadReport(rows), environment);
         return ExitCode.DONE;
     }

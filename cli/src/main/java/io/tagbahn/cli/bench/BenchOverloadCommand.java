@@ -121,6 +121,9 @@ final class BenchOverloadCommand implements Callable<Integer> {
         } finally {
             Folders.remove(data);
         }
+        resultFiles.noteQuickRun(
+                quick,
+                "each load is offered once, briefly, to a node that has not warmed up, so it cannot confirm the goodput or the ranking in the manual");
         resultFiles.publish("overload", document(results), new OverloadReport(results), environment);
         return ExitCode.DONE;
     }

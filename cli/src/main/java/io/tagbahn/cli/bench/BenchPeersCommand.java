@@ -95,9 +95,7 @@ final class BenchPeersCommand implements Callable<Integer> {
         List<Integer> sizes = nodes != null ? nodes : rounds.isQuick() ? List.of(1) : List.of(1, 3);
         sizes.forEach(size -> RoundOptions.requireBetween("--nodes", size, 1, 7));
         PeersPlan plan = new PeersPlan(
-                peers.equals(List.of("none"))
-                        ? List.of()
-                        : Choices.select("--peer", peers, List.of(Program.CONSUL, Program.ETCD)),
+                Choices.selectOrNone("--peer", peers, List.of(Program.CONSUL, Program.ETCD)),
                 Set.copyOf(Choices.select("--row", rows, List.of(PeerRow.values()))),
                 sizes.stream().distinct().toList(),
                 RoundOptions.requireBetween("--services", services, 10, 10_000),
@@ -106,6 +104,7 @@ final class BenchPeersCommand implements Callable<Integer> {
                 launchers());
         ComparisonReport report =
                 ProcessBenchmark.execute(environment, (children, progress) -> PeersBench.run(plan, children, progress));
+        resultFiles.noteQuickRun(rounds.isQuick(), RoundOptions.QUICK_NOTE);
         resultFiles.publish("peers", ComparisonJson.document(report), report, environment);
         return ExitCode.DONE;
     }

@@ -60,7 +60,7 @@ final class BenchResilienceCommand implements Callable<Integer> {
     @Option(names = "--duration", paramLabel = "DURATION", description = "Run each policy for this long. Default: 2m.")
     private @Nullable Duration length;
 
-    @Option(names = "--quick", description = "Use less memory and finish in under a minute.")
+    @Option(names = "--quick", description = "Let one backend fail per policy, and finish in about a minute.")
     private boolean quick;
 
     @Mixin
@@ -78,7 +78,7 @@ final class BenchResilienceCommand implements Callable<Integer> {
         if (!(rate >= 1 && rate <= 1_000)) {
             throw new UsageError("--rate must be between 1 and 1000, got " + rate);
         }
-        Duration defaultDuration = quick ? Duration.ofSeconds(5) : Duration.ofMinutes(2);
+        Duration defaultDuration = quick ? Duration.ofSeconds(8) : Duration.ofMinutes(2);
         Duration duration = length == null ? defaultDuration : length;
         ResiliencePlan plan = quick
                 ? ResiliencePlan.quick(policies, backends, rate, duration)
@@ -92,6 +92,9 @@ final class BenchResilienceCommand implements Callable<Integer> {
         } finally {
             Folders.remove(data);
         }
+        resultFiles.noteQuickRun(
+                quick,
+                "each policy meets one failing backend. That separates none from the other policies, but gives too few errors to rank those");
         resultFiles.publish("resilience", document(rows), new ResilienceReport(rows), environment);
         return ExitCode.DONE;
     }

@@ -120,6 +120,9 @@ final class BenchScaleCommand implements Callable<Integer> {
         } finally {
             Folders.remove(data);
         }
+        resultFiles.noteQuickRun(
+                quick,
+                "the registries are small and the nodes have not warmed up, so it cannot show how CPU and memory grow with size");
         resultFiles.publish("scale", document(results), new ScaleReport(plan, results), environment);
         return ExitCode.DONE;
     }

@@ -134,6 +134,9 @@ final class BenchThesisCommand implements Callable<Integer> {
             Folders.remove(data);
         }
         ThesisReport report = new ThesisReport(rows);
+        figures.noteQuickRun(
+                quick,
+                "the JVMs are still compiling, so warm times can be several times those of a full run, and cold times come from one run. It cannot confirm the times or ratios in the manual");
         figures.publish("thesis", document(plan, rows, report), report, environment);
         return ExitCode.DONE;
     }

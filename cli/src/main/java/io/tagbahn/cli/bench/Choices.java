@@ -9,6 +9,11 @@ final class Choices {
 
     private Choices() {}
 
+    /** Like {@link #select}, but also accepts {@code none}. */
+    static <T> List<T> selectOrNone(String option, List<String> given, List<T> choices) {
+        return given.equals(List.of("none")) ? List.of() : select(option, given, choices);
+    }
+
     /** Returns the choices whose {@code toString} was given, in their own order; all of them if none was given. */
     static <T> List<T> select(String option, List<String> given, List<T> choices) {
         List<String> names = choices.stream().map(Object::toString).toList();

@@ -11,6 +11,7 @@ import io.tagbahn.cli.console.HelpGroup.Section;
 import io.tagbahn.cli.console.JsonOption;
 import io.tagbahn.cli.console.Table;
 import java.nio.file.Path;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -28,6 +29,17 @@ final class ResultFiles {
     @Mixin
     private JsonOption json = new JsonOption();
 
+    private Optional<String> quickNote = Optional.empty();
+
+    /**
+     * Makes every form of the results say how far a {@code --quick} run can be trusted.
+     *
+     * @param note a sentence without its full stop
+     */
+    void noteQuickRun(boolean quick, String note) {
+        quickNote = quick ? Optional.of(note) : Optional.empty();
+    }
+
     /** Creates the result document with one row per table line. Callers may add fields. */
     static JsonObject document(JsonArray rows) {
         JsonObject document = new JsonObject();
@@ -42,6 +54,7 @@ final class ResultFiles {
      * @param name the benchmark's name, which starts each file name
      */
     void publish(String name, JsonObject document, Report report, Environment environment) {
+        quickNote.ifPresent(note -> document.addProperty("quickRun", note));
         Path kept = out;
         if (kept != null) {
             Folders.write(kept.resolve(name + ".json"), document + "\n");
@@ -49,7 +62,9 @@ final class ResultFiles {
             report.moreTables()
                     .forEach((part, table) ->
                             Folders.write(kept.resolve(name + "-" + part + ".csv"), Report.csv(table)));
-            Folders.write(kept.resolve(name + ".html"), report.html(MachineInfo.summary()));
+            String machine = MachineInfo.summary()
+                    + quickNote.map(note -> ". Quick run: " + note).orElse("");
+            Folders.write(kept.resolve(name + ".html"), report.html(machine));
             report.plots().forEach((plot, svg) -> Folders.write(kept.resolve(name + "-" + plot + ".svg"), svg));
         }
         if (json.isEnabled()) {
@@ -68,6 +83,10 @@ final class ResultFiles {
         report.moreTables().values().forEach(table -> {
             environment.out().line("");
             Table.print(environment.out(), table);
+        });
+        quickNote.ifPresent(note -> {
+            environment.out().line("");
+            environment.out().line("Quick run: " + note + ".");
         });
     }
 }

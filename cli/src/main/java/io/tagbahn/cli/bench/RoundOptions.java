@@ -10,6 +10,9 @@ import picocli.CommandLine.Option;
 /** The options of a benchmark that compares programs in paired rounds. */
 final class RoundOptions {
 
+    static final String QUICK_NOTE =
+            "the JVM has not warmed up and there is one round, so the ratios understate Tagbahn and cannot rank the programs";
+
     @Option(
             names = "--rounds",
             paramLabel = "N",
