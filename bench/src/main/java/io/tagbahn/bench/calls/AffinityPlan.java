@@ -9,7 +9,7 @@ import java.util.List;
  *
  * @param ratesPerSecond request rates, measured in turn
  * @param overloadPerSecond request rate of the case in which one local instance is overloaded
- * @param duration length of each measurement
+ * @param duration length of the load for each policy, case and rate
  * @param work service time of each stage
  * @param delay one-way latency between the zones
  * @param timeout request timeout

@@ -52,6 +52,32 @@ public final class AffinityReport implements Report {
         return table;
     }
 
+    /** Returns by how many percent a row's mean latency is below that of random routing at the same load. */
+    public double percentBelowRandom(AffinityRow row) {
+        return rows.stream()
+                .filter(other -> other.route() == Route.RANDOM
+                        && other.situation().equals(row.situation())
+                        && other.ratePerSecond() == row.ratePerSecond())
+                .findFirst()
+                .map(row::percentBelow)
+                .orElseThrow();
+    }
+
+    @Override
+    public Map<String, List<List<String>>> moreTables() {
+        List<List<String>> table = new ArrayList<>();
+        table.add(List.of("policy", "case", "ratePerSecond", "meanPercentBelowRandom", "errors"));
+        rows.stream()
+                .filter(row -> row.route() == Route.NEAR)
+                .forEach(row -> table.add(List.of(
+                        row.route().toString(),
+                        row.situation(),
+                        Figure.of(row.ratePerSecond()),
+                        Figure.of(percentBelowRandom(row)),
+                        Long.toString(row.errors()))));
+        return Map.of("summary", table);
+    }
+
     @Override
     public Map<String, String> plots() {
         List<String> groups = rows.stream()
@@ -76,12 +102,14 @@ public final class AffinityReport implements Report {
         Page page = new Page("A pipeline in two zones")
                 .paragraph("Measured on " + machine + ".")
                 .paragraph("Each request passes through five stages, and each zone has one instance of every stage. "
-                        + "The caller adds a delay in both directions to cross-zone calls. Requests enter in the "
+                        + "Every hop goes through a router. Cross-zone calls are delayed in both directions. Requests enter in the "
                         + "first zone. (o) marks the overload case: the first zone's instance of stage 3 is slower, "
                         + "handles one request at a time, and cannot keep up.")
                 .paragraph("random: any instance. nearest: always the instance in the same zone. near (the "
-                        + "library's default): the instance in the same zone while it has capacity.");
+                        + "router's default): the instance in the same zone while it has capacity.");
         plots().values().forEach(page::plot);
-        return page.table(table()).end();
+        page.table(table());
+        moreTables().values().forEach(page::table);
+        return page.end();
     }
 }

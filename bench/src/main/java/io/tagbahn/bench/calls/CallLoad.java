@@ -21,6 +21,12 @@ final class CallLoad {
      */
     record Outcome(long requests, long errors, Histogram latencyNanos) {
 
+        Outcome plus(Outcome other) {
+            Histogram both = latencyNanos.copy();
+            both.add(other.latencyNanos);
+            return new Outcome(requests + other.requests, errors + other.errors, both);
+        }
+
         double errorShare() {
             return requests == 0 ? 0 : (double) errors / requests;
         }

@@ -93,6 +93,11 @@ final class HttpService implements AutoCloseable {
         return server.getAddress().getPort();
     }
 
+    /** Stops accepting connections, and gives requests in flight a second to finish. */
+    void drain() {
+        server.stop(1);
+    }
+
     @Override
     public void close() {
         server.stop(0);

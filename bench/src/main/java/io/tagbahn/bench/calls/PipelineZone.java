@@ -1,175 +1,112 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.bench.calls;
 
-import io.tagbahn.client.RegistrationListener;
-import io.tagbahn.client.RegistryClient;
-import io.tagbahn.client.calls.CallFailure;
-import io.tagbahn.client.calls.CallListener;
-import io.tagbahn.client.calls.CallTarget;
-import io.tagbahn.client.calls.CalledHost;
-import io.tagbahn.client.calls.Caller;
-import io.tagbahn.client.calls.Idempotency;
+import io.tagbahn.client.calls.HostRejected;
 import io.tagbahn.model.HostPort;
-import io.tagbahn.model.Instance;
-import io.tagbahn.model.InstanceId;
-import io.tagbahn.model.Locality;
-import io.tagbahn.model.ServiceName;
-import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.InputStreamReader;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.EnumMap;
-import java.util.List;
-import java.util.Map;
-import java.util.Optional;
+import java.util.Locale;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Main class of one zone of the pipeline, with one instance of every stage. Each stage does its work and calls the
- * next. The caller delays cross-zone calls in both directions.
+ * Main class of one zone of the pipeline: five plain HTTP services, each on its own port. They use no Tagbahn library
+ * and no Tagbahn header. Each does its work and calls the next stage at a fixed local address, which is a router's.
+ *
+ * <p>A path is {@code /ROUTE/STAGE/CASE/ZONE}. It names the caller's zone, so that the service can simulate the network
+ * between zones by delaying the request and the response.
  */
-final class PipelineZone implements AutoCloseable {
+final class PipelineZone {
 
     static final int STAGES = 5;
-    /** The stage that is undersized in the first zone in the overload case. */
-    static final int SMALL_STAGE = 3;
-
     static final String OVERLOAD = "overload";
     static final String USUAL = "usual";
+    /** The case without work or delay, for warming up. */
+    static final String WARM_UP = "warm-up";
 
-    private static final int THREADS = 200;
+    static final String FIRST_ZONE = "zone-a";
+    static final String DONE = "done";
+
+    /** In the overload case, this stage of the first zone is slower and handles one request at a time. */
+    private static final int SMALL_STAGE = 3;
+
+    private static final int SMALL_SLOWDOWN = 5;
+    private static final int THREADS = 128;
     private static final int WORKERS = 4;
 
     private final String zone;
     private final Duration work;
     private final Duration delay;
-    private final RegistryClient registry;
+    private final Duration timeout;
+    private final HostPort nearRouter;
+    private final HostPort randomRouter;
     private final HttpCalls http = new HttpCalls();
-    private final List<Semaphore> workers = new ArrayList<>();
-    /** The undersized stage's only worker in the overload case. */
-    private final Semaphore oneWorker = new Semaphore(1, true);
+    private final Semaphore smallWorker = new Semaphore(1, true);
 
-    private final Map<Route, List<Caller>> callers = new EnumMap<>(Route.class);
+    private PipelineZone(String[] args) {
+        zone = args[0];
+        work = Duration.parse(args[1]);
+        delay = Duration.parse(args[2]);
+        timeout = Duration.parse(args[3]);
+        nearRouter = HostPort.parse(args[4]);
+        randomRouter = HostPort.parse(args[5]);
+    }
 
-    PipelineZone(String zone, Duration work, Duration delay, RegistryClient registry) {
-        this.zone = zone;
-        this.work = work;
-        this.delay = delay;
-        this.registry = registry;
-        for (int stage = 0; stage < STAGES; stage++) {
-            workers.add(new Semaphore(WORKERS, true));
+    static String path(Route route, int stage, String situation, String callerZone) {
+        return prefix(route, stage) + "/" + situation + "/" + callerZone;
+    }
+
+    static String prefix(Route route, int stage) {
+        return "/" + route + "/" + stage;
+    }
+
+    /** @param args zone, work, delay, timeout, the router that prefers near instances, the one that picks at random */
+    public static void main(String[] args) throws IOException {
+        PipelineZone zone = new PipelineZone(args);
+        StringBuilder ready = new StringBuilder("ready");
+        for (int stage = 1; stage <= STAGES; stage++) {
+            Semaphore workers = new Semaphore(WORKERS, true);
+            ready.append(' ')
+                    .append(HttpService.start(0, THREADS, (path, left) -> zone.answer(path, workers))
+                            .port());
         }
+        System.out.println(ready);
     }
 
-    static String service(int stage) {
-        return "stage-" + stage;
-    }
-
-    /** Creates a caller for each route and each stage in the range. */
-    void follow(Duration timeout, int firstStage, int lastStage) {
-        for (Route route : Route.values()) {
-            List<Caller> stages = new ArrayList<>();
-            for (int stage = firstStage; stage <= lastStage; stage++) {
-                stages.add(Caller.of(
-                        registry,
-                        CallTarget.named(service(stage)),
-                        route.config(zone, timeout),
-                        HttpCalls::kind,
-                        CallListener.NONE));
-            }
-            callers.put(route, stages);
-        }
-    }
-
-    /** Whether every caller has discovered one instance per zone. */
-    boolean knowsAll(int zones) {
-        return callers.values().stream()
-                .flatMap(List::stream)
-                .allMatch(caller -> caller.hosts().size() == zones);
-    }
-
-    Caller caller(Route route, int place) {
-        return callers.getOrDefault(route, List.of()).get(place);
-    }
-
-    /** Calls a host and blocks, adding the cross-zone delay if it is in another zone. */
-    String call(CalledHost host, String path) throws IOException, InterruptedException {
-        boolean away = host.instance().locality().zone().filter(zone::equals).isEmpty();
-        if (away) {
-            TimeUnit.NANOSECONDS.sleep(delay.toNanos());
-        }
-        String answer = http.get(host.address(), path, host.remaining());
-        if (away) {
-            TimeUnit.NANOSECONDS.sleep(delay.toNanos());
-        }
-        return answer;
-    }
-
-    /** @param args registry, zone, work in ms, delay in ms, timeout in ms */
-    public static void main(String[] args) throws IOException, InterruptedException {
-        Duration timeout = Duration.ofMillis(Long.parseLong(args[4]));
-        try (RegistryClient registry = RegistryClient.connect(args[0]);
-                PipelineZone zone = new PipelineZone(
-                        args[1],
-                        Duration.ofMillis(Long.parseLong(args[2])),
-                        Duration.ofMillis(Long.parseLong(args[3])),
-                        registry);
-                HttpService service = HttpService.start(0, THREADS, zone::answer);
-                BufferedReader input = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8))) {
-            Locality here = new Locality(Optional.empty(), Optional.of(args[1]), Optional.empty());
-            for (int stage = 1; stage <= STAGES; stage++) {
-                Instance instance = Instance.of(
-                                new ServiceName(service(stage)), HostPort.parse("127.0.0.1:" + service.port()))
-                        .withId(new InstanceId(service(stage) + "-" + args[1]))
-                        .withLocality(here);
-                registry.register(instance, List.of(), RegistrationListener.NONE);
-            }
-            zone.follow(timeout, 2, STAGES);
-            Patience.await("the other zone", () -> zone.knowsAll(2));
-            System.out.println("ready " + service.port());
-            while (input.readLine() != null) {
-                // run until standard input closes
-            }
-        }
-    }
-
-    /** A path is {@code /ROUTE/CASE/STAGE}. */
-    private HttpService.Answer answer(String path, Optional<Duration> left) throws InterruptedException {
-        long startNanos = System.nanoTime();
+    private HttpService.Answer answer(String path, Semaphore workers) throws InterruptedException {
         String[] words = path.split("/", -1);
-        Route route = Route.valueOf(words[1]);
-        int stage = Integer.parseInt(words[3]);
-        boolean small = words[2].equals(OVERLOAD) && stage == SMALL_STAGE && zone.equals(AffinityBench.FIRST_ZONE);
-        Semaphore permits = small ? oneWorker : workers.get(stage - 1);
-        Duration time = left.orElse(Duration.ofSeconds(1));
-        if (!permits.tryAcquire(time.toNanos(), TimeUnit.NANOSECONDS)) {
-            return new HttpService.Answer(HttpCalls.OVERLOADED, "deadline exceeded while queued");
+        Route route = Route.valueOf(words[1].toUpperCase(Locale.ROOT));
+        int stage = Integer.parseInt(words[2]);
+        String situation = words[3];
+        if (situation.equals(WARM_UP)) {
+            return next(route, stage, situation);
+        }
+        long delayNanos = words[4].equals(zone) ? 0 : delay.toNanos();
+        TimeUnit.NANOSECONDS.sleep(delayNanos);
+        boolean small = situation.equals(OVERLOAD) && stage == SMALL_STAGE && zone.equals(FIRST_ZONE);
+        Semaphore permits = small ? smallWorker : workers;
+        if (!permits.tryAcquire(timeout.toNanos(), TimeUnit.NANOSECONDS)) {
+            return new HttpService.Answer(HttpCalls.OVERLOADED, "timed out in the queue");
         }
         try {
-            TimeUnit.NANOSECONDS.sleep(work.toNanos() * (small ? AffinityBench.SMALL_TIMES : 1));
+            TimeUnit.NANOSECONDS.sleep(work.toNanos() * (small ? SMALL_SLOWDOWN : 1));
         } finally {
             permits.release();
         }
-        if (stage == STAGES) {
-            return HttpService.Answer.of("done");
-        }
-        Duration rest = time.minusNanos(System.nanoTime() - startNanos);
-        try {
-            return HttpService.Answer.of(caller(route, stage - 1)
-                    .call(
-                            rest,
-                            Idempotency.IDEMPOTENT,
-                            host -> call(host, "/" + route.name() + "/" + words[2] + "/" + (stage + 1))));
-        } catch (CallFailure e) {
-            return new HttpService.Answer(HttpCalls.BEHIND_FAILED, String.valueOf(e.getMessage()));
-        }
+        HttpService.Answer answer = next(route, stage, situation);
+        TimeUnit.NANOSECONDS.sleep(delayNanos);
+        return answer;
     }
 
-    @Override
-    public void close() {
-        callers.values().forEach(stages -> stages.forEach(Caller::close));
+    private HttpService.Answer next(Route route, int stage, String situation) throws InterruptedException {
+        if (stage == STAGES) {
+            return HttpService.Answer.of(DONE);
+        }
+        HostPort router = route == Route.RANDOM ? randomRouter : nearRouter;
+        try {
+            return HttpService.Answer.of(http.get(router, path(route, stage + 1, situation, zone), timeout));
+        } catch (IOException | HostRejected e) {
+            return new HttpService.Answer(HttpCalls.BEHIND_FAILED, e.toString());
+        }
     }
 }

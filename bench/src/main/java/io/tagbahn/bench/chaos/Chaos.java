@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /** Lists and runs the chaos scenarios. */
 public final class Chaos {
@@ -24,6 +25,7 @@ public final class Chaos {
             new LookupsScenario(),
             new AmnesiaScenario(),
             new OutageScenario(),
+            new RouterScenario(),
             new LeaseScenario(),
             new ChurnScenario(),
             new EverywhereScenario(),
@@ -45,7 +47,7 @@ public final class Chaos {
      * @param quick uses few trials and nodes, runs scenarios concurrently, and skips long ones unless they are named
      * @param folder holds the nodes' data and logs
      * @param seed the random seed
-     * @param outageSeconds length of the outage in the {@code outage} scenario
+     * @param outageSeconds length of the outage in the {@code outage} and {@code router} scenarios
      * @param history parameters of the {@code history} scenario
      */
     public record Plan(
@@ -73,6 +75,7 @@ public final class Chaos {
      *
      * @param starter starts nodes of this build
      * @param earlier starts nodes of an earlier build, if one is available
+     * @param launcher finds the {@code tagbahn} script of this build
      * @param progress receives progress messages
      * @param findings receives each finding as soon as its scenario ends
      */
@@ -80,11 +83,13 @@ public final class Chaos {
             Plan plan,
             NodeStarter starter,
             Optional<NodeStarter> earlier,
+            Supplier<Path> launcher,
             Consumer<String> progress,
             Consumer<Finding> findings) {
         ChaosRun run = new ChaosRun(
                 starter,
                 earlier,
+                launcher,
                 plan.folder(),
                 plan.nodes(),
                 plan.trials(),

@@ -3,6 +3,7 @@ package io.tagbahn.bench.chaos;
 
 import io.tagbahn.bench.harness.Ports;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -10,12 +11,14 @@ import java.util.OptionalInt;
 import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * The context shared by the scenarios of one run.
  *
  * @param starter starts nodes of this build
  * @param earlier starts nodes of an earlier build, if one is available
+ * @param launcher finds the {@code tagbahn} script of this build
  * @param folder holds the nodes' data and logs
  * @param nodes the cluster size, if overridden
  * @param trials the number of trials, if overridden
@@ -26,6 +29,7 @@ import java.util.function.Consumer;
 record ChaosRun(
         NodeStarter starter,
         Optional<NodeStarter> earlier,
+        Supplier<Path> launcher,
         Path folder,
         OptionalInt nodes,
         OptionalInt trials,
@@ -44,6 +48,10 @@ record ChaosRun(
 
     int trialsOr(int usual, int quickly) {
         return trials.orElse(quick ? quickly : usual);
+    }
+
+    Duration outageOr(Duration usual, Duration quickly) {
+        return outageSeconds.isPresent() ? Duration.ofSeconds(outageSeconds.getAsInt()) : quick ? quickly : usual;
     }
 
     SplittableRandom random() {

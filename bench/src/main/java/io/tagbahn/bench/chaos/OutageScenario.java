@@ -200,9 +200,7 @@ final class OutageScenario implements Scenario {
 
     private Finding measure(
             ChaosRun run, ProcessCluster cluster, RegistryClient services, Fleet fleet, List<Asker> askers) {
-        Duration outage = run.outageSeconds().isPresent()
-                ? Duration.ofSeconds(run.outageSeconds().getAsInt())
-                : run.quick() ? QUICK_OUTAGE : OUTAGE;
+        Duration outage = run.outageOr(OUTAGE, QUICK_OUTAGE);
         try (Callers callers = new Callers(askers, run.random())) {
             Waiting.pause(SPREADING);
             double normal = attemptsPerSecond(askers, run.quick() ? QUICK_NORMAL : NORMAL);

@@ -10,12 +10,15 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** A group of child processes with a directory for their files. Closing it kills them. Not thread-safe. */
 public final class ChildProcesses implements AutoCloseable {
 
     private static final Duration READY_MAX = Duration.ofMinutes(2);
     private static final long POLL_MILLIS = 50;
+    private static final Pattern READY = Pattern.compile("^ready.*\n", Pattern.MULTILINE);
 
     /** A condition on other processes. An {@link IOException} means that it does not hold yet. */
     public interface Condition {
@@ -93,12 +96,17 @@ public final class ChildProcesses implements AutoCloseable {
         }
     }
 
-    /** Waits until the process prints a line that starts with {@code ready}. */
-    public void awaitReady(ChildProcess process) throws IOException, InterruptedException {
+    /** Waits until the process prints a line that starts with {@code ready}, and returns the line's other words. */
+    public List<String> awaitReady(ChildProcess process) throws IOException, InterruptedException {
         await(
                 process.name() + " to start",
                 List.of(process),
-                () -> process.output().lines().anyMatch(line -> line.startsWith("ready")));
+                () -> READY.matcher(process.output()).find());
+        return READY.matcher(process.output())
+                .results()
+                .limit(1)
+                .flatMap(line -> Stream.of(line.group().strip().split(" ", -1)).skip(1))
+                .toList();
     }
 
     @Override

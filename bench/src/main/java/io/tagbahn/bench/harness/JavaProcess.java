@@ -122,12 +122,21 @@ public final class JavaProcess implements AutoCloseable {
 
     /** Resident memory of a local process; empty if the OS does not report it. */
     public static OptionalLong residentBytes(long pid) throws IOException {
+        return statusBytes(pid, "VmRSS:");
+    }
+
+    /** The highest resident memory of a local process so far; empty if the OS does not report it. */
+    public static OptionalLong peakResidentBytes(long pid) throws IOException {
+        return statusBytes(pid, "VmHWM:");
+    }
+
+    private static OptionalLong statusBytes(long pid, String field) throws IOException {
         Path status = Path.of("/proc", Long.toString(pid), "status");
         if (!Files.exists(status)) {
             return OptionalLong.empty();
         }
         return Files.readAllLines(status).stream()
-                .filter(line -> line.startsWith("VmRSS:"))
+                .filter(line -> line.startsWith(field))
                 .mapToLong(line -> Long.parseLong(line.replaceAll("[^0-9]", "")) * 1024)
                 .findFirst();
     }

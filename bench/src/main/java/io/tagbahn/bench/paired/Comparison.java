@@ -18,7 +18,8 @@ public record Comparison(String row, int nodes, Unit unit, List<Result> results)
     public enum Unit {
         PER_SECOND("per second"),
         MILLIS("ms"),
-        MEBIBYTES("MiB");
+        MEBIBYTES("MiB"),
+        MEBIBYTES_PER_SECOND("MiB/s");
 
         private final String label;
 

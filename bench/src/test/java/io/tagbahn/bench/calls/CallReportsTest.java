@@ -2,10 +2,12 @@
 package io.tagbahn.bench.calls;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.within;
 
 import io.tagbahn.bench.plot.Report;
 import io.tagbahn.client.calls.CallCounters;
 import java.util.List;
+import java.util.stream.LongStream;
 import org.HdrHistogram.Histogram;
 import org.junit.jupiter.api.Test;
 
@@ -48,10 +50,32 @@ final class CallReportsTest {
     @Test
     void affinityReportCoversEachRoute() {
         AffinityReport report = new AffinityReport(List.of(
-                new AffinityRow(Route.RANDOM, PipelineZone.USUAL, 25, outcome()),
-                new AffinityRow(Route.NEAR, PipelineZone.OVERLOAD, 60, outcome())));
+                new AffinityRow(Route.RANDOM, PipelineZone.OVERLOAD, 60, List.of(outcome())),
+                new AffinityRow(Route.NEAR, PipelineZone.OVERLOAD, 60, List.of(outcome()))));
         isWhole(report, 2);
         assertThat(report.table().get(2)).startsWith("near", "overload", "60").endsWith("84", "16");
+    }
+
+    @Test
+    void affinityGainIsTheMedianOfPairedRounds() {
+        AffinityRow near = new AffinityRow(Route.NEAR, PipelineZone.USUAL, 25, rounds(30, 50, 90));
+        AffinityReport report = new AffinityReport(List.of(
+                new AffinityRow(Route.RANDOM, PipelineZone.USUAL, 50, rounds(10, 10, 10)),
+                new AffinityRow(Route.RANDOM, PipelineZone.USUAL, 25, rounds(50, 100, 60)),
+                near));
+        assertThat(report.percentBelowRandom(near)).isCloseTo(40, within(0.1));
+        assertThat(near.completed()).isEqualTo(3);
+    }
+
+    /** Returns rounds of one request each. */
+    private static List<CallLoad.Outcome> rounds(long... millis) {
+        return LongStream.of(millis)
+                .mapToObj(each -> {
+                    Histogram latency = new Histogram(3);
+                    latency.recordValue(each * 1_000_000);
+                    return new CallLoad.Outcome(1, 0, latency);
+                })
+                .toList();
     }
 
     @Test

@@ -8,9 +8,9 @@ import io.tagbahn.bench.calls.AffinityPlan;
 import io.tagbahn.bench.calls.AffinityReport;
 import io.tagbahn.bench.calls.AffinityRow;
 import io.tagbahn.bench.plot.Figure;
+import io.tagbahn.cli.command.NodeProcess;
 import io.tagbahn.cli.console.Environment;
 import io.tagbahn.cli.console.ExitCode;
-import io.tagbahn.cli.console.Folders;
 import io.tagbahn.cli.console.UsageError;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -27,7 +27,7 @@ import picocli.CommandLine.Option;
         description = {
             "Measure zone-aware routing.",
             "",
-            "Sends requests through a five-stage pipeline in two zones, and compares calling any "
+            "Sends requests through routers and five plain HTTP services in two zones, and compares calling any "
                     + "instance with calling a nearby one, also when a nearby instance is overloaded."
         },
         footer = {
@@ -60,7 +60,7 @@ final class BenchAffinityCommand implements Callable<Integer> {
             description = "Add this one-way delay between zones. Default: 5ms.")
     private Duration delay = Duration.ofMillis(5);
 
-    @Option(names = "--duration", paramLabel = "DURATION", description = "Run each load for this long. Default: 30s.")
+    @Option(names = "--duration", paramLabel = "DURATION", description = "Run each load for this long. Default: 10s.")
     private @Nullable Duration length;
 
     @Option(names = "--quick", description = "Finish in under a minute.")
@@ -83,20 +83,24 @@ final class BenchAffinityCommand implements Callable<Integer> {
         AffinityPlan plan = new AffinityPlan(
                 rates,
                 overloadRate,
-                length == null ? Duration.ofSeconds(quick ? 4 : 30) : length,
+                length == null ? Duration.ofSeconds(quick ? 4 : 10) : length,
                 Duration.ofMillis(5),
                 delay,
                 Duration.ofSeconds(1));
-        environment.stop().enableGracefulStop();
-        Path data = Folders.temporary();
-        List<AffinityRow> rows;
-        try {
-            ProgressLine progress = new ProgressLine(environment);
-            rows = AffinityBench.run(plan, new ProcessClusters(data, environment), progress::at);
-        } finally {
-            Folders.remove(data);
-        }
-        resultFiles.publish("affinity", document(rows), new AffinityReport(rows), environment);
+        Path launcher = NodeProcess.script();
+        List<AffinityRow> rows = ProcessBenchmark.execute(
+                environment,
+                (children, progress) -> AffinityBench.run(
+                        plan,
+                        new ProcessClusters(children.path("registry"), environment),
+                        launcher,
+                        children,
+                        progress));
+        AffinityReport report = new AffinityReport(rows);
+        resultFiles.noteQuickRun(
+                quick,
+                "the usual case shows the gain of near routing, but the overload is too short for the queues to settle. Its latencies and errors cannot confirm the manual");
+        resultFiles.publish("affinity", document(rows, report), report, environment);
         return ExitCode.DONE;
     }
 
@@ -106,7 +110,7 @@ final class BenchAffinityCommand implements Callable<Integer> {
         }
     }
 
-    private static JsonObject document(List<AffinityRow> rows) {
+    private static JsonObject document(List<AffinityRow> rows, AffinityReport report) {
         JsonArray array = new JsonArray();
         for (AffinityRow row : rows) {
             JsonObject document = new JsonObject();
@@ -120,6 +124,7 @@ final class BenchAffinityCommand implements Callable<Integer> {
             document.addProperty("maxMillis", Figure.rounded(row.millis(100)));
             document.addProperty("completed", row.completed());
             document.addProperty("errors", row.errors());
+            document.addProperty("meanPercentBelowRandom", Figure.rounded(report.percentBelowRandom(row)));
             array.add(document);
         }
         return ResultFiles.document(array);

@@ -51,7 +51,7 @@ import picocli.CommandLine.Option;
         footer = {
             "",
             "Scenarios: kill, pause, stuck, starve, burst, rejoin, partition (needs root), lookups, amnesia, outage,",
-            "lease, churn, everywhere, upgrade (needs --from). Only if named: crashes, history.",
+            "router, lease, churn, everywhere, upgrade (needs --from). Only if named: crashes, history.",
             "Exits with 1 if a scenario misses its target, and with 0 if all pass or are skipped.",
             "",
             "Examples:",
@@ -68,6 +68,8 @@ final class BenchChaosCommand implements Callable<Integer> {
     private static final int OUTAGE_MAX = 3_600;
     private static final Duration DURATION_MAX = Duration.ofHours(1);
     private static final String UPGRADE = "upgrade";
+    private static final String QUICK_NOTE =
+            "the scenarios ran at the same time with few trials, and some timing targets were not checked. A pass cannot confirm the figures in the manual";
 
     private final Environment environment;
 
@@ -92,7 +94,8 @@ final class BenchChaosCommand implements Callable<Integer> {
     @Option(
             names = "--outage",
             paramLabel = "SECONDS",
-            description = "Stop the registry for this long in the outage scenario. Default: 60, or 10 with --quick.")
+            description =
+                    "Stop the registry for this long in the outage and router scenarios. Default: 60, or 10 with --quick.")
     private @Nullable Integer outage;
 
     @Option(
@@ -160,8 +163,13 @@ final class BenchChaosCommand implements Callable<Integer> {
                 return ExitCode.UNAVAILABLE;
             }
             JsonObject document = document(findings);
+            if (quick) {
+                document.addProperty("quickRun", QUICK_NOTE);
+            }
             if (json.isEnabled()) {
                 environment.out().json(document);
+            } else if (quick) {
+                environment.out().line("Quick run: " + QUICK_NOTE + ".");
             }
             if (outDir != null) {
                 write(outDir.resolve("chaos.json"), document.toString() + "\n");
@@ -182,7 +190,8 @@ final class BenchChaosCommand implements Callable<Integer> {
         Thread thread = new Thread(
                 () -> {
                     try {
-                        run.complete(Chaos.run(plan, starter, previous, environment::printStatus, this::print));
+                        run.complete(Chaos.run(
+                                plan, starter, previous, NodeProcess::script, environment::printStatus, this::print));
                     } catch (RuntimeException e) {
                         run.completeExceptionally(e);
                     }

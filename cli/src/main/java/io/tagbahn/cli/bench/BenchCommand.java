@@ -27,6 +27,7 @@ public final class BenchCommand {
                 .addSubcommand(new BenchOverloadCommand(environment))
                 .addSubcommand(new BenchChaosCommand(environment))
                 .addSubcommand(new BenchResilienceCommand(environment))
+                .addSubcommand(new BenchRouteCommand(environment))
                 .addSubcommand(new BenchAffinityCommand(environment))
                 .addSubcommand(new BenchChainCommand(environment));
     }

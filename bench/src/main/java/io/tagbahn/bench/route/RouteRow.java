@@ -1,0 +1,18 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.bench.route;
+
+import java.util.Locale;
+
+/** A measurement of the router. */
+public enum RouteRow {
+    /** Small requests per second. */
+    REQUESTS,
+    /** A large upload and a large download through a router with a small heap. */
+    STREAM;
+
+    /** The name used in reports and on the command line. */
+    @Override
+    public String toString() {
+        return name().toLowerCase(Locale.ROOT);
+    }
+}
