@@ -1,13 +1,15 @@
 # SPDX-License-Identifier: Apache-2.0
 #
-# Three nodes and a sample service:
+# Three nodes, a sample service and a router:
 #
 #   docker-compose up --build --detach
 #   docker-compose exec node-1 tagbahn members
 #   docker-compose exec node-2 tagbahn discover --name books
+#   curl http://127.0.0.1:3000/
 #   docker-compose stop
 #
 # On the host, the nodes serve Thrift at 127.0.0.1:21300, :21310 and :21320, and HTTP at :8500, :8510 and :8520.
+# The router listens at 127.0.0.1:3000, and has its metrics at :3001.
 
 x-service: &service
   image: tagbahn
@@ -98,7 +100,16 @@ services:
     ports: ["127.0.0.1:21320:21300", "127.0.0.1:8520:8500"]
     volumes: ["node-3:/var/lib/tagbahn"]
 
-  # A stand-in for your service: it registers, renews its lease, and deregisters when it stops. A real service uses
+  # A stand-in for your service: a web server that knows nothing about Tagbahn.
+  backend:
+    <<: *service
+    image: busybox:1.37
+    pull_policy: missing
+    user: nobody
+    init: true
+    command: ["sh", "-c", "echo 'Hello from books' >/tmp/index.html && exec httpd -f -p 8080 -h /tmp"]
+
+  # Registers the backend, renews its lease, and deregisters it on stopping. A service can also do this itself, with
   # the Java client, the HTTP API or the Thrift API.
   sample:
     <<: *service
@@ -106,7 +117,7 @@ services:
     command:
       - register
       - --name=books
-      - --address=sample:8080
+      - --address=backend:8080
       - --ttl=10s
       - --prefix==http://example.org/obras#
       - "--tag=:Obra a :Livro"
@@ -124,6 +135,25 @@ services:
       timeout: 10s
       retries: 3
       start_period: 10s
+
+  router:
+    <<: *service
+    mem_limit: 256m
+    # A stopping router first finishes the requests in flight.
+    stop_grace_period: 35s
+    command:
+      - route
+      - --listen=0.0.0.0:3000
+      - --admin=0.0.0.0:3001
+      - --to=books
+      # Requests may name any service or concept, so the port is published on the loopback interface only.
+      - --allow-any-target
+    environment:
+      TAGBAHN_REGISTRY: node-1:21300,node-2:21300,node-3:21300
+    ports: ["127.0.0.1:3000:3000", "127.0.0.1:3001:3001"]
+    depends_on:
+      backend: {condition: service_started}
+      sample: {condition: service_healthy}
 
 networks:
   registry: {}

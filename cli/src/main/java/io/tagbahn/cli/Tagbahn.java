@@ -242,10 +242,11 @@ final class Tagbahn {
     }
 
     private static Level level(ParseResult parsed) {
-        boolean node = last(parsed).commandSpec().userObject() instanceof ServeCommand;
+        Object command = last(parsed).commandSpec().userObject();
+        boolean daemon = command instanceof ServeCommand || command instanceof RouteCommand;
         return switch (verbosity(parsed)) {
-            case 0 -> node ? Level.INFO : Level.SEVERE;
-            case 1 -> node ? Level.FINE : Level.INFO;
+            case 0 -> daemon ? Level.INFO : Level.SEVERE;
+            case 1 -> daemon ? Level.FINE : Level.INFO;
             default -> Level.FINE;
         };
     }

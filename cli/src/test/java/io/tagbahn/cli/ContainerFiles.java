@@ -123,6 +123,9 @@ final class ContainerFiles {
 
         /** The service's main command and its health check command. */
         Stream<List<String>> commands() {
+            if (!keys().containsKey("healthcheck")) {
+                return Stream.of(list("command"));
+            }
             List<String> check = healthcheck();
             assertThat(check.get(0)).isEqualTo(execForm("ENTRYPOINT").get(0));
             return Stream.of(list("command"), check.subList(1, check.size()));

@@ -33,8 +33,13 @@ final class ContainersTest {
 
     static Stream<List<String>> commands() {
         return Stream.concat(
-                Stream.of(ContainerFiles.execForm("CMD")),
-                ContainerFiles.services().values().stream().flatMap(Service::commands));
+                Stream.of(ContainerFiles.execForm("CMD")), ownServices().flatMap(Service::commands));
+    }
+
+    /** All services but the sample backend, which is a stock web server. */
+    private static Stream<Service> ownServices() {
+        return ContainerFiles.services().values().stream()
+                .filter(service -> service.text("image").equals("tagbahn"));
     }
 
     @Test
@@ -66,6 +71,7 @@ final class ContainersTest {
                 "thrift",
                 "registry-client",
                 "registry-server",
+                "router",
                 "bench",
                 "cli")) {
             assertThat(ContainerFiles.ROOT.resolve(needed)).exists();
@@ -78,8 +84,10 @@ final class ContainersTest {
         assertThat(ContainerFiles.last("USER")).isEqualTo("tagbahn");
         assertThat(ContainerFiles.last("VOLUME")).isEqualTo(DATA);
         assertThat(ContainerFiles.run("useradd")).contains("install -d -o tagbahn -g tagbahn -m 0750 " + DATA);
-        assertThat(ContainerFiles.services()).hasSize(4).allSatisfy((name, service) -> {
-            assertThat(service.text("image")).isEqualTo("tagbahn");
+        assertThat(ownServices()).hasSize(5);
+        assertThat(requireNonNull(ContainerFiles.services().get("backend")).text("user"))
+                .isEqualTo("nobody");
+        assertThat(ContainerFiles.services()).hasSize(6).allSatisfy((name, service) -> {
             assertThat(service.text("read_only")).isEqualTo("true");
             assertThat(service.list("cap_drop")).containsExactly("ALL");
         });
@@ -88,7 +96,7 @@ final class ContainersTest {
     // Parallel builds of one tag race, and a pull would fetch an unrelated image of that name.
     @Test
     void oneServiceBuildsTheImageAndNonePullsIt() {
-        assertThat(ContainerFiles.services().values())
+        assertThat(ownServices())
                 .allMatch(service -> service.text("pull_policy").equals("never"))
                 .filteredOn(service -> service.keys().containsKey("build"))
                 .hasSize(1);

@@ -12,6 +12,7 @@ import io.vertx.core.http.HttpClientRequest;
 import io.vertx.core.http.HttpClientResponse;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpVersion;
+import io.vertx.core.http.StreamResetException;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -27,6 +28,9 @@ final class Attempt {
     private static final Duration HEAD_DELAY_MAX = Duration.ofMillis(50);
     /** An unwanted response up to this size is read to its end, which keeps the connection usable. */
     private static final int DRAINED_BYTES_MAX = 64 << 10;
+
+    /** Guarantees that the instance has not processed the request (RFC 9113, section 8.7). */
+    private static final long HTTP2_REFUSED_STREAM = 7;
 
     private final Exchange exchange;
     private final ProxyLoop loop;
@@ -137,7 +141,8 @@ final class Attempt {
         broken = true;
         loop.failures.warn("no valid response from " + host.instance().id() + ": " + Causes.describe(cause));
         close();
-        if (!result.completeExceptionally(new IOException(cause))) {
+        boolean refused = cause instanceof StreamResetException reset && reset.getCode() == HTTP2_REFUSED_STREAM;
+        if (!result.completeExceptionally(refused ? new NotSent("stream refused", cause) : new IOException(cause))) {
             exchange.failed(this);
         }
     }

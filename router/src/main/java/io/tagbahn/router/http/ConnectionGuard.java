@@ -2,6 +2,7 @@
 package io.tagbahn.router.http;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.codec.http.HttpHeaderNames;
@@ -158,6 +159,14 @@ final class ConnectionGuard extends ChannelInboundHandlerAdapter {
     /** Ignores all further requests, because the start of the next one is in doubt. */
     void condemn() {
         condemned = true;
+    }
+
+    /** Closes the socket once everything that was written has been sent. */
+    void closeWhenFlushed() {
+        var unused = Objects.requireNonNull(context)
+                .channel()
+                .writeAndFlush(Unpooled.EMPTY_BUFFER)
+                .addListener(flushed -> abort());
     }
 
     /** Closes the socket without waiting for unsent data. */

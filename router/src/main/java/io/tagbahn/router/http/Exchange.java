@@ -21,10 +21,13 @@ import io.vertx.core.http.HttpServerResponse;
 import io.vertx.core.http.HttpVersion;
 import java.time.Duration;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * One request and its response. Confined to the event loop of the client's connection.
@@ -43,6 +46,8 @@ final class Exchange implements RelayedCall<Attempt>, RequestBody.Observer {
 
     private static final String[] STATUS_LABELS =
             IntStream.range(0, 600).mapToObj(Integer::toString).toArray(String[]::new);
+
+    private static final Logger log = LoggerFactory.getLogger(Exchange.class);
 
     private final ProxyLoop loop;
     private final ConnectionGuard guard;
@@ -93,8 +98,8 @@ final class Exchange implements RelayedCall<Attempt>, RequestBody.Observer {
         }
         try {
             route(head);
-        } catch (Refusal refusal) {
-            refuse(refusal);
+        } catch (Refusal | IllegalArgumentException e) {
+            refuse(Refusal.of(e, Optional.empty()));
         }
     }
 
@@ -142,7 +147,7 @@ final class Exchange implements RelayedCall<Attempt>, RequestBody.Observer {
         Route route = routed().route();
         relayed = call.relay(
                 route.target(), routed().timeout(), route.limiter().orElse(loop.dispatcher.rateLimiter()), this);
-        var unused = relayed.handle(this::relayEnded);
+        var unused = relayed.handle(this::relayEnded).exceptionally(this::crashed);
     }
 
     // ------------------------------------------------------------ attempts
@@ -151,7 +156,6 @@ final class Exchange implements RelayedCall<Attempt>, RequestBody.Observer {
     public CompletionStage<Attempt> on(CalledHost host) {
         Attempt previous = current;
         timer.cancel();
-        routed().body().detach();
         if (previous != null && !previous.equals(held)) {
             previous.close();
         }
@@ -214,7 +218,11 @@ final class Exchange implements RelayedCall<Attempt>, RequestBody.Observer {
                 || head().isIdempotent()
                 || routed().route().idempotent();
         boolean useful = kind != FailureKind.REJECTED || (held != null && held.isOverloaded());
-        return safe && useful && routed().body().isReplayable();
+        boolean retry = safe && useful && routed().body().isReplayable();
+        if (retry) {
+            routed().body().detach(); // or it could outgrow the replay buffer before the next attempt starts
+        }
+        return retry;
     }
 
     @Override
@@ -239,6 +247,13 @@ final class Exchange implements RelayedCall<Attempt>, RequestBody.Observer {
             respond(attempt);
         }
         return true;
+    }
+
+    /** Reports a bug that the future would otherwise hide, and leaves no client waiting. */
+    private boolean crashed(Throwable bug) {
+        log.error("cannot relay a response", bug);
+        abort();
+        return false;
     }
 
     // ------------------------------------------------------------ streams
@@ -362,8 +377,9 @@ final class Exchange implements RelayedCall<Attempt>, RequestBody.Observer {
         }
     }
 
-    void clientStalled() {
-        finish(status, false);
+    /** Cuts the client off, without waiting for it to read. */
+    void abort() {
+        finish(status == 0 ? 500 : status, false);
         if (request.version() == HttpVersion.HTTP_2) {
             request.response().cancel();
         } else {

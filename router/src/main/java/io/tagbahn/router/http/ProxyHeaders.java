@@ -156,7 +156,11 @@ final class ProxyHeaders {
     }
 
     private static @Nullable String joined(MultiMap headers, CharSequence name, String separator) {
-        return headers.contains(name) ? String.join(separator, headers.getAll(name)) : null;
+        if (!headers.contains(name)) {
+            return null;
+        }
+        List<String> values = headers.getAll(name);
+        return values.size() == 1 ? values.get(0) : String.join(separator, values);
     }
 
     /** Parses a Content-Length, or returns a negative number if it is absent or malformed. */

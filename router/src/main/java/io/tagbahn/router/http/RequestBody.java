@@ -16,6 +16,9 @@ final class RequestBody {
 
     static final int REPLAY_BYTES_MAX = 64 << 10;
 
+    /** The memory that even a chunk of one byte takes. */
+    private static final int CHUNK_COST_MIN = 128;
+
     /** Receives the events of a body. */
     interface Observer {
         /** The body has been sent in part and cannot be replayed. */
@@ -60,8 +63,9 @@ final class RequestBody {
         }
         if (replayable) {
             retained.add(chunk);
-            if (reservedBytes + chunk.length() <= REPLAY_BYTES_MAX && loop.reserveReplay(chunk.length())) {
-                reservedBytes += chunk.length();
+            int cost = Math.max(chunk.length(), CHUNK_COST_MIN);
+            if (reservedBytes + cost <= REPLAY_BYTES_MAX && loop.reserveReplay(cost)) {
+                reservedBytes += cost;
             } else {
                 overflowed = true;
             }

@@ -32,7 +32,7 @@ final class ResponseRelay {
         this.from = from;
         this.request = request;
         this.to = request.response();
-        this.flow = new Backpressure(loop, from, to, exchange::clientStalled);
+        this.flow = new Backpressure(loop, from, to, exchange::abort);
         this.remaining = ProxyHeaders.length(from.getHeader(HttpHeaders.CONTENT_LENGTH));
     }
 

@@ -6,15 +6,14 @@ import io.vertx.core.http.HttpClientResponse;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.net.NetSocket;
-import java.util.ArrayList;
-import java.util.List;
 
 /** Copies bytes both ways between the client and the instance, after a WebSocket handshake. */
 final class Tunnel {
 
     private final Exchange exchange;
     private final ProxyLoop loop;
-    private final List<Backpressure> flows = new ArrayList<>(2);
+    private Scheduler.Scheduled flushLimit = () -> {};
+    private int openSides = 2;
 
     private Tunnel(Exchange exchange, ProxyLoop loop) {
         this.exchange = exchange;
@@ -23,6 +22,7 @@ final class Tunnel {
 
     /** Completes the handshake. Must run in the handler of the 101 response, before further bytes are read. */
     static void open(Exchange exchange, ProxyLoop loop, HttpClientResponse response, HttpServerRequest request) {
+        ConnectionGuard guard = ConnectionGuard.of(request);
         NetSocket instance = response.netSocket().pause();
         request.response()
                 .putHeader(HttpHeaders.CONNECTION, HttpHeaders.UPGRADE)
@@ -30,34 +30,39 @@ final class Tunnel {
         request.toNetSocket()
                 .onComplete(
                         client -> {
+                            // Without a handler, the start of a drain would close the socket. Zero means close now.
+                            client.shutdownHandler(grace -> {
+                                if (grace.isZero()) {
+                                    guard.closeWhenFlushed();
+                                }
+                            });
                             Tunnel tunnel = new Tunnel(exchange, loop);
-                            // The exchange ends with the client's connection, at the latest when a drain is over.
-                            client.shutdownHandler(draining -> {});
-                            client.closeHandler(closed -> tunnel.close(instance));
                             tunnel.copy(client, instance);
                             tunnel.copy(instance, client);
                         },
-                        failure -> exchange.clientGone());
+                        failure -> exchange.abort());
     }
 
     private void copy(NetSocket from, NetSocket to) {
-        Backpressure flow = new Backpressure(loop, from, to, exchange::clientStalled);
-        flows.add(flow);
+        Backpressure flow = new Backpressure(loop, from, to, exchange::abort);
         from.exceptionHandler(ProxyLoop::connectionFailed)
                 .handler(flow::write)
-                .endHandler(done -> {
+                .closeHandler(closed -> {
+                    // The close is reported ahead of the bytes that a pause has queued.
                     flow.stop();
-                    to.end();
+                    from.handler(to::write).resume();
+                    loop.execute(() -> sideClosed(to));
                 })
                 .resume();
     }
 
-    private void close(NetSocket instance) {
-        flows.forEach(Backpressure::stop);
-        Scheduler.Scheduled limit = loop.after(loop.limits.stallTimeout(), () -> exchange.finish(101, false));
-        instance.handler(null).resume().end().onComplete(flushed -> {
-            limit.cancel();
+    private void sideClosed(NetSocket other) {
+        if (--openSides == 0) {
+            flushLimit.cancel();
             exchange.finish(101, false);
-        });
+        } else {
+            flushLimit = loop.after(loop.limits.stallTimeout(), exchange::abort);
+            other.end();
+        }
     }
 }

@@ -1,0 +1,261 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.router.http;
+
+import static io.tagbahn.router.http.ProxyFixture.PATIENCE;
+import static io.tagbahn.router.http.ProxyFixture.instance;
+import static io.tagbahn.router.http.ProxyFixture.plain;
+import static io.tagbahn.router.http.ProxyFixture.raw;
+import static io.tagbahn.router.http.ProxyFixture.request;
+import static io.tagbahn.router.http.ProxyFixture.saying;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.tagbahn.client.OntologyFile;
+import io.tagbahn.client.Registration;
+import io.tagbahn.model.Iri;
+import io.tagbahn.router.Router;
+import io.tagbahn.router.RouterConfig;
+import io.tagbahn.router.Targets;
+import io.tagbahn.semantics.RdfFormat;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** How a request finds its target, and what the router records about it. */
+final class RoutingTest {
+
+    private static final String OBRAS = "http://example.org/obras#";
+
+    private static ProxyFixture fixture;
+
+    @BeforeAll
+    static void start(@TempDir Path folder) {
+        fixture = new ProxyFixture(folder);
+        fixture.registry.ontologies().put(OntologyFile.taxonomy(new Iri("https://shop.example/ns"), """
+                ontology: https://shop.example/ns
+                prefix: shop
+                concepts:
+                  payment: {}
+                  card-payment: {is-a: payment, services: [cards]}
+                """.getBytes(
+                        StandardCharsets.UTF_8)));
+        fixture.backend("cards", saying("cards"), "eu");
+        fixture.backend("orders", saying("orders"));
+        fixture.backend("echo", ProxyFixture::echo);
+    }
+
+    @AfterEach
+    void closeRouters() {
+        fixture.closeRouters();
+    }
+
+    @AfterAll
+    static void stop() {
+        fixture.close();
+    }
+
+    private static String get(Router router, String target, String... headers) throws IOException {
+        return raw(
+                router,
+                "GET " + target + " HTTP/1.1\r\nConnection: close\r\n" + String.join("\r\n", headers) + "\r\n\r\n");
+    }
+
+    @Test
+    void rulesComeFirstThenNamedTargetsThenTheDefault() throws IOException {
+        Path routes = fixture.routes("""
+                routes:
+                  - match: {host: shop.example, prefix: /pay}
+                    to: {concept: payment}
+                    strip-prefix: true
+                  - match: {host: "*.eu.example"}
+                    to: {tag: eu}
+                """);
+        Router router = fixture.router(
+                RouterConfig.defaults(), plain().withRoutes(routes).withDefaultTarget(Targets.service("orders")));
+
+        assertThat(get(router, "/pay/charge?a=%20b", "Host: Shop.Example:80", "Tagbahn-Service: echo"))
+                .contains("Tagbahn-Instance: cards")
+                .endsWith("cards /charge?a=%20b");
+        assertThat(get(router, "/%70ay", "Host: shop.example")).endsWith("cards /");
+        assertThat(get(router, "/payroll", "Host: shop.example")).endsWith("orders /payroll");
+        assertThat(get(router, "/x", "Host: www.eu.example")).endsWith("cards /x");
+        assertThat(get(router, "/x", "Host: a", "Tagbahn-Service: cards")).endsWith("cards /x");
+        assertThat(get(router, "/x", "Host: a", "Tagbahn-Concept: shop:payment"))
+                .endsWith("cards /x");
+        assertThat(get(router, "/x", "Host: cards.service.tagbahn:3000")).endsWith("cards /x");
+        assertThat(get(router, "/x", "Host: payment.concept.tagbahn")).endsWith("cards /x");
+        assertThat(get(router, "http://cards.service.tagbahn/x", "Host: a")).endsWith("cards /x");
+        assertThat(get(router, "/x", "Host: nobody.service.tagbahn")).startsWith("HTTP/1.1 503");
+        assertThat(get(router, "/x", "Host: paymnet.concept.tagbahn"))
+                .startsWith("HTTP/1.1 503")
+                .contains("paymnet");
+        assertThat(get(router, "/x", "Host: a", "Tagbahn-Concept: a b")).startsWith("HTTP/1.1 400");
+    }
+
+    @Test
+    void ingressIgnoresNamedTargets() {
+        Router router = fixture.router(RouterConfig.defaults(), plain(), plain().ingressOn(ProxyFixture.ANY_PORT));
+
+        HttpResponse<String> response = fixture.sendAsync(
+                        request(router.address("ingress"), "/").header("Tagbahn-Service", "cards"))
+                .join();
+
+        assertThat(response.statusCode()).isEqualTo(404);
+        assertThat(response.body()).contains("no route matches");
+        assertThat(fixture.call(router, "cards", "GET", "").statusCode()).isEqualTo(200);
+        assertThat(HttpConfig.on(new InetSocketAddress(0)).anyTarget()).isFalse();
+    }
+
+    @Test
+    void statementReachesTheBookAndFilmServicesOfTheCaseStudy() throws IOException {
+        try (InputStream obras = RdfFormat.class.getResourceAsStream("/io/tagbahn/casestudy/obras.ttl")) {
+            fixture.registry
+                    .ontologies()
+                    .put(new OntologyFile(new Iri("http://example.org/obras"), RdfFormat.TURTLE, obras.readAllBytes()));
+        }
+        String horror = "<" + OBRAS + "%s> <" + OBRAS + "temUmGenero> <" + OBRAS + "Terror>";
+        fixture.backend("books", saying("books"), horror.replace("%s", "Livro"));
+        fixture.backend("films", saying("films"), horror.replace("%s", "Filme"));
+        fixture.backend("paintings", saying("paintings"), "<" + OBRAS + "Obra> a <" + OBRAS + "Pintura>");
+        Router router = fixture.router("routes:\n  - to: {statement: '" + horror.replace("%s", "Obra") + "'}");
+
+        Set<String> seen = new HashSet<>();
+        await().atMost(PATIENCE).pollInterval(Duration.ofMillis(1)).until(() -> {
+            seen.add(fixture.get(router, "/").body());
+            return seen.size() >= 2;
+        });
+
+        assertThat(seen).containsExactlyInAnyOrder("books /", "films /");
+    }
+
+    @Test
+    void queryPrefersAndExcludes() throws IOException {
+        fixture.backend("stock", saying("plain"), "v2");
+        fixture.backend("stock", saying("fast"), "v2", "ssd");
+        fixture.backend("stock", saying("old"), "v2", "ssd", "deprecated");
+        Router router = fixture.router("routes: [{to: {query: {all: [stock, v2], not: deprecated, prefer: [ssd]}}}]");
+
+        for (int i = 0; i < 8; i++) {
+            assertThat(fixture.get(router, "/").body()).isEqualTo("fast /");
+        }
+    }
+
+    @Test
+    void changedFileIsReloadedUnlessItIsBad() throws IOException {
+        Router router = fixture.router("routes: [{to: {service: cards}}]");
+
+        fixture.routes("routes: [{to: {servise: orders}}]");
+        await().atMost(PATIENCE).until(() -> fixture.metrics(router).contains("reload_failures_total 1"));
+        assertThat(fixture.get(router, "/").body()).isEqualTo("cards /");
+
+        fixture.routes("routes: [{to: {service: orders}}]");
+        await().atMost(PATIENCE).until(() -> fixture.get(router, "/").body().equals("orders /"));
+    }
+
+    @Test
+    void instanceGetsForwardingHeadersAndNoHopByHopOnes() throws IOException {
+        Router router = fixture.router("routes: [{match: {prefix: /e}, to: {service: echo}, strip-prefix: true}]");
+
+        String response = get(
+                router,
+                "/e/x",
+                "Host: shop.example",
+                "Connection: X-Secret",
+                "X-Secret: 1",
+                "Keep-Alive: 5",
+                "X-Forwarded-For: 192.0.2.1",
+                "X-Forwarded-Proto: https",
+                "Tagbahn-Service: cards",
+                "traceparent: abc",
+                "X-Kept: yes");
+
+        assertThat(response.substring(response.indexOf("\r\n\r\n")))
+                .contains("host: shop.example\n", "x-kept: yes\n", "traceparent: abc\n", "via: 1.1 tagbahn-")
+                .contains("x-forwarded-for: 127.0.0.1\n", "x-forwarded-proto: http\n")
+                .contains("x-forwarded-host: shop.example\n", "x-forwarded-prefix: /e\n")
+                .doesNotContain("x-secret", "keep-alive", "connection", "tagbahn-service", "192.0.2.1");
+    }
+
+    @Test
+    void instanceThatPointsAtTheRouterDoesNotLoop() {
+        Router router = fixture.router(RouterConfig.defaults(), plain().withDefaultTarget(Targets.service("loop")));
+        fixture.register(instance("loop", router.address("http").getPort()));
+
+        await().atMost(PATIENCE).until(() -> fixture.get(router, "/").statusCode() == 508);
+    }
+
+    @Test
+    void lastInstanceIsNotCalledOnceItHasDeregistered() {
+        Registration only = fixture.backend("brief", saying("brief"));
+        fixture.register(
+                instance("brief", fixture.serve(saying("other"))).withMetadata(Map.of("protocol", "tchannel")));
+        Router router = fixture.router(RouterConfig.defaults(), plain());
+        assertThat(fixture.call(router, "brief", "GET", "").body()).isEqualTo("brief /");
+
+        only.deregister();
+
+        // Shorter than the 30 s for which other callers distrust an empty list.
+        await().atMost(Duration.ofSeconds(20))
+                .until(() -> fixture.call(router, "brief", "GET", "").statusCode() == 503);
+    }
+
+    @Test
+    void rateLimitAppliesToEachTarget() throws IOException {
+        Router router = fixture.router("routes: [{match: {prefix: /slow}, to: {service: cards}, rate-limit: 1}]");
+
+        HttpResponse<String> limited = await().atMost(PATIENCE)
+                .until(() -> fixture.get(router, "/slow"), response -> response.statusCode() == 429);
+
+        assertThat(limited.headers().firstValue("Retry-After")).contains("1");
+        assertThat(fixture.call(router, "orders", "GET", "").statusCode()).isEqualTo(200);
+    }
+
+    @Test
+    void requestAppearsInMetricsAccessLogAndTrace() throws IOException {
+        String trace = "0af7651916cd43dd8448eb211c80319c";
+        CompletableFuture<String> exported = new CompletableFuture<>();
+        int collector = fixture.serve(request -> request.body().onSuccess(body -> {
+            exported.complete(body.toString(StandardCharsets.ISO_8859_1));
+            request.response().end();
+        }));
+        ByteArrayOutputStream log = new ByteArrayOutputStream();
+        Router router = fixture.router(
+                RouterConfig.defaults()
+                        .withAccessLog(log)
+                        .withTracing(new RouterConfig.Tracing(
+                                URI.create("http://127.0.0.1:" + collector + "/v1/traces"), 0)),
+                plain());
+
+        String response = get(
+                router,
+                "/a?secret=1",
+                "Host: echo.service.tagbahn",
+                "traceparent: 00-" + trace + "-b7ad6b7169203331-01");
+
+        assertThat(response).contains("traceparent: 00-" + trace).doesNotContain("b7ad6b7169203331");
+        assertThat(fixture.metrics(router))
+                .contains("tagbahn_router_requests_total{protocol=\"http\",status=\"200\",target=\"echo\"} 1")
+                .contains("tagbahn_router_instances{protocol=\"http\",target=\"echo\"} 1")
+                .contains("tagbahn_router_requests_active 0");
+        router.close();
+        assertThat(log.toString(StandardCharsets.UTF_8))
+                .hasLineCount(1)
+                .contains("\"path\":\"/a\"", "\"target\":\"echo\"", "\"status\":\"200\"", "\"instance\":\"echo", trace);
+        assertThat(exported).succeedsWithin(PATIENCE).asString().contains("GET echo", "tagbahn-router");
+    }
+}

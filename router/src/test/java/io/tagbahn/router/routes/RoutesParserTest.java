@@ -1,0 +1,76 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.router.routes;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.tagbahn.router.RateLimit;
+import io.tagbahn.text.BadTextFile;
+import io.tagbahn.text.TextFile;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import org.junit.jupiter.api.Test;
+
+final class RoutesParserTest {
+
+    private static List<Route> parse(String yaml) throws BadTextFile {
+        return new RoutesParser(RateLimit.NONE, () -> 0)
+                .parse(TextFile.decode("routes.yaml", yaml.getBytes(StandardCharsets.UTF_8)));
+    }
+
+    @Test
+    void errorsNameTheLineAndTheKey() {
+        Map.of(
+                        "match: {prefix: /a}", "to: needs exactly one of",
+                        "to: {service: a, tag: b}", "to: needs exactly one of",
+                        "to: {servise: a}", "did you mean 'service'",
+                        "to: {statement: a b}", "statement: ",
+                        "to: {query: {not: a}}", "query: ",
+                        "{to: {tag: a}, match: {prefix: pay}}", "prefix: 'pay' must be",
+                        "{to: {tag: a}, match: {host: 'a:80'}}", "host: 'a:80' must be",
+                        "{to: {tag: a}, timeout: 0s}", "timeout: must be between",
+                        "{to: {tag: a}, rate-limit: -1}", "rate-limit: '-1' is not")
+                .forEach((rule, error) -> assertThatThrownBy(() -> parse("routes:\n  - " + rule), rule)
+                        .isInstanceOf(BadTextFile.class)
+                        .hasMessageStartingWith("routes.yaml:2: ")
+                        .hasMessageContaining(error));
+    }
+
+    @Test
+    void numberOfRoutesIsBounded() throws BadTextFile {
+        String rule = "\n  - to: {service: a}";
+
+        assertThat(parse("routes: []")).isEmpty();
+        assertThat(parse("routes:" + rule.repeat(RoutesParser.ROUTES_MAX))).hasSize(RoutesParser.ROUTES_MAX);
+        assertThatThrownBy(() -> parse("routes:" + rule.repeat(RoutesParser.ROUTES_MAX + 1)))
+                .hasMessageContaining("at most 256");
+        assertThatThrownBy(() -> parse("routes:")).hasMessageContaining("routes: []");
+    }
+
+    @Test
+    void damagedFilesAreParsedOrRejectedCleanly() {
+        String valid = """
+                routes:
+                  - match: {host: "*.shop.example", prefix: /pay/}
+                    to: {query: {all: [payment], where: {zone: eu}, limit: 3}}
+                    timeout: 2s
+                  - {to: {statement: "<urn:a> <urn:b> *"}, rate-limit: 5}
+                  - to: {service: a}
+                """;
+        long seed = System.nanoTime();
+        Random random = new Random(seed);
+        for (int i = 0; i < 1_000; i++) {
+            int from = random.nextInt(valid.length() - 8);
+            String damaged = valid.substring(0, from)
+                    + (char) (' ' + random.nextInt(95))
+                    + valid.substring(from + random.nextInt(8));
+            try {
+                parse(damaged);
+            } catch (BadTextFile | RuntimeException e) {
+                assertThat(e).as("seed %d: %s", seed, damaged).isInstanceOf(BadTextFile.class);
+            }
+        }
+    }
+}
