@@ -28,18 +28,20 @@ record Catalog(int services) {
 
     /** Registers everything, and checks the lookup of every service. */
     void load(Registry registry, ChildProcesses children) throws IOException, InterruptedException {
-        List<Integer> ports = registry.httpPorts();
-        for (int instance = 0; instance < INSTANCES; instance++) {
-            List<HttpConnection.Request> registrations = new ArrayList<>();
+        RegistryApi api = registry.api();
+        List<HttpConnection.Request> registrations = new ArrayList<>();
+        for (int slot = 0; slot < INSTANCES; slot++) {
             for (String service : names()) {
-                registrations.add(registry.api().register(service, service + "-" + instance, instance));
+                registrations.add(api.register(service, service + "-" + slot, slot));
             }
-            sendAll(ports, registrations, registry.api().registered());
         }
-        List<HttpConnection.Request> lookups =
-                names().stream().map(registry.api()::lookup).toList();
+        // A cluster that has just formed may refuse a write, and a replica may lag.
+        children.await(registry.name() + " to accept all instances", registry.processes(), () -> {
+            sendAll(registry.httpPorts(), registrations, api.registered());
+            return true;
+        });
         children.await(registry.name() + " to return all instances", registry.processes(), () -> {
-            sendAll(ports, lookups, registry.api().found());
+            sendAll(registry.httpPorts(), names().stream().map(api::lookup).toList(), api.found());
             return true;
         });
     }

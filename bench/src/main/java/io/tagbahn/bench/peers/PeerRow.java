@@ -11,7 +11,7 @@ public enum PeerRow {
     HTTP,
     /** Resident memory per node: empty, and after each turn of {@link #HTTP}, which it implies. */
     MEMORY,
-    /** HTTP lookups per second through Consul's API. */
+    /** HTTP lookups per second through Consul's API, at the first cluster size only. */
     CONSUL_API,
     /** Time from sending a registration until a watcher has the change. */
     WATCH,

@@ -207,6 +207,9 @@ public final class PeersBench {
 
         /** Uses separate nodes, so that the other rows measure the default settings. */
         private void consulApi() throws IOException, InterruptedException {
+            if (nodes != plan.nodes().get(0)) {
+                return;
+            }
             try (ChildProcesses group = children.group("consul-api")) {
                 List<Registry> servers = new ArrayList<>();
                 for (Map.Entry<String, Path> build : plan.launchers().entrySet()) {

@@ -35,6 +35,7 @@ import picocli.CommandLine.Option;
         footer = {
             "",
             "A round lasts 1s and the warm-up 6s by default. The memory row includes the http row.",
+            "The consul-api row uses only the first cluster size.",
             "",
             "Examples:",
             "  tagbahn bench peers --out results",
