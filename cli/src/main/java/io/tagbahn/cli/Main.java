@@ -27,7 +27,7 @@ public final class Main {
     private Main() {}
 
     public static void main(String[] args) {
-        System.setProperty("java.util.logging.manager", ShutdownSafeLogging.class.getName());
+        configureLogging();
         PrintStream err = new PrintStream(new FileOutputStream(FileDescriptor.err), true, StandardCharsets.UTF_8);
         Output out = new Output(new FileOutputStream(FileDescriptor.out), Main::isOutputTerminal);
         StopSignal stop = new StopSignal();
@@ -40,6 +40,11 @@ public final class Main {
         ended.countDown();
         // After a signal this blocks, and the shutdown hook halts with the command's exit code.
         System.exit(exitCode.get());
+    }
+
+    /** Must run before anything logs. */
+    static void configureLogging() {
+        System.setProperty("java.util.logging.manager", ShutdownSafeLogging.class.getName());
     }
 
     /** Asks the shell, because {@link System#console()} also depends on standard input and on the JDK's version. */

@@ -1,0 +1,96 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.cli;
+
+import io.tagbahn.bench.harness.HttpConnection;
+import io.tagbahn.bench.harness.HttpConnection.Request;
+import io.tagbahn.cli.console.Folders;
+import io.tagbahn.client.RegistryClient;
+import io.tagbahn.model.InstanceId;
+import io.tagbahn.model.LeaseRef;
+import io.tagbahn.server.node.Node;
+import io.tagbahn.server.node.NodeConfig;
+import java.io.IOException;
+import java.net.DatagramPacket;
+import java.net.DatagramSocket;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * The run from which the launcher creates its class archive. It sends the common requests to a node and then runs the
+ * demo, so that a real node's first requests do not wait for their classes to be read and verified.
+ */
+public final class TrainingRun {
+
+    private static final int DNS_TIMEOUT_MILLIS = 10_000;
+    private static final int DNS_BYTES_MAX = 512;
+
+    private TrainingRun() {}
+
+    public static void main(String[] args) throws IOException {
+        Main.configureLogging();
+        Path data = Folders.temporary();
+        try (Node node = Node.start(NodeConfig.parse(Map.of(
+                "node.listen", "127.0.0.1:0",
+                "http.listen", "127.0.0.1:0",
+                "dns.listen", "127.0.0.1:0",
+                "node.data-dir", data.toString())))) {
+            http(node);
+            dns(node);
+            thrift(node);
+        } finally {
+            Folders.remove(data);
+        }
+        Main.main(new String[] {"demo", "--json"});
+    }
+
+    private static void http(Node node) throws IOException {
+        List<Request> requests = List.of(
+                new Request("POST", "/v1/instances", """
+                        {"id": "a", "service": "web", "host": "192.0.2.1", "port": 80, "tags": ["urn:x:a"]}"""),
+                new Request("PUT", "/v1/instances/b", """
+                        {"service": "web", "host": "192.0.2.2", "port": 80, "metadata": {"a": "b"}}"""),
+                new Request("PUT", "/v1/instances/a/lease", ""),
+                new Request("POST", "/v1/query", "{\"all\": [\"web\"]}"),
+                Request.get("/v1/services/web/instances"),
+                Request.get("/v1/services/absent/instances"),
+                Request.get("/v1/lookups?tag=web"),
+                Request.get("/v1/matches?concept=urn:x:a"),
+                Request.get("/v1/watch?tag=web"),
+                Request.get("/health/ready"),
+                Request.get("/metrics"));
+        try (HttpConnection connection =
+                new HttpConnection(node.httpAddress().orElseThrow().getPort())) {
+            for (Request request : requests) {
+                connection.call(request);
+            }
+        }
+    }
+
+    private static void dns(Node node) throws IOException {
+        byte[] name = "\3web\7service\7tagbahn\0".getBytes(StandardCharsets.US_ASCII);
+        try (DatagramSocket socket = new DatagramSocket()) {
+            socket.connect(node.dnsAddress().orElseThrow());
+            socket.setSoTimeout(DNS_TIMEOUT_MILLIS);
+            // The types A and SRV. The header is all zero, except that it counts one question.
+            for (short type : new short[] {1, 33}) {
+                ByteBuffer query = ByteBuffer.allocate(DNS_BYTES_MAX).putInt(0).putShort((short) 1);
+                query.put(new byte[6]).put(name).putShort(type).putShort((short) 1);
+                socket.send(new DatagramPacket(query.array(), query.position()));
+                socket.receive(new DatagramPacket(query.array(), DNS_BYTES_MAX));
+            }
+        }
+    }
+
+    private static void thrift(Node node) {
+        try (RegistryClient client = RegistryClient.connect(node.advertised().toString())) {
+            LeaseRef lease = new LeaseRef(new InstanceId("a"), 0);
+            client.discover("web");
+            client.tagDiscover("web", "urn:x:a");
+            client.heartbeat(List.of(lease));
+            client.deregister(lease);
+        }
+    }
+}
