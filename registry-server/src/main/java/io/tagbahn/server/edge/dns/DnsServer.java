@@ -163,7 +163,9 @@ public final class DnsServer implements AutoCloseable {
         return new Bootstrap()
                 .group(loops.group())
                 .channel(NioDatagramChannel.class)
-                .option(ChannelOption.RECVBUF_ALLOCATOR, new FixedRecvByteBufAllocator(DnsTerms.UDP_BYTES_LIMIT))
+                .option(
+                        ChannelOption.RECVBUF_ALLOCATOR,
+                        new FixedRecvByteBufAllocator(DnsTerms.UDP_BYTES_LIMIT).maxMessagesPerRead(UdpPort.BATCH_MAX))
                 .handler(udp);
     }
 

@@ -10,6 +10,7 @@ import io.netty.channel.socket.DatagramPacket;
 import io.netty.handler.codec.MessageToMessageDecoder;
 import io.netty.handler.codec.dns.DatagramDnsResponse;
 import io.netty.handler.codec.dns.DatagramDnsResponseEncoder;
+import io.netty.handler.flush.FlushConsolidationHandler;
 import java.net.InetSocketAddress;
 import java.util.List;
 import org.slf4j.Logger;
@@ -22,6 +23,9 @@ final class UdpPort extends ChannelInitializer<DatagramChannel> {
 
     private static final Logger log = LoggerFactory.getLogger(UdpPort.class);
 
+    /** Queries that have arrived together are read in one turn of the event loop, and answered together. */
+    static final int BATCH_MAX = 32;
+
     private final Responder responder;
     private final DnsCounts counts;
 
@@ -33,6 +37,7 @@ final class UdpPort extends ChannelInitializer<DatagramChannel> {
     @Override
     protected void initChannel(DatagramChannel channel) {
         channel.pipeline()
+                .addLast("flushes", new FlushConsolidationHandler(BATCH_MAX))
                 .addLast("reader", new Reader())
                 .addLast("writer", new DatagramDnsResponseEncoder(new RecordWriter()))
                 .addLast("answers", new QueryHandler());

@@ -9,6 +9,7 @@ import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.TooLongHttpHeaderException;
 import io.netty.handler.codec.http.TooLongHttpLineException;
+import io.netty.util.NetUtil;
 import io.tagbahn.concurrent.Futures;
 import io.tagbahn.model.CallContext;
 import io.tagbahn.model.Criticality;
@@ -31,13 +32,10 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** One HTTP request: routing, admission, execution and the mapping of its outcome to a response. */
 final class Exchange {
-
-    private static final Pattern IPV4 = Pattern.compile("\\d{1,3}(\\.\\d{1,3}){3}");
 
     /** The largest body accepted before authentication, so that anonymous clients can tie up little memory. */
     private static final int UNAUTHENTICATED_BYTES_MAX = 4_096;
@@ -217,7 +215,7 @@ final class Exchange {
         return name.equals("localhost")
                 || name.endsWith(".localhost")
                 || (name.startsWith("[") && name.endsWith("]"))
-                || IPV4.matcher(name).matches()
+                || NetUtil.isValidIpV4Address(name)
                 || shared.limits.allowedHosts().contains(name);
     }
 

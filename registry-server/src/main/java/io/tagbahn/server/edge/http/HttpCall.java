@@ -36,7 +36,7 @@ public record HttpCall(WebRequest request, List<String> pathVariables, InetAddre
         if (values.size() > 1) {
             throw new InvalidArgument(name, "must be given only once, got " + values.size() + " values");
         }
-        return values.stream().findFirst();
+        return values.isEmpty() ? Optional.empty() : Optional.of(values.get(0));
     }
 
     /** Returns a parameter for which an empty value, as from an unset variable, means absent. */

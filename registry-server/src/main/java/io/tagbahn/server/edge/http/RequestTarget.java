@@ -43,7 +43,9 @@ public record RequestTarget(String path, List<String> segments, Map<String, List
             segments.add(PercentEncoding.decoded("path", segment, false));
         }
         return new RequestTarget(
-                "/" + String.join("/", segments), segments, parameters(mark < 0 ? "" : local.substring(mark + 1)));
+                "/" + String.join("/", segments),
+                segments,
+                mark < 0 ? Map.of() : parameters(local.substring(mark + 1)));
     }
 
     private static Map<String, List<String>> parameters(String query) {

@@ -43,7 +43,13 @@ record InstanceFilter(
         return all;
     }
 
+    private static final InstanceFilter NONE = new InstanceFilter(
+            Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), Map.of(), Optional.empty());
+
     static InstanceFilter of(HttpCall call) {
+        if (call.request().parameters().isEmpty()) {
+            return NONE;
+        }
         Map<String, String> metadata = new LinkedHashMap<>();
         for (String name : call.request().parameters().keySet()) {
             if (name.startsWith(METADATA)) {
@@ -89,7 +95,10 @@ record InstanceFilter(
     }
 
     List<InstanceView> of(List<InstanceView> peers) {
-        return ordered(peers.stream().filter(peer -> accepts(peer.instance())).toList(), InstanceView::instance);
+        return equals(NONE)
+                ? peers
+                : ordered(
+                        peers.stream().filter(peer -> accepts(peer.instance())).toList(), InstanceView::instance);
     }
 
     /** Sorts nearest first if a locality was given; otherwise keeps the order. */
