@@ -181,7 +181,7 @@ public final class StackFile {
             instance.put("locality", machine.locality());
             machine.provider().ifPresent(provider -> instance.put("metadata", map("provider", provider)));
         }
-        instance.put("check", map("kind", "tcp", "interval", "2s", "hidden-until-pass", true));
+        instance.put("check", map("kind", "tcp", "intervalMillis", 2_000, "hiddenUntilPass", true));
         return instance;
     }
 
