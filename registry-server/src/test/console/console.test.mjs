@@ -17,7 +17,7 @@ const PICTURES = process.env.CONSOLE_PICTURES;
 
 const NS = 'http://example.org/obras#';
 const CASE_STUDY = new URL('../../../../ontology/src/main/resources/io/tagbahn/casestudy/', import.meta.url);
-const VIEWS = ['cluster', 'services', 'tags', 'meaning', 'ontologies', 'changes', 'load'];
+const VIEWS = ['cluster', 'services', 'instances', 'concepts', 'query', 'planner', 'tags', 'meaning', 'ontologies', 'changes', 'load'];
 const HORROR = '#/meaning?' + new URLSearchParams({ kind: 'statement', q: ':Obra :temUmGenero :Terror' });
 
 let node;
@@ -93,6 +93,15 @@ afterEach(async () => {
 async function go(hash, at = node) {
   await page.goto(at.url + hash);
   await page.locator('main h1').waitFor();
+}
+
+/** Waits until the view of this address shows its data. */
+async function loaded(hash) {
+  await page.waitForFunction(view => {
+    const main = document.querySelector('main');
+    return main.dataset.view === view && main.childElementCount > 1 && !document.querySelector('[aria-busy]')
+      && !/Loading…|Searching…|Connecting…/.test(document.body.innerText);
+  }, /\w+/.exec(hash)[0]);
 }
 
 async function withPrefix() {
@@ -186,7 +195,7 @@ test('an instance that fails its check is shown with the reason', async () => {
   await node.register('sick', { service: 'ailing', host: '127.0.0.1', port: 1, check: { kind: 'tcp', intervalMillis: 500, down: 1 } });
   await go('#/services?service=ailing');
   await page.getByText('health check failing: connection refused').waitFor();
-  await page.getByRole('button', { name: 'sick' }).click();
+  await page.getByRole('button', { name: 'sick', exact: true }).click();
   await page.getByRole('dialog', { name: 'sick' }).locator('.pill.failing').waitFor();
   await page.keyboard.press('Escape');
   await node.call('DELETE', '/v1/instances/sick');
@@ -197,7 +206,7 @@ test('an instance that is drained in the console is gone from DNS, HTTP, SPARQL,
   assert.deepEqual(await everywhere('drained'), [1, 1, 1, 1, 1]);
 
   await go('#/services?service=drained');
-  await page.getByRole('button', { name: 'drained/1' }).click();
+  await page.getByRole('button', { name: 'drained/1', exact: true }).click();
   const details = page.getByRole('dialog', { name: 'drained/1' });
   await details.getByLabel('Reason').fill('disk is full');
   await details.getByRole('button', { name: 'draining' }).click();
@@ -216,7 +225,7 @@ test('an instance that is drained in the console is gone from DNS, HTTP, SPARQL,
   await page.locator('table[aria-label=Instances] .pill.draining').waitFor();
   await picture('console-draining');
 
-  await page.getByRole('button', { name: 'drained/1' }).click();
+  await page.getByRole('button', { name: 'drained/1', exact: true }).click();
   await details.getByRole('button', { name: 'up' }).click();
   await page.getByRole('button', { name: 'Set up' }).click();
   await page.getByRole('dialog', { name: 'Set up?' }).waitFor({ state: 'detached' });
@@ -232,7 +241,7 @@ test('markup in whatever comes from the registry is shown and does nothing', asy
     `<urn:a> <http://www.w3.org/2000/01/rdf-schema#label> "${evil.replaceAll('"', '\\"')}" .`, { 'content-type': 'text/turtle' });
   const query = text => '?' + new URLSearchParams(text);
   const hashes = [...VIEWS.map(each => '#/' + each), '#/services' + query({ service: 'evil', instance: evil }), '#/services' + query({ prefix: evil, zone: evil, status: 'up' }),
-    '#/tags' + query({ q: evil }), '#/tags' + query({ q: literal, exact: 'true' }), '#/meaning' + query({ q: evil, near: evil, mode: evil }),
+    '#/query' + query({ all: evil, zone: evil }), '#/concepts' + query({ search: evil, concept: evil }), '#/tags' + query({ q: evil }), '#/tags' + query({ q: literal, exact: 'true' }), '#/meaning' + query({ q: evil, near: evil, mode: evil }),
     '#/meaning' + query({ q: NS + 'Livro', mode: 'any' }), '#/changes' + query({ what: 'tag', q: evil }), '#/changes' + query({ what: 'concept', q: evil }), '#/' + evil];
   const harmless = async () => {
     for (const hash of hashes) {
@@ -262,7 +271,7 @@ test('markup in whatever comes from the registry is shown and does nothing', asy
   });
   await harmless();
   await go('#/services');
-  await page.locator('.pane-names a', { hasText: '<img src=x' }).first().waitFor();
+  await page.locator('table[aria-label=Services] a', { hasText: '<img src=x' }).first().waitFor();
 });
 
 test('nothing runs that is written into the page, and no frame may hold it', async () => {
@@ -295,7 +304,7 @@ test('everything can be done with the keys alone', async () => {
   assert.equal(await page.evaluate(() => document.activeElement.id), 'search-text');
   await page.keyboard.type('keys');
   await page.keyboard.press('Enter');
-  await page.locator('.names a', { hasText: /^keys$/ }).waitFor();
+  await page.locator('table[aria-label=Services] a', { hasText: /^keys$/ }).waitFor();
 
   const focus = async (what, most = 40) => {
     for (let i = 0; i < most; i++) {
@@ -318,7 +327,8 @@ test('everything can be done with the keys alone', async () => {
   await focus(/^keys$/);
   await page.keyboard.press('Enter');
   await page.locator('h2', { hasText: /^keys$/ }).waitFor();
-  await focus(/^keys$/);
+  await page.getByRole('button', { name: 'keys/1', exact: true }).waitFor();
+  await focus(/^keys\/1$/);
   await page.keyboard.press('Enter');
   await page.getByRole('dialog', { name: 'keys/1' }).getByRole('button', { name: 'draining' }).waitFor();
   await focus(/^draining$/);
@@ -338,11 +348,11 @@ test('everything can be done with the keys alone', async () => {
 });
 
 test('the focus stays where it is while lists are read again', async () => {
-  await go('#/services');
+  await go('#/instances');
   const button = page.getByRole('button', { name: 'obras/1', exact: true });
   await button.focus();
   const before_ = requests.filter(each => each.url.includes('/v1/instances')).length;
-  await eventually('read again', () => requests.filter(each => each.url.includes('/v1/instances')).length > before_ + 1, 15_000);
+  await eventually('read again', () => requests.filter(each => each.url.includes('/v1/instances')).length > before_ + 3, 15_000);
   assert.equal(await page.evaluate(() => document.activeElement.textContent), 'obras/1');
 });
 
@@ -352,7 +362,7 @@ for (const scheme of ['light', 'dark']) {
     await withPrefix();
     for (const hash of [...VIEWS.map(each => '#/' + each), HORROR, '#/services?instance=obras%2F1']) {
       await go(hash);
-      await page.waitForTimeout(700);
+      await loaded(hash);
       const faint = await page.evaluate(faintTexts);
       assert.deepEqual(faint, [], hash);
       if (hash === '#/cluster' || hash === HORROR) {
@@ -407,7 +417,7 @@ test('it fits a phone 360 pixels wide', async () => {
   await withPrefix();
   for (const hash of [...VIEWS.map(each => '#/' + each), HORROR, '#/services?instance=obras%2F2', '#/tags?q=service-2&exact=true']) {
     await go(hash);
-    await page.waitForTimeout(700);
+    await loaded(hash);
     assert.equal(await page.evaluate(() => document.documentElement.scrollWidth), 360, hash);
     const wide = await page.evaluate(() => [...document.querySelectorAll('main :is(td, dd, h1, h2, p, input, button), dialog :is(dd, input, button, li)')]
       .filter(each => each.checkVisibility() && each.getBoundingClientRect().right > 361).map(each => each.outerHTML.slice(0, 80)));
@@ -446,17 +456,18 @@ test('lists come in pages of 100', async () => {
     await Promise.all(Array.from({ length: 25 }, (_, k) => node.register(`many/${i + k}`, { service: `many-${String(i + k).padStart(3, '0')}` })));
   }
   await go('#/services?prefix=many-');
-  const names = page.locator('.pane-names .names').nth(1).locator('a');
+  const names = page.locator('table[aria-label=Services] a');
   await eventually('first page', async () => await names.count() === 100 || names.count());
-  await page.locator('.pane-names button.more').click();
+  await page.locator('main button.more').click();
   await eventually('second page', async () => await names.count() === 200 || names.count());
-  await page.locator('.pane-names button.more').click();
+  await page.locator('main button.more').click();
   await eventually('last page', async () => await names.count() === 250 || names.count());
-  assert.equal(await page.locator('.pane-names button.more').isVisible(), false);
+  assert.equal(await page.locator('main button.more').isVisible(), false);
 
   const rows = page.locator('table[aria-label=Instances] tbody tr');
-  assert.equal(await rows.count(), 100);
-  await page.locator('.pane-main button.more').click();
+  await go('#/instances');
+  await eventually('instances', async () => await rows.count() === 100 || rows.count());
+  await page.locator('main button.more').click();
   await eventually('more instances', async () => await rows.count() === 200 || rows.count());
   await go('#/tags?q=many-');
   await eventually('entries', async () => await page.locator('.names.wide a').count() === 100);
@@ -524,16 +535,16 @@ test('wrong questions are answered beside where they were asked', async () => {
 
 test('a node that is not ready, and one that is gone, are told of; what was shown stays', async () => {
   await page.route('**/v1/status', route => route.fulfill({ json: { id: 'test-node', version: '1', ready: false, uptimeMillis: 1, tags: -1, instances: -1, replicas: 3, ontologyVersion: '' } }));
-  await go('#/services');
+  await go('#/instances');
   await page.getByText('This node is not ready').waitFor();
   await page.unroute('**/v1/status');
   await page.getByText('This node is not ready').waitFor({ state: 'detached' });
 
   await page.route(/\/v1\/instances\?/, route => route.fulfill({ status: 503, contentType: 'application/problem+json', body: JSON.stringify({ type: 'urn:tagbahn:problem:overloaded', title: 'Node overloaded; try another node', status: 503, detail: 'shed', signal: 'TRY_ELSEWHERE', retryAfterMillis: 4_000 }) }));
-  await page.locator('.pane-main .trouble', { hasText: 'Node overloaded' }).waitFor();
+  await page.locator('main .trouble', { hasText: 'Node overloaded' }).waitFor();
   assert.ok(await page.getByRole('button', { name: 'obras/1', exact: true }).isVisible());
   await page.unroute(/\/v1\/instances\?/);
-  await page.locator('.pane-main .trouble').waitFor({ state: 'hidden', timeout: 12_000 });
+  await page.locator('main .trouble').waitFor({ state: 'hidden', timeout: 12_000 });
 
   await node.kill();
   await page.getByText('No connection to the node since').waitFor();
@@ -556,7 +567,7 @@ test('where tokens are wanted, one is asked for, kept in the tab alone, and sent
     await eventually('token holds', async () => (await guarded.call('GET', '/v1/services', undefined, { authorization: 'Bearer ' + secret })).status === 200);
     await guarded.call('PUT', '/v1/instances/g', { service: 'guarded', host: '10.0.0.1', port: 1, leaseMillis: 600_000 }, { authorization: 'Bearer ' + secret });
 
-    await go('#/services', guarded);
+    await go('#/instances', guarded);
     await page.locator('.banner.refused', { hasText: 'A token is required' }).waitFor();
     assert.equal(await page.getByText('guarded').count(), 0);
     await page.locator('.banner.refused button').click();
@@ -596,7 +607,7 @@ test('a browser that keeps nothing shows it all the same', async () => {
       Object.defineProperty(window, each, { get() { throw new DOMException('denied', 'SecurityError'); } });
     }
   });
-  await go('#/services');
+  await go('#/instances');
   await page.getByRole('button', { name: 'obras/1', exact: true }).waitFor();
   await page.locator('#token').click();
   await page.locator('#token-text').fill('tgb_some_token');

@@ -150,7 +150,7 @@ test('the console works after one login', async () => {
   });
 
   for (const entry of ['ui/', 'ui/index.html', '']) {
-    await page.goto(base + entry + '#/services');
+    await page.goto(base + entry + '#/instances');
     await page.locator('.banner.refused', { hasText: 'A token is required' }).waitFor();
   }
   await page.locator('.banner.refused button').click();

@@ -8,10 +8,8 @@ import { Trouble, go, link } from './ui.js';
 
 const LINES_MAX = 500;
 
-/** @type {import('./ui.js').View} */
+/** @type {import('./ui.js').Content} */
 export const changes = {
-  id: 'changes',
-  title: 'Changes',
   show(root, params, signal) {
     const what = params.get('what') ?? 'all';
     const q = params.get('q') ?? '';

@@ -2,7 +2,8 @@
 // Who the cluster consists of, and who owns how much.
 
 import { Problem, get, poll } from './api.js';
-import { Table, bar, count, field, h, percent, pill, put, s, said } from './dom.js';
+import { bar, count, field, h, percent, pill, put, s, said } from './dom.js';
+import { SortableTable } from './table.js';
 import { read } from './figures.js';
 import { expandedTag } from './terms.js';
 import { Trouble } from './ui.js';
@@ -16,10 +17,8 @@ const MEMBERS_MILLIS = 5_000;
 const PAGE = 100;
 const STATES = ['SUSPECT', 'JOINING', 'ALIVE', 'DEAD', 'LEFT'];
 
-/** @type {import('./ui.js').View} */
+/** @type {import('./ui.js').Content} */
 export const cluster = {
-  id: 'cluster',
-  title: 'Cluster',
   show(root, params, signal) {
     const trouble = new Trouble();
     const facts = h('dl', { class: 'facts' });
@@ -59,12 +58,12 @@ function sorted(members) {
 }
 
 function memberTable() {
-  return new Table('Members', [
-    { head: 'Node', cell: (/** @type {Member} */ each) => said(each.id), mark: () => '' },
-    { head: 'State', cell: each => pill(each.state), mark: each => each.state },
-    { head: 'Ring share', cell: each => each.ringShare === undefined ? '–' : h('span', { class: 'share' }, bar(each.ringShare, percent(each.ringShare)), percent(each.ringShare)), mark: each => String(each.ringShare) },
-    { head: 'Zone', cell: each => said(each.locality?.zone ?? '–') },
-    { head: 'Address', cell: each => said(each.address, 'code') },
+  return new SortableTable('Members', [
+    { head: 'Node', cell: (/** @type {Member} */ each) => said(each.id), mark: () => '', sort: each => each.id },
+    { head: 'State', cell: each => pill(each.state), mark: each => each.state, sort: each => each.state },
+    { head: 'Ring share', cell: each => each.ringShare === undefined ? '–' : h('span', { class: 'share' }, bar(each.ringShare, percent(each.ringShare)), percent(each.ringShare)), mark: each => String(each.ringShare), sort: each => each.ringShare ?? 0 },
+    { head: 'Zone', cell: each => said(each.locality?.zone ?? '–'), sort: each => each.locality?.zone ?? '' },
+    { head: 'Address', cell: each => said(each.address, 'code'), sort: each => each.address },
     { head: 'Incarnation', cell: each => String(each.incarnation) },
   ], each => each.id, 'No members.');
 }
@@ -74,11 +73,11 @@ function memberTable() {
 const COLOURS = 6;
 
 function zoneTable() {
-  return new Table('Zones', [
+  return new SortableTable('Zones', [
     { head: 'Zone', cell: (/** @type {Zone} */ each) => [s('svg', { class: 'swatch', viewBox: '0 0 10 10', 'aria-hidden': 'true' },
-      s('circle', { class: 'zone-' + each.colour, cx: 5, cy: 5, r: 5 })), said(each.zone || 'no zone')], mark: each => String(each.colour) },
-    { head: 'Nodes', cell: each => count(each.nodes) },
-    { head: 'Ring share', cell: each => h('span', { class: 'share' }, bar(each.share, percent(each.share)), percent(each.share)), mark: each => String(each.share) },
+      s('circle', { class: 'zone-' + each.colour, cx: 5, cy: 5, r: 5 })), said(each.zone || 'no zone')], mark: each => String(each.colour), sort: each => each.zone },
+    { head: 'Nodes', cell: each => count(each.nodes), sort: each => each.nodes },
+    { head: 'Ring share', cell: each => h('span', { class: 'share' }, bar(each.share, percent(each.share)), percent(each.share)), mark: each => String(each.share), sort: each => each.share },
   ], each => each.zone, 'No zones.');
 }
 

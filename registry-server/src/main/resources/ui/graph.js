@@ -54,6 +54,8 @@ export function graph(asked, matches) {
   // A concept is a term itself; a statement has terms.
   const root = askedTerms.size === 1 ? 'term ' + bare(asked) : 'asked';
   box(root, 'asked', shortTag(bare(asked)), asked);
+  // The author of a taxonomy wrote "is-a", and need not know RDF.
+  const isTaxonomy = matches.some(match => match.explanation?.some(each => each.startsWith('<urn:tagbahn:')));
   let drawn = 0;
   for (const match of matches) {
     if (drawn >= MATCHES_MAX || boxes.size >= BOXES_MAX) {
@@ -65,6 +67,9 @@ export function graph(asked, matches) {
     const tagTerms = new Set((match.tag.startsWith('<') ? terms(match.tag) : [match.tag]).map(bare));
     /** @type {Set<string>} */
     const used = new Set();
+    // A taxonomy's axioms call a plain name by a URN, which is drawn as the tag itself.
+    const isTag = (/** @type {string} */ term) => !tagTerms.has(term) && /^urn:tagbahn:(service|tag):/.test(term) && !askedTerms.has(term);
+    const id = (/** @type {string} */ term) => (isTag(term) ? tag : 'term ' + term);
     for (const text of match.explanation ?? []) {
       const [subject, predicate, object] = terms(text).map(bare);
       if (object === undefined) {
@@ -72,9 +77,9 @@ export function graph(asked, matches) {
       }
       for (const each of [subject, object]) {
         used.add(each);
-        box('term ' + each, 'term', short(each), each);
+        box(id(each), 'term', short(each), each);
       }
-      line('term ' + subject, 'term ' + object, 'axiom', short(predicate), text);
+      line(id(subject), id(object), 'axiom', isTaxonomy && short(predicate) === 'rdfs:subClassOf' ? 'is a' : short(predicate), text);
     }
     const begins = [...used].filter(each => askedTerms.has(each));
     const both = [...used].filter(each => tagTerms.has(each));
@@ -85,7 +90,7 @@ export function graph(asked, matches) {
     for (const each of ends.length > 0 ? ends : both) {
       line('term ' + each, tag, 'part', '', each);
     }
-    if (begins.length === 0 || both.length === 0) {
+    if (begins.length === 0 || (both.length === 0 && ![...used].some(isTag))) {
       line(root, tag, 'part', used.size === 0 ? 'same' : '', match.degree);
     }
   }

@@ -10,7 +10,7 @@ import { Trouble, confirm, dialog, link } from './ui.js';
  * @typedef {{ id: string, service: string, host: string, port: number, namedPorts?: Record<string, number>,
  *   locality?: { node?: string, zone?: string, region?: string }, weight: number, metadata?: Record<string, string>, status: string }} Instance
  * @typedef {Instance & { ownStatus: string, operatorStatus?: string, operatorReason?: string, tags: string[], generation: number,
- *   leaseMillis: number, leaseLeftMillis: number, health?: string, healthReason?: string }} Registration
+ *   leaseMillis: number, leaseLeftMillis: number, persistent?: boolean, health?: string, healthReason?: string }} Registration
  */
 
 const AGAIN_MILLIS = 3_000;
@@ -84,7 +84,7 @@ function told(found) {
       : found.status !== found.ownStatus ? ' because its health check does not pass' : ' reported by the instance']],
     ['Health', found.health ? [pill(found.health), ' ', said(found.healthReason ?? '')] : [said(found.healthReason ?? 'not checked')]],
     ['Address', [said(found.host.includes(':') ? `[${found.host}]:${found.port}` : found.host + ':' + found.port, 'code')]],
-    ['Lease', [h('span', { class: 'share' }, bar(left / Math.max(1, found.leaseMillis), 'lease remaining'), `${duration(left)} of ${duration(found.leaseMillis)} left`)]],
+    ['Lease', [found.persistent ? 'none: persistent until it is deregistered' : h('span', { class: 'share' }, bar(left / Math.max(1, found.leaseMillis), 'lease remaining'), `${duration(left)} of ${duration(found.leaseMillis)} left`)]],
     ['Locality', [said(place || 'not set')]],
     ['Weight', [String(found.weight)]],
     ['Generation', [String(found.generation)]],

@@ -36,10 +36,8 @@ const DECISIONS = {
   expired: 'dropped: deadline exceeded',
 };
 
-/** @type {import('./ui.js').View} */
+/** @type {import('./ui.js').Content} */
 export const load = {
-  id: 'load',
-  title: 'Load',
   show(root, params, signal) {
     const trouble = new Trouble();
     const verdict = h('p', { class: 'verdict', 'aria-live': 'polite' }, 'Loading…');

@@ -2,18 +2,10 @@
 // The page around the views: which one is shown, how the node is, the search, the keys.
 
 import { connection, get, poll, token } from './api.js';
-import { changes } from './changes.js';
-import { cluster } from './cluster.js';
 import { duration, h, icon, pill, put, said } from './dom.js';
-import { load } from './load.js';
-import { meaning } from './meaning.js';
-import { ontologies } from './ontologies.js';
-import { services } from './services.js';
-import { tags } from './tags.js';
 import { askToken, go, link } from './ui.js';
+import { VIEWS } from './views.js';
 
-/** @type {import('./ui.js').View[]} */
-const VIEWS = [cluster, services, tags, meaning, ontologies, changes, load];
 const STATUS_MILLIS = 3_000;
 
 /** @param {string} id */
@@ -90,7 +82,9 @@ function keys() {
   });
   byId('search').addEventListener('submit', event => {
     event.preventDefault();
-    go(link('tags', { q: search.value }));
+    go(link('services', { search: search.value.trim() }));
+    search.value = '';
+    byId('view').focus({ preventScroll: true });
   });
   // The address holds the view: a link to the content would take it away.
   document.querySelector('.skip')?.addEventListener('click', event => {

@@ -2,9 +2,13 @@
 // Questions by meaning, and why each answer is one.
 
 import { Problem, get } from './api.js';
-import { Table, field, h, pill, put, said, select } from './dom.js';
+import { resolved } from './concepts.js';
+import { field, h, put, said, select } from './dom.js';
+import { autocomplete, suggestConcepts } from './forms.js';
 import { explanation } from './graph.js';
 import { carriers, tagText } from './instance.js';
+import { relation } from './labels.js';
+import { SortableTable } from './table.js';
 import { expanded, expandedStatement, keepPrefixes, prefixText, short, terms } from './terms.js';
 import { Trouble, degradedNote, go, link } from './ui.js';
 
@@ -16,10 +20,8 @@ import { Trouble, degradedNote, go, link } from './ui.js';
 const LIMIT = 100;
 const LIMIT_MAX = 10_000;
 
-/** @type {import('./ui.js').View} */
+/** @type {import('./ui.js').Content} */
 export const meaning = {
-  id: 'meaning',
-  title: 'Concepts',
   show(root, params, signal) {
     const question = {
       kind: params.get('kind') === 'statement' ? 'statement' : 'concept',
@@ -30,18 +32,21 @@ export const meaning = {
     };
     const trouble = new Trouble();
     const answer = h('div', { 'aria-live': 'polite' });
-    root.append(form(question), trouble.element, answer);
+    root.append(form(question, signal), trouble.element, answer);
     if (question.q) {
       void ask(question, LIMIT, answer, trouble, signal);
     } else {
-      put(answer, h('p', { class: 'empty' }, 'Enter a concept, such as ', h('code', null, 'http://example.org/Work'), ', or a statement, such as ',
+      put(answer, h('p', { class: 'empty' }, 'Enter a concept, such as ', h('code', null, 'payment'), ' or ', h('code', null, 'http://example.org/Work'), ', or a statement, such as ',
         h('code', null, '<http://example.org/Work> <http://example.org/hasGenre> <http://example.org/Horror>'), '. “*” matches any term.'));
     }
   },
 };
 
-/** @param {{ kind: string, q: string, mode: string, near: string, subjects: string }} question */
-function form(question) {
+/**
+ * @param {{ kind: string, q: string, mode: string, near: string, subjects: string }} question
+ * @param {AbortSignal} signal
+ */
+function form(question, signal) {
   const kind = select('kind', [['concept', 'concept'], ['statement', 'statement']], question.kind);
   const text = h('input', { id: 'question', type: 'text', value: question.q, autocomplete: 'off', spellcheck: 'false', required: true });
   const mode = select('mode', [['specialise', 'same or narrower'], ['cover', 'same or broader'], ['any', 'any related']], question.mode);
@@ -54,7 +59,7 @@ function form(question) {
     keepPrefixes(prefixes.value);
     go(link('meaning', { kind: kind.value, q: text.value.trim(), mode: mode.value, near: near.value.trim(), subjects: subjects.checked ? 'true' : '' }));
   } },
-  h('div', { class: 'line' }, field('Query type', kind), field('Terms', text), field('Mode', mode), field('Nearest to', near),
+  h('div', { class: 'line' }, field('Query type', kind), field('Terms', text), autocomplete(text, suggestConcepts, signal), field('Find', mode), field('Nearest to', near),
     h('div', { class: 'field check' }, subjects, h('label', { for: 'subjects' }, 'Match statement subjects')), h('button', { class: 'main' }, 'Search')),
   h('details', null, h('summary', null, `Prefixes (${own.length})`), field('Prefixes', prefixes, 'Space-separated prefix=IRI pairs. An empty prefix defines “:”. Saved in this browser.')));
 }
@@ -73,7 +78,7 @@ async function ask(question, limit, answer, trouble, signal) {
     /** @type {Matches} */
     const found = await get('/v1/matches', { [question.kind]: asked, mode: question.mode, near: question.near, subjects: question.subjects === 'true', explain: true, limit }, signal);
     trouble.show(null);
-    show(question, asked, found, limit, answer, trouble, signal);
+    show(question, await resolved(asked, signal), found, limit, answer, trouble, signal);
   } catch (error) {
     if (!(error instanceof Problem) && signal.aborted) {
       return;
@@ -110,10 +115,10 @@ function show(question, asked, found, limit, answer, trouble, signal) {
       button.setAttribute('aria-pressed', String(chosen !== null && /** @type {HTMLElement} */ (button).dataset.why === chosen.tag));
     }
   };
-  const table = new Table('Matches', [
-    { head: 'Tag', cell: (/** @type {Match} */ each) => tagText(each.tag) },
-    { head: 'Degree', cell: each => pill(each.degree) },
-    { head: 'Distance', cell: each => String(each.distance) },
+  const table = new SortableTable('Matches', [
+    { head: 'Tag', cell: (/** @type {Match} */ each) => tagText(each.tag), sort: each => each.tag },
+    { head: 'Relation', cell: each => relation(each.degree), sort: each => each.degree },
+    { head: 'Steps', cell: each => String(each.distance), sort: each => each.distance },
     { head: 'Instances', cell: each => (each.instances.length ? carriers(each.instances, signal) : 'none available') },
     { head: 'Why', cell: each => h('button', { type: 'button', 'data-why': each.tag, 'aria-pressed': 'false', 'aria-label': 'Why ' + each.tag, click: () => {
       chosen = chosen === each ? null : each;

@@ -2,7 +2,8 @@
 // The ontologies in force; putting one, on trial or for good; taking one out.
 
 import { call, poll, get, text } from './api.js';
-import { Table, count, field, h, put, said, select } from './dom.js';
+import { count, field, h, put, said, select } from './dom.js';
+import { SortableTable } from './table.js';
 import { Trouble, confirm, dialog } from './ui.js';
 
 /**
@@ -15,20 +16,22 @@ const PAGE = 100;
 const SHOWN_MAX = 200_000;
 
 /** @type {[string, string][]} */
-const TYPES = [['application/octet-stream', 'Detect'], ['text/turtle', 'Turtle'], ['application/n-triples', 'N-Triples'], ['application/rdf+xml', 'RDF/XML'], ['application/ld+json', 'JSON-LD']];
+const TYPES = [['application/octet-stream', 'Detect'], ['text/turtle', 'Turtle'], ['application/n-triples', 'N-Triples'], ['application/rdf+xml', 'RDF/XML'], ['application/ld+json', 'JSON-LD'], ['application/yaml', 'Taxonomy (YAML)']];
 
 /** @type {Record<string, string>} */
-const ENDINGS = { ttl: TYPES[1][0], nt: TYPES[2][0], rdf: TYPES[3][0], jsonld: TYPES[4][0] };
+const ENDINGS = { ttl: TYPES[1][0], nt: TYPES[2][0], rdf: TYPES[3][0], jsonld: TYPES[4][0], yaml: TYPES[5][0], yml: TYPES[5][0] };
+
+/** The line of a taxonomy that names its IRI. */
+const TAXONOMY_IRI = /^ontology:[ \t]+["']?([^\s"']+)/m;
+const TAXONOMY_EXAMPLE = 'ontology: http://example.org/shop\nprefix: shop\nconcepts:\n  payment:\n    label: Takes a payment\n  card-payment:\n    is-a: payment\n    services: [cards]';
 
 /** @param {string} iri */
 function path(iri) {
   return '/v1/ontologies/-?iri=' + encodeURIComponent(iri);
 }
 
-/** @type {import('./ui.js').View} */
+/** @type {import('./ui.js').Content} */
 export const ontologies = {
-  id: 'ontologies',
-  title: 'Ontologies',
   show(root, params, signal) {
     const trouble = new Trouble();
     let most = PAGE;
@@ -38,12 +41,12 @@ export const ontologies = {
       all = (await get('/v1/ontologies', {}, signal)).ontologies;
       list();
     };
-    const table = new Table('Ontologies', [
-      { head: 'IRI', cell: (/** @type {Info} */ each) => h('button', { type: 'button', class: 'link', click: () => void document_(each.iri, signal) }, said(each.iri)), mark: () => '' },
+    const table = new SortableTable('Ontologies', [
+      { head: 'IRI', cell: (/** @type {Info} */ each) => h('button', { type: 'button', class: 'link', click: () => void document_(each.iri, signal) }, said(each.iri)), mark: () => '', sort: each => each.iri },
       { head: 'Version', cell: each => String(each.version) },
-      { head: 'Triples', cell: each => count(each.triples) },
-      { head: 'Concepts', cell: each => count(each.concepts) },
-      { head: 'Properties', cell: each => count(each.properties) },
+      { head: 'Triples', cell: each => count(each.triples), sort: each => each.triples },
+      { head: 'Concepts', cell: each => count(each.concepts), sort: each => each.concepts },
+      { head: 'Properties', cell: each => count(each.properties), sort: each => each.properties },
       { head: 'Content hash', cell: each => said(each.contentHash.slice(0, 12), 'code') },
       { head: 'Remove', cell: each => h('button', { type: 'button', class: 'quiet danger', 'aria-label': 'Remove ' + each.iri, click: () => remove(each, refresh) }, 'Remove…'), mark: () => '' },
     ], each => each.iri, 'No ontologies are loaded, so tags only match exactly.');
@@ -104,21 +107,32 @@ function form(refresh, signal) {
   const outcome = h('div', { class: 'outcome', 'aria-live': 'polite' });
   const iri = h('input', { id: 'iri', type: 'text', autocomplete: 'off', spellcheck: 'false', placeholder: 'http://example.org/works', required: true });
   const type = select('type', TYPES);
-  const content = h('textarea', { id: 'content', rows: 8, spellcheck: 'false', required: true });
+  const content = h('textarea', { id: 'content', rows: 9, spellcheck: 'false', placeholder: TAXONOMY_EXAMPLE, required: true });
   const file = h('input', { id: 'file', type: 'file' });
   /** @type {File | null} */
   let chosen = null;
+  const recognize = (/** @type {string} */ document) => {
+    const declared = TAXONOMY_IRI.exec(document);
+    if (declared) {
+      iri.value = declared[1];
+      type.value = TYPES[5][0];
+    } else if (!chosen && type.value === TYPES[5][0]) {
+      type.value = TYPES[0][0];
+    }
+  };
+  content.addEventListener('input', () => recognize(content.value));
   file.addEventListener('change', () => {
     chosen = file.files?.[0] ?? null;
     type.value = ENDINGS[chosen?.name.split('.').pop()?.toLowerCase() ?? ''] ?? TYPES[0][0];
     content.required = chosen === null;
     content.disabled = chosen !== null;
-    content.placeholder = chosen ? 'contents of ' + chosen.name : '';
+    content.placeholder = chosen ? 'contents of ' + chosen.name : TAXONOMY_EXAMPLE;
+    void chosen?.slice(0, SHOWN_MAX).text().then(recognize);
   });
   const send = (/** @type {boolean} */ dryRun) =>
     /** @type {Promise<Receipt>} */ (call('PUT', path(iri.value.trim()), { query: { dryRun }, body: chosen ?? content.value, type: type.value, signal }));
   const buttons = [h('button', { class: 'main', value: 'dry' }, 'Dry run'), h('button', { value: 'put' }, 'Upload…')];
-  return h('section', null, h('h2', null, 'Upload an ontology'),
+  return h('section', null, h('h2', null, 'Upload a taxonomy or an ontology'),
     h('form', { class: 'put', submit: async (/** @type {SubmitEvent} */ event) => {
       event.preventDefault();
       trouble.show(null);

@@ -3,30 +3,31 @@
 
 import { Problem, get, poll } from './api.js';
 import { field, h, put, said, select } from './dom.js';
+import { entriesContaining } from './entries.js';
 import { carriers } from './instance.js';
 import { expandedTag } from './terms.js';
 import { Paged, Trouble, go, link } from './ui.js';
 
 const ENTRIES_MILLIS = 5_000;
+const SCAN_MILLIS = 60_000;
 const PAGE = 100;
 
-/** @type {import('./ui.js').View} */
+/** @type {import('./ui.js').Content} */
 export const tags = {
-  id: 'tags',
-  title: 'Tags',
   show(root, params, signal) {
     const asked = params.get('q') ?? '';
     const exact = params.get('exact') === 'true';
+    const contains = params.get('contains') === 'true';
     const input = h('input', { id: 'tag', type: 'search', value: asked, autocomplete: 'off', spellcheck: 'false', placeholder: 'name, IRI or statement' });
-    const how = select('how', [['', 'starts with'], ['true', 'is exactly']], exact ? 'true' : '');
+    const how = select('how', [['contains', 'contains'], ['prefix', 'starts with'], ['exact', 'is exactly']], exact ? 'exact' : asked && !contains ? 'prefix' : 'contains');
     root.append(h('form', { class: 'line', role: 'search', submit: (/** @type {SubmitEvent} */ event) => {
       event.preventDefault();
-      go(link('tags', { q: how.value ? expandedTag(input.value) : input.value, exact: how.value }));
+      go(link('tags', { q: how.value === 'exact' ? expandedTag(input.value) : input.value, [how.value]: how.value === 'prefix' ? '' : 'true' }));
     } }, field('Match', how), field('Tag or name', input), h('button', { class: 'main' }, 'Search')));
     if (exact && asked) {
       one(root, asked, signal);
     } else {
-      many(root, asked, signal);
+      many(root, asked, contains && asked !== '', signal);
     }
   },
 };
@@ -34,14 +35,15 @@ export const tags = {
 /**
  * @param {HTMLElement} root
  * @param {string} prefix
+ * @param {boolean} anywhere whether the text may be in any part of an entry
  * @param {AbortSignal} signal
  */
-function many(root, prefix, signal) {
+function many(root, prefix, anywhere, signal) {
   const trouble = new Trouble();
   const list = h('ul', { class: 'names wide' }, h('li', { class: 'empty' }, 'Loading…'));
   let shown = '';
   const paged = new Paged(async cursor => {
-    const page = await get('/v1/entries', { prefix, limit: PAGE, cursor }, signal);
+    const page = anywhere ? await entriesContaining(prefix, cursor, signal) : await get('/v1/entries', { prefix, limit: PAGE, cursor }, signal);
     return { items: /** @type {string[]} */ (page.entries), next: page.nextCursor };
   }, items => {
     if (shown === JSON.stringify(items)) {
@@ -49,14 +51,14 @@ function many(root, prefix, signal) {
     }
     shown = JSON.stringify(items);
     const focused = document.activeElement instanceof HTMLElement && list.contains(document.activeElement) ? document.activeElement.dataset.name : undefined;
-    put(list, items.length === 0 ? h('li', { class: 'empty' }, prefix ? 'No name or tag starts with this prefix. Statements start with “<”.' : 'Nothing is registered.') : null,
+    put(list, items.length === 0 ? h('li', { class: 'empty' }, anywhere ? 'No name or tag that was read contains this text.' : prefix ? 'No name or tag starts with this prefix. Statements start with “<”.' : 'Nothing is registered.') : null,
       ...items.map(each => h('li', null, h('a', { href: link('tags', { q: each, exact: 'true' }), 'data-name': each }, said(each)))));
     if (focused !== undefined) {
       [...list.querySelectorAll('a')].find(each => each.dataset.name === focused)?.focus();
     }
   }, trouble);
   root.append(trouble.element, h('section', { 'aria-label': 'Entries' }, list, paged.button));
-  void poll(signal, ENTRIES_MILLIS, () => paged.refresh(), problem => trouble.show(problem));
+  void poll(signal, anywhere ? SCAN_MILLIS : ENTRIES_MILLIS, () => paged.refresh(), problem => trouble.show(problem));
 }
 
 /**

@@ -11,6 +11,8 @@ import { field, h, put } from './dom.js';
  * @property {(root: HTMLElement, params: URLSearchParams, signal: AbortSignal) => void} show the signal ends all that it began
  */
 
+/** @typedef {Pick<View, 'show'>} Content a view that views.js names and loads on demand */
+
 /**
  * @param {Problem} problem
  * @returns {string}

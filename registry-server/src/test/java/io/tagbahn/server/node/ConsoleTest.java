@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** The console's files, as served by a real node. Browser tests are in {@code src/test/console}. */
 final class ConsoleTest {
 
-    private static final long BYTES_MAX = 150_000;
+    private static final long BYTES_MAX = 200_000;
 
     private static final Map<String, String> TYPES = Map.of(
             "html", "text/html; charset=utf-8",
@@ -132,7 +132,7 @@ final class ConsoleTest {
     @Test
     void referencesBetweenFilesResolve() {
         for (String name : scripts()) {
-            assertThat(found("from '\\./([^']+)'", resource("/ui/" + name)))
+            assertThat(found("(?:from |import\\()'\\./([^']+)'", resource("/ui/" + name)))
                     .as(name)
                     .isSubsetOf(scripts());
         }
@@ -140,9 +140,9 @@ final class ConsoleTest {
                 .isNotEmpty()
                 .isSubsetOf(files().stream().map(name -> "./" + name).toList());
         List<String> symbols = found("symbol id=\"(\\w+)\"", resource("/ui/icons.svg"));
-        for (String view : found("const VIEWS = \\[([^\\]]+)\\]", resource("/ui/main.js"))) {
-            assertThat(symbols).containsExactlyInAnyOrder(view.split(", "));
-        }
+        List<String> views = new ArrayList<>(found("lazy\\('(\\w+)'", resource("/ui/views.js")));
+        views.add("services");
+        assertThat(symbols).containsExactlyInAnyOrderElementsOf(views);
     }
 
     @Test

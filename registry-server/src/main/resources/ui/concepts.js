@@ -1,0 +1,124 @@
+// SPDX-License-Identifier: Apache-2.0
+// The concept browser: a tree with live counts, and the instances of the selected concept.
+
+import { get, poll } from './api.js';
+import { field, h, put, said } from './dom.js';
+import { checkbox, form, input, remember, restartable, whenTyped } from './forms.js';
+import { instanceButton } from './instances.js';
+import { PLACE_COLUMNS, plural } from './labels.js';
+import { SortableTable } from './table.js';
+import { short } from './terms.js';
+import { ConceptTree } from './tree.js';
+import { Trouble, degradedNote, link } from './ui.js';
+
+/** @typedef {import('./tree.js').Concept} Concept */
+
+const POLL_MILLIS = 5_000;
+const INSTANCES_MAX = 100;
+
+/** @type {import('./ui.js').Content} */
+export const concepts = {
+  show(root, params, signal) {
+    const search = input(params.get('search') ?? '', { type: 'search', maxlength: 255, placeholder: 'name, label or synonym' });
+    let offeredOnly = params.get('offered') === 'true';
+    let selected = params.get('concept') ?? '';
+    const save = () => remember('concepts', { search: search.value.trim(), offered: offeredOnly ? 'true' : '', concept: selected });
+    const trouble = new Trouble();
+    const treePane = h('section', { 'aria-label': 'Hierarchy' });
+    const detailPane = h('section', { class: 'pane-main', 'aria-label': 'Selected concept' });
+
+    const showDetails = restartable(signal, own => details(selected, detailPane, own));
+    const select = (/** @type {Concept} */ concept) => {
+      selected = concept.iri;
+      save();
+      showDetails();
+    };
+    const showTree = restartable(signal, own => {
+      const filter = { search: search.value.trim(), offeredOnly };
+      const tree = new ConceptTree(filter, select, trouble, own);
+      const note = h('p', { class: 'note' }, 'Loading…');
+      save();
+      put(treePane, tree.element, note);
+      return poll(own, POLL_MILLIS, async () => {
+        const found = await tree.top.refresh();
+        tree.element.hidden = found.total === 0;
+        const text = found.degraded ? degradedNote(found.degradedReason) : 'A number counts the available instances of a concept and of all narrower ones.';
+        put(note, found.total === 0 ? nothingFound(filter) : text);
+      }, problem => trouble.show(problem));
+    });
+    whenTyped(search, showTree);
+    const offered = checkbox('Only concepts with instances', offeredOnly, checked => {
+      offeredOnly = checked;
+      showTree();
+    });
+    root.append(form({ class: 'line', role: 'search' }, () => showTree(), field('Find a concept', search), offered), trouble.element,
+      h('div', { class: 'panes' }, treePane, detailPane));
+    showTree();
+    if (selected) {
+      showDetails();
+    }
+  },
+};
+
+/** @param {{ search: string, offeredOnly: boolean }} filter */
+function nothingFound({ search, offeredOnly }) {
+  return search || offeredOnly ? ['No concept matches.']
+    : ['There are no concepts yet. ', h('a', { href: link('ontologies') }, 'Upload a taxonomy'), ' to group services by what they do.'];
+}
+
+/**
+ * @param {string} iri
+ * @param {HTMLElement} pane
+ * @param {AbortSignal} signal
+ */
+function details(iri, pane, signal) {
+  const trouble = new Trouble();
+  const facts = h('div');
+  const heading = h('h3');
+  const table = new SortableTable('Instances', [
+    { head: 'Instance', cell: (/** @type {import('./query.js').Ranked} */ each) => instanceButton(each.id, signal), mark: () => '', sort: each => each.id },
+    { head: 'Service', cell: each => said(each.service), sort: each => each.service },
+    ...PLACE_COLUMNS,
+  ], each => each.id, 'No available instance offers this concept.');
+  put(pane, facts, trouble.element, heading, table.element);
+  return poll(signal, POLL_MILLIS, async () => {
+    if (!facts.hasChildNodes()) {
+      /** @type {import('./tree.js').Concepts} */
+      const found = await get('/v1/concepts', { concept: iri, counts: 'false' }, signal);
+      put(facts, found.concepts.slice(0, 1).flatMap(describe));
+    }
+    /** @type {import('./query.js').Result} */
+    const result = await get('/v1/query', { all: iri, limit: INSTANCES_MAX }, signal);
+    put(heading, plural(result.total, 'available instance') + (result.total > INSTANCES_MAX ? `, the first ${INSTANCES_MAX} shown` : ''));
+    table.show(result.instances);
+  }, problem => trouble.show(problem));
+}
+
+/** @param {Concept} concept */
+function describe({ iri, name, label, synonyms = [], parents }) {
+  /** @type {[string, (Node | string)[]][]} */
+  const facts = [
+    ['Label', label && label !== name ? [said(label)] : []],
+    ['Also called', synonyms.length > 0 ? [said(synonyms.join(', '))] : []],
+    ['Is a', parents.flatMap((parent, i) => [i > 0 ? ', ' : '', h('a', { href: link('concepts', { concept: parent }), title: parent }, said(short(parent)))])],
+    ['IRI', [said(iri, 'code')]],
+  ];
+  return [h('h2', null, said(name)),
+    h('dl', { class: 'facts' }, facts.filter(([, content]) => content.length > 0).flatMap(([term, content]) => [h('dt', null, term), h('dd', null, content)])),
+    h('p', null, h('a', { href: link('meaning', { q: iri }) }, 'Why do these match?'), ' · ', h('a', { href: link('query', { all: name }) }, 'Use in a query'))];
+}
+
+/**
+ * Returns the IRI in angle brackets if the term is the name of exactly one concept, and otherwise the term.
+ * @param {string} term
+ * @param {AbortSignal} signal
+ */
+export async function resolved(term, signal) {
+  const name = term.replace(/^<([^<>]*)>$/, '$1');
+  if (/[\s/]/.test(name)) {
+    return term;
+  }
+  /** @type {import('./tree.js').Concepts | null} */
+  const found = await get('/v1/concepts', { concept: name, counts: 'false' }, signal).catch(() => null);
+  return found?.total === 1 ? `<${found.concepts[0].iri}>` : term;
+}

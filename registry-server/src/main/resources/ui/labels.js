@@ -1,0 +1,33 @@
+// SPDX-License-Identifier: Apache-2.0
+// Plain words for the API's values.
+
+import { count, h, said } from './dom.js';
+
+const RELATIONS = new Map([['EXACT', 'same'], ['SPECIALISES', 'narrower'], ['GENERALISES', 'broader'], ['OVERLAP', 'overlapping']]);
+
+/** @param {string} degree how a tag relates to the term of a query */
+export function relation(degree) {
+  return h('span', { class: 'pill ' + degree.toLowerCase(), title: degree.toLowerCase() }, RELATIONS.get(degree) ?? degree.toLowerCase());
+}
+
+/**
+ * @param {number} number
+ * @param {string} noun with a regular plural
+ */
+export function plural(number, noun) {
+  return `${count(number)} ${noun}${number === 1 ? '' : 's'}`;
+}
+
+/** @param {{ host: string, port: number }} instance */
+function hostPort({ host, port }) {
+  return host.includes(':') ? `[${host}]:${port}` : `${host}:${port}`;
+}
+
+/**
+ * The columns that say where an instance is.
+ * @type {import('./table.js').Column<import('./instance.js').Instance>[]}
+ */
+export const PLACE_COLUMNS = [
+  { head: 'Address', cell: each => said(hostPort(each), 'code'), sort: hostPort },
+  { head: 'Zone', cell: each => said(each.locality?.zone ?? '–'), sort: each => each.locality?.zone ?? '' },
+];

@@ -1,0 +1,165 @@
+// SPDX-License-Identifier: Apache-2.0
+// The query builder: several terms and filters, ranked results, and why each instance matches.
+
+import { address, get } from './api.js';
+import { resolved } from './concepts.js';
+import { field, h, pill, put, said, select } from './dom.js';
+import { autocomplete, button, checkbox, form, input, newId, suggestTerms } from './forms.js';
+import { explanation } from './graph.js';
+import { instanceButton } from './instances.js';
+import { PLACE_COLUMNS, plural, relation } from './labels.js';
+import { SortableTable } from './table.js';
+import { expandedTag, shortTag } from './terms.js';
+import { Trouble, degradedNote, dialog, go } from './ui.js';
+
+/**
+ * @typedef {{ term: string, tag: string, degree: string, explanation?: string[], ancestor?: string }} TermMatch
+ * @typedef {import('./instance.js').Instance & { substitute: boolean, matches: TermMatch[] }} Ranked
+ * @typedef {{ instances: Ranked[], total: number, diagnostics: string[], degraded: boolean, degradedReason?: string }} Result
+ */
+
+const LIMIT = 100;
+const METADATA = 'metadata.';
+
+/** @type {[string, string][]} */
+const TERM_KINDS = [['all', 'Must have'], ['any', 'At least one of'], ['not', 'Must not have'], ['prefer', 'Prefer']];
+
+/** @type {[string, string][]} */
+const KINDS = [...TERM_KINDS, ['zone', 'In zone'], ['region', 'In region'], ['node', 'On node'], [METADATA, 'With metadata']];
+
+/** @param {string} kind */
+const isTerm = kind => TERM_KINDS.some(([each]) => each === kind);
+
+/** @type {import('./ui.js').Content} */
+export const query = {
+  show(root, params, signal) {
+    // The view's parameters are those of GET /v1/query.
+    const conditions = [...params].filter(([name]) => name.startsWith(METADATA) || KINDS.some(([kind]) => kind === name));
+    const substitutes = params.get('substitutes') === 'true';
+    const results = h('div', { 'aria-live': 'polite' });
+    root.append(builder(conditions, substitutes, signal), results);
+    if (conditions.length === 0) {
+      put(results, h('p', { class: 'empty' }, 'A term is a concept, a service name, a plain tag or a statement. Narrower concepts match too.'));
+      return;
+    }
+    /** @type {Record<string, string[]>} */
+    const parameters = substitutes ? { substitutes: ['true'] } : {};
+    for (const [name, value] of conditions) {
+      (parameters[name] ??= []).push(isTerm(name) ? expandedTag(value) : value);
+    }
+    void run(parameters, results, signal);
+  },
+};
+
+/**
+ * @param {[string, string][]} conditions
+ * @param {boolean} initialSubstitutes
+ * @param {AbortSignal} signal
+ */
+function builder(conditions, initialSubstitutes, signal) {
+  let substitutes = initialSubstitutes;
+  const rows = h('div');
+  /** @type {Set<() => [string, string]>} */
+  const readers = new Set();
+
+  const addRow = (/** @type {string} */ name, /** @type {string} */ value) => {
+    const isMetadata = name.startsWith(METADATA);
+    const kind = select(newId(), KINDS, isMetadata ? METADATA : name);
+    const text = input(isMetadata ? `${name.slice(METADATA.length)}=${value}` : value);
+    const adapt = () => {
+      text.placeholder = isTerm(kind.value) ? 'concept, service or tag' : kind.value === METADATA ? 'key=value' : '';
+      text.pattern = kind.value === METADATA ? '[^=]+=.*' : '.*';
+    };
+    /** @returns {[string, string]} */
+    const read = () => {
+      const [key, ...rest] = text.value.trim().split('=');
+      return kind.value === METADATA ? [METADATA + key, rest.join('=')] : [kind.value, text.value.trim()];
+    };
+    const remove = button('Remove', () => {
+      readers.delete(read);
+      row.remove();
+      add.focus();
+    }, { class: 'quiet' });
+    const suggestions = autocomplete(text, async (typed, own) => (isTerm(kind.value) ? suggestTerms(typed, own) : []), signal);
+    const row = h('div', { class: 'line condition' }, field('Condition', kind), field('Value', text), suggestions, remove);
+    kind.addEventListener('change', adapt);
+    adapt();
+    readers.add(read);
+    rows.append(row);
+    return kind;
+  };
+  const add = button('Add condition', () => addRow('all', '').focus());
+  for (const [name, value] of conditions.length > 0 ? conditions : [['all', '']]) {
+    addRow(name, value);
+  }
+  const search = () => {
+    const params = new URLSearchParams([...readers].map(read => read()).filter(([, value]) => value !== ''));
+    if (substitutes) {
+      params.set('substitutes', 'true');
+    }
+    go('#/query?' + params);
+    // The view is drawn again, which would drop the focus.
+    document.getElementById('view')?.focus({ preventScroll: true });
+  };
+  return form({ class: 'builder' }, search, rows, h('div', { class: 'line' }, add,
+    checkbox('If nothing matches, offer the closest substitutes', substitutes, checked => {
+      substitutes = checked;
+    }), h('button', { class: 'main' }, 'Search')));
+}
+
+/**
+ * @param {Record<string, string[]>} parameters
+ * @param {HTMLElement} results
+ * @param {AbortSignal} signal
+ */
+async function run(parameters, results, signal) {
+  put(results, h('p', { class: 'empty' }, 'Searching…'));
+  /** @type {Result} */
+  let result;
+  try {
+    result = await get('/v1/query', { ...parameters, explain: true, limit: LIMIT }, signal);
+  } catch (error) {
+    if (!signal.aborted) {
+      const trouble = new Trouble();
+      put(results, trouble.element);
+      trouble.show(error);
+    }
+    return;
+  }
+  const rank = (/** @type {Ranked} */ each) => result.instances.indexOf(each) + 1;
+  const table = new SortableTable('Results', [
+    { head: 'Rank', cell: rank, sort: rank },
+    { head: 'Instance', cell: each => [instanceButton(each.id, signal), ' ', each.substitute && pill('substitute')], sort: each => each.id },
+    { head: 'Service', cell: each => said(each.service), sort: each => each.service },
+    ...PLACE_COLUMNS,
+    { head: 'Matches', cell: each => h('ul', { class: 'plain' }, each.matches.map(match => h('li', null, describe(match)))) },
+    { head: 'Why', cell: each => button('why', () => void explain(each, signal), { class: 'link', 'aria-label': 'Why ' + each.id }) },
+  ], each => each.id, 'No available instance matches.');
+  table.show(result.instances);
+  const notes = result.degraded ? [degradedNote(result.degradedReason), ...result.diagnostics] : result.diagnostics;
+  put(results, h('h2', null, plural(result.total, 'instance') + (result.total > LIMIT ? `, the best ${LIMIT} shown` : '')),
+    notes.map(each => h('p', { class: 'note' }, said(each))), table.element,
+    h('p', { class: 'note' }, 'Over HTTP: ', said(address('/v1/query', parameters), 'code')));
+}
+
+/** @param {TermMatch} match */
+function describe({ term, tag, degree, ancestor }) {
+  if (ancestor) {
+    return [said(shortTag(term)), ': ', said(shortTag(tag)), ' is also a ', said(shortTag(ancestor))];
+  }
+  return term === tag ? [said(shortTag(term))] : [said(shortTag(term)), ': ', said(shortTag(tag)), ' ', relation(degree)];
+}
+
+/**
+ * @param {Ranked} instance
+ * @param {AbortSignal} signal
+ */
+async function explain(instance, signal) {
+  const sections = await Promise.all(instance.matches.map(async match => h('section', null, h('h3', null, describe(match)),
+    match.explanation?.length ? h('div', { class: 'drawing' }, explanation(await resolved(match.term, signal), [match]).svg)
+      : h('p', { class: 'note' }, 'The instance is registered with this name or tag.'))));
+  if (!signal.aborted) {
+    const open = dialog('Why ' + instance.id + ' matches', sections, 'wide');
+    signal.addEventListener('abort', () => open.close());
+  }
+}

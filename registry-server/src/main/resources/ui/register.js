@@ -1,0 +1,101 @@
+// SPDX-License-Identifier: Apache-2.0
+// The dialogs that register and deregister an instance.
+
+import { call, keepToken } from './api.js';
+import { field, h, said, select } from './dom.js';
+import { autocomplete, button, checkbox, form, input, newId, suggestServices } from './forms.js';
+import { expandedTag } from './terms.js';
+import { Trouble, confirm, dialog, tell, tokenField } from './ui.js';
+
+const MILLIS_PER_MINUTE = 60_000;
+
+/**
+ * @param {string} service the name to start with
+ * @param {AbortSignal} signal
+ * @param {() => void} changed
+ */
+export function registerButton(service, signal, changed) {
+  return button('Register…', () => openDialog(service, signal, changed), { class: 'main' });
+}
+
+/**
+ * @param {string} initialService
+ * @param {AbortSignal} signal
+ * @param {() => void} changed
+ */
+function openDialog(initialService, signal, changed) {
+  const service = input(initialService, { required: true });
+  const host = input('', { required: true, placeholder: 'name or IP address' });
+  const port = input('', { type: 'number', min: 1, max: 65_535, required: true });
+  const id = input('', { placeholder: 'service/host:port' });
+  const zone = input('');
+  const region = input('');
+  const tags = h('textarea', { id: newId(), rows: 3, spellcheck: 'false' });
+  const check = select(newId(), [['', 'none'], ['tcp', 'TCP'], ['http', 'HTTP'], ['grpc', 'gRPC']]);
+  const path = input('/', { required: true, pattern: '/.*', disabled: true });
+  const minutes = input('10', { type: 'number', min: 1, max: 1_440, required: true, disabled: true });
+  const persistent = checkbox('Persistent: stays until it is deregistered', true, checked => {
+    minutes.disabled = checked;
+  });
+  check.addEventListener('change', () => {
+    path.disabled = check.value !== 'http';
+  });
+  const token = tokenField();
+  const trouble = new Trouble();
+  const submit = h('button', { class: 'main' }, 'Register');
+
+  const registration = () => ({
+    id: id.value.trim() || undefined,
+    service: service.value.trim(),
+    host: host.value.trim(),
+    port: port.valueAsNumber,
+    locality: { zone: zone.value.trim(), region: region.value.trim() },
+    tags: tags.value.split('\n').filter(line => line.trim()).map(expandedTag),
+    check: check.value ? { kind: check.value, path: path.disabled ? undefined : path.value } : undefined,
+    ...minutes.disabled ? { persistent: true } : { leaseMillis: minutes.valueAsNumber * MILLIS_PER_MINUTE },
+  });
+  const register = async () => {
+    keepToken(token.input.value.trim());
+    submit.disabled = true;
+    try {
+      /** @type {{ instanceId: string, warnings: { message: string }[] }} */
+      const grant = await call('POST', '/v1/instances', { json: registration() });
+      open.close();
+      tell([`Registered ${grant.instanceId}.`, ...grant.warnings.map(each => each.message)].join(' '));
+      changed();
+    } catch (error) {
+      submit.disabled = false;
+      submit.focus();
+      trouble.show(error);
+    }
+  };
+  const line = (/** @type {HTMLElement[]} */ ...fields) => h('div', { class: 'line' }, fields);
+  const open = dialog('Register an instance', [form({ class: 'register' }, register,
+    line(field('Service', service), field('Host', host), field('Port', port)), autocomplete(service, suggestServices, signal),
+    line(field('Instance ID (optional)', id), field('Zone (optional)', zone), field('Region (optional)', region)),
+    field('Tags (optional)', tags, 'One on each line: a plain word, an IRI or a statement.'),
+    line(field('Health check', check), field('Path to check', path)),
+    line(persistent, field('Or expires after (minutes)', minutes)),
+    token.element, trouble.element,
+    h('div', { class: 'buttons' }, button('Cancel', () => open.close(), { class: 'quiet' }), submit))]);
+  service.focus();
+}
+
+/**
+ * Asks for confirmation, then removes this registration, but no newer one.
+ * @param {import('./instance.js').Registration} instance
+ * @param {() => void} changed
+ */
+export function deregister({ id, generation, persistent }, changed) {
+  confirm({
+    title: 'Deregister the instance?',
+    text: [said(id), ' will be removed.', persistent ? '' : ' If its process is still running, it may register again; drain it to keep it out of lookups.'],
+    button: 'Deregister',
+    danger: true,
+    act: async () => {
+      await call('DELETE', '/v1/instances/-', { query: { id, generation } });
+      changed();
+      return `Deregistered ${id}.`;
+    },
+  });
+}

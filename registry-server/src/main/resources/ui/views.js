@@ -1,0 +1,43 @@
+// SPDX-License-Identifier: Apache-2.0
+// The views in menu order. Only the first one is loaded with the page, so that it appears sooner.
+
+import { services } from './services.js';
+
+/** @typedef {import('./ui.js').View} View */
+
+/** The other views are loaded in the background after this time, so that they still open while the node is down. */
+const PRELOAD_MILLIS = 2_000;
+
+/**
+ * @param {string} id
+ * @param {string} title
+ * @param {() => Promise<Record<string, unknown>>} load imports a module that exports the view under its id
+ * @returns {View}
+ */
+function lazy(id, title, load) {
+  setTimeout(() => load().catch(() => {}), PRELOAD_MILLIS); // a failure is reported when the view is opened
+  return {
+    id,
+    title,
+    async show(root, params, signal) {
+      const view = /** @type {import('./ui.js').Content} */ ((await load())[id]);
+      if (!signal.aborted) {
+        view.show(root, params, signal);
+      }
+    },
+  };
+}
+
+export const VIEWS = [
+  services,
+  lazy('instances', 'Instances', () => import('./instances.js')),
+  lazy('concepts', 'Concepts', () => import('./concepts.js')),
+  lazy('query', 'Query', () => import('./query.js')),
+  lazy('meaning', 'Explain', () => import('./meaning.js')),
+  lazy('tags', 'Tags', () => import('./tags.js')),
+  lazy('ontologies', 'Ontologies', () => import('./ontologies.js')),
+  lazy('planner', 'Planner', () => import('./planner.js')),
+  lazy('changes', 'Changes', () => import('./changes.js')),
+  lazy('cluster', 'Cluster', () => import('./cluster.js')),
+  lazy('load', 'Load', () => import('./load.js')),
+];
