@@ -273,6 +273,8 @@ struct Matched {
   5: required list<string> diagnostics
   /** The diagnostics that apply only if no node found a match. */
   6: required list<string> nearMisses
+  /** Whether the node matches plain names and expands prefixes. Earlier releases do neither. */
+  7: optional bool resolvesNames
 }
 
 /** The metadata of an ontology document. For one IRI the higher version wins, then the greater hash. */

@@ -139,6 +139,9 @@ public final class Concepts {
             return distinct(expansions(name).stream().filter(closure::knows));
         }
         List<Entry> named = byFoldedName.getOrDefault(folded(name), List.of());
+        if (named.size() == 1 && !named.get(0).isBorrowed()) {
+            return List.of(named.get(0).iri()); // the usual case, on the path of every query by short name
+        }
         List<Entry> defined =
                 named.stream().filter(entry -> !entry.isBorrowed()).toList();
         List<Entry> exact = defined.stream()

@@ -27,6 +27,9 @@ final class Hierarchy {
     /** Maximum total size of the cached reachable sets. Further sets are computed for each query. */
     private static final int CACHED_MAX = 500_000;
 
+    /** The cost of following an edge, in steps of a {@link WorkLimit}. */
+    private static final long STEPS_PER_EDGE = 4;
+
     private final IntGraph broader;
     private final IntGraph types;
     private final int[] classOf;
@@ -111,25 +114,34 @@ final class Hierarchy {
 
     /** Returns the classes broader than a class. */
     ReachableClasses broader(int of) {
+        return broader(of, WorkLimit.NONE);
+    }
+
+    ReachableClasses broader(int of, WorkLimit work) {
         ReachableClasses known = broaderReaches.get(of);
         if (known != null) {
             return known;
         }
-        ReachableClasses.Builder found = breadthFirst(of, broaderClasses);
+        ReachableClasses.Builder found = breadthFirst(of, broaderClasses, work);
         return cache(broaderReaches, of, found.withoutFirst());
     }
 
     /** Returns the classes narrower than a class, and the instances of any of these or of the class itself. */
     ReachableClasses narrower(int of) {
+        return narrower(of, WorkLimit.NONE);
+    }
+
+    ReachableClasses narrower(int of, WorkLimit work) {
         ReachableClasses known = narrowerReaches.get(of);
         if (known != null) {
             return known;
         }
-        ReachableClasses.Builder found = breadthFirst(of, narrowerClasses);
+        ReachableClasses.Builder found = breadthFirst(of, narrowerClasses, work);
         int below = found.size();
         for (int i = 0; i < below; i++) {
             int c = found.classAt(i);
             int distance = found.distance(c) + 1;
+            work.spend(STEPS_PER_EDGE * (instanceClasses.first(c + 1) - instanceClasses.first(c)));
             for (int edge = instanceClasses.first(c); edge < instanceClasses.first(c + 1); edge++) {
                 // A term narrower than an instance is not itself an instance, so the search stops here.
                 found.addNearest(instanceClasses.target(edge), distance);
@@ -252,12 +264,13 @@ final class Hierarchy {
         }
     }
 
-    private ReachableClasses.Builder breadthFirst(int start, IntGraph graph) {
+    private ReachableClasses.Builder breadthFirst(int start, IntGraph graph, WorkLimit work) {
         ReachableClasses.Builder found = new ReachableClasses.Builder();
         found.add(start, 0);
         for (int i = 0; i < found.size(); i++) {
             int c = found.classAt(i);
             int distance = found.distance(c) + 1;
+            work.spend(STEPS_PER_EDGE * (graph.first(c + 1) - graph.first(c)));
             for (int edge = graph.first(c); edge < graph.first(c + 1); edge++) {
                 found.add(graph.target(edge), distance);
             }

@@ -40,8 +40,9 @@ final class PositionFilter {
     }
 
     /** Returns the slots of all classes in the postings that may match. */
-    int[] slots(Postings postings) {
+    int[] slots(Postings postings, WorkLimit work) {
         int reach = 1 + narrower.size() + broader.size();
+        work.spend(Math.min(reach, postings.slots()));
         int[] slots = new int[Math.min(reach, postings.slots())];
         int count = 0;
         if (reach > postings.slots()) {

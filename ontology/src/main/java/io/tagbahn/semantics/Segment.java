@@ -104,23 +104,29 @@ final class Segment {
         return deleted.get(id);
     }
 
-    /** Returns the scores of all matching tags, best first. */
-    long[] match(MatchQuery query) {
-        Scores scores = new Scores();
+    /** Returns the scores of the best matching tags, best first. */
+    long[] match(MatchQuery query, int limit, WorkLimit work) {
+        BestScores scores = new BestScores(limit);
         if (query.pattern() instanceof TagPattern.Concept concept) {
-            PositionFilter filter = filter(concept.concept(), query.mode());
-            scan(filter, concepts, query.mode(), false, scores);
+            PositionFilter filter = filter(concept.concept(), query.mode(), work);
+            scan(filter, concepts, query.mode(), false, scores, work);
             if (query.subjects()) {
-                scan(filter, subjects, query.mode(), true, scores);
+                scan(filter, subjects, query.mode(), true, scores, work);
             }
         } else if (query.pattern() instanceof TagPattern.Shape shape) {
-            matchShape(shape, query.mode(), scores);
+            matchShape(shape, query.mode(), scores, work);
         }
         return scores.bestFirst();
     }
 
-    private void scan(PositionFilter filter, Postings postings, MatchMode mode, boolean otherWay, Scores scores) {
-        for (int slot : filter.slots(postings)) {
+    private void scan(
+            PositionFilter filter,
+            Postings postings,
+            MatchMode mode,
+            boolean otherWay,
+            BestScores scores,
+            WorkLimit work) {
+        for (int slot : filter.slots(postings, work)) {
             // All tags of a slot share a class, and therefore a degree and distance.
             long score = Score.one(filter, postings.classAt(slot), mode, otherWay);
             if (score == Score.NONE) {
@@ -128,29 +134,34 @@ final class Segment {
             }
             for (int i = 0; i < postings.count(slot); i++) {
                 int tag = postings.tag(slot, i);
-                if (!deleted.get(tag)) {
-                    scores.add(Score.ofTag(score, tag));
+                work.spend(1);
+                if (!deleted.get(tag) && !scores.add(Score.ofTag(score, tag))) {
+                    break; // the slot's further tags have higher ids, and so rank lower
                 }
             }
         }
     }
 
-    private void matchShape(TagPattern.Shape shape, MatchMode mode, Scores scores) {
-        PositionFilter subject = shape.subject().map(iri -> filter(iri, mode)).orElse(PositionFilter.ANYTHING);
-        PositionFilter object = shape.object().map(term -> filter(term, mode)).orElse(PositionFilter.ANYTHING);
-        PositionFilter forward =
-                shape.predicate().map(iri -> predicateFilter(iri, mode, false)).orElse(PositionFilter.ANYTHING);
-        statements(new PositionFilter[] {subject, forward, object}, mode, false, scores);
+    private void matchShape(TagPattern.Shape shape, MatchMode mode, BestScores scores, WorkLimit work) {
+        PositionFilter subject =
+                shape.subject().map(iri -> filter(iri, mode, work)).orElse(PositionFilter.ANYTHING);
+        PositionFilter object =
+                shape.object().map(term -> filter(term, mode, work)).orElse(PositionFilter.ANYTHING);
+        PositionFilter forward = shape.predicate()
+                .map(iri -> predicateFilter(iri, mode, false, work))
+                .orElse(PositionFilter.ANYTHING);
+        statements(new PositionFilter[] {subject, forward, object}, mode, false, scores, work);
         if (closure.hasSwaps()) {
             PositionFilter swapped = shape.predicate()
-                    .map(iri -> predicateFilter(iri, mode, true))
+                    .map(iri -> predicateFilter(iri, mode, true, work))
                     .orElse(PositionFilter.ANYTHING);
-            statements(new PositionFilter[] {object, swapped, subject}, mode, true, scores);
+            statements(new PositionFilter[] {object, swapped, subject}, mode, true, scores, work);
         }
     }
 
     /** Walks the position with the shortest posting lists, and checks the other two positions of each statement. */
-    private void statements(PositionFilter[] filters, MatchMode mode, boolean swapped, Scores scores) {
+    private void statements(
+            PositionFilter[] filters, MatchMode mode, boolean swapped, BestScores scores, WorkLimit work) {
         Postings[] postings = {subjects, predicates, objects};
         int[] slots = {};
         Postings walked = subjects;
@@ -159,7 +170,7 @@ final class Segment {
             if (filters[i].isAnything()) {
                 continue;
             }
-            int[] candidates = filters[i].slots(postings[i]);
+            int[] candidates = filters[i].slots(postings[i], work);
             long count = 0;
             for (int slot : candidates) {
                 count += postings[i].count(slot);
@@ -170,6 +181,7 @@ final class Segment {
                 walked = postings[i];
             }
         }
+        work.spend(least);
         int[] advertised = new int[3];
         for (int slot : slots) {
             for (int i = 0; i < walked.count(slot); i++) {
@@ -191,7 +203,7 @@ final class Segment {
                 && (!predicate.isAnything() || closure.hasNameSwapped(columns.predicate[tag]));
     }
 
-    private PositionFilter filter(Term term, MatchMode mode) {
+    private PositionFilter filter(Term term, MatchMode mode, WorkLimit work) {
         int node = term instanceof Iri iri ? closure.node(iri) : NO_CLASS;
         if (node < 0) {
             return unknownTermFilter(term, closure.terms());
@@ -200,11 +212,11 @@ final class Segment {
         int exact = terms.classOf(node);
         return new PositionFilter(
                 exact,
-                mode == MatchMode.COVER ? ReachableClasses.NOTHING : terms.narrower(exact),
-                mode == MatchMode.SPECIALISE ? ReachableClasses.NOTHING : terms.broader(exact));
+                mode == MatchMode.COVER ? ReachableClasses.NOTHING : terms.narrower(exact, work),
+                mode == MatchMode.SPECIALISE ? ReachableClasses.NOTHING : terms.broader(exact, work));
     }
 
-    private PositionFilter predicateFilter(Iri term, MatchMode mode, boolean swapped) {
+    private PositionFilter predicateFilter(Iri term, MatchMode mode, boolean swapped, WorkLimit work) {
         int node = closure.node(term);
         if (node < 0) {
             return swapped
@@ -215,8 +227,8 @@ final class Segment {
         int exact = predicateOrder.classOf(closure.predicateNode(node, swapped));
         return new PositionFilter(
                 exact,
-                mode == MatchMode.COVER ? ReachableClasses.NOTHING : predicateOrder.narrower(exact),
-                mode == MatchMode.SPECIALISE ? ReachableClasses.NOTHING : predicateOrder.broader(exact));
+                mode == MatchMode.COVER ? ReachableClasses.NOTHING : predicateOrder.narrower(exact, work),
+                mode == MatchMode.SPECIALISE ? ReachableClasses.NOTHING : predicateOrder.broader(exact, work));
     }
 
     private PositionFilter unknownTermFilter(Term term, Hierarchy hierarchy) {
@@ -267,41 +279,5 @@ final class Segment {
         return node >= 0
                 ? closure.predicates().classOf(closure.predicateNode(node, false))
                 : closure.predicates().classes() + columns.unknownTerms.number(term, id, start);
-    }
-
-    /** Collects scores. A tag that matches both ways keeps the better score. */
-    private static final class Scores {
-
-        private long[] found = new long[32];
-        private int size;
-        private boolean hasOtherWay;
-
-        void add(long score) {
-            if (score == Score.NONE) {
-                return;
-            }
-            if (size == found.length) {
-                found = Arrays.copyOf(found, size * 2);
-            }
-            found[size++] = score;
-            hasOtherWay |= Score.isOtherWay(score);
-        }
-
-        long[] bestFirst() {
-            long[] sorted = Arrays.copyOf(found, size);
-            Arrays.sort(sorted);
-            if (!hasOtherWay) {
-                return sorted;
-            }
-            BitSet seen = new BitSet();
-            int kept = 0;
-            for (long score : sorted) {
-                if (!seen.get(Score.tag(score))) {
-                    seen.set(Score.tag(score));
-                    sorted[kept++] = score;
-                }
-            }
-            return Arrays.copyOf(sorted, kept);
-        }
     }
 }

@@ -1,24 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.semantics;
 
-import io.tagbahn.model.Degree;
-import io.tagbahn.model.Iri;
-import io.tagbahn.model.Match;
-import io.tagbahn.model.MatchMode;
 import io.tagbahn.model.ServiceName;
 import io.tagbahn.model.Tag;
-import io.tagbahn.model.TagPattern;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collection;
-import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * An index that matches a set of tags against a {@link Closure}. Immutable and thread-safe.
@@ -27,9 +19,6 @@ import java.util.stream.Stream;
  * logarithmic in the total size. Plain names are not stored; see {@link #withNames}.
  */
 public final class TagIndex {
-
-    /** Maximum tags listed per mode in a near-miss diagnostic. */
-    private static final int NEAR_MISSES_MAX = 3;
 
     private final Closure closure;
     /** Largest first. Each was at least twice the size of the next when that one was created. */
@@ -141,127 +130,32 @@ public final class TagIndex {
      * @throws io.tagbahn.model.InvalidArgument if the pattern is a short name that is unknown or ambiguous
      */
     public MatchResult match(MatchQuery query) {
-        Concepts concepts = closure.concepts();
-        List<TagPattern> patterns = concepts.resolve(query.pattern());
-        List<String> diagnostics = new ArrayList<>();
-        List<Iri> candidates = concepts.candidates(query.pattern().spelling());
-        if (candidates.size() > 1) {
-            diagnostics.add(concepts.ambiguity(query.pattern().spelling(), candidates));
+        return search(WorkLimit.NONE).match(query, query.limit());
+    }
+
+    /**
+     * Like {@link #match}, but gives up once the query proves expensive, for a caller that must not be held up.
+     *
+     * @param limit replaces the query's own, and has no maximum
+     * @param stepsMax the work allowed, in steps of about one hash lookup; {@link Integer#MAX_VALUE} for any amount
+     * @return empty if the query needs more steps
+     */
+    public Optional<MatchResult> tryMatch(MatchQuery query, int limit, int stepsMax) {
+        try {
+            WorkLimit work = stepsMax == Integer.MAX_VALUE ? WorkLimit.NONE : new WorkLimit(stepsMax);
+            return Optional.of(search(work).match(query, limit));
+        } catch (WorkLimit.Exceeded e) {
+            return Optional.empty();
         }
-        terms(patterns.get(0))
-                .filter(term -> !closure.knows(term))
-                .distinct()
-                .forEach(term -> diagnostics.add(closure.unknown(term)));
-        Set<String> serviceNames = new HashSet<>();
-        List<Match> matches = bestFirst(query, patterns, serviceNames);
-        List<String> nearMisses = matches.isEmpty() ? nearMisses(query, patterns) : List.of();
-        diagnostics.addAll(nearMisses);
-        return new MatchResult(matches, diagnostics, nearMisses, serviceNames);
     }
 
     /** Returns whether any tag matches. An unknown or ambiguous short name matches nothing. */
     public boolean hasMatch(MatchQuery query) {
-        return closure.concepts().resolveOrNothing(query.pattern()).stream()
-                .map(query::withPattern)
-                .anyMatch(resolved -> segments.stream().anyMatch(segment -> segment.match(resolved).length > 0)
-                        || !nameMatches(resolved, new HashSet<>()).isEmpty());
+        return search(WorkLimit.NONE).hasMatch(query);
     }
 
-    /** Describes what a query without matches would find in other modes. */
-    private List<String> nearMisses(MatchQuery query, List<TagPattern> patterns) {
-        List<String> found = new ArrayList<>();
-        for (MatchMode other : MatchMode.values()) {
-            if (other == query.mode() || (other == MatchMode.ANY && !found.isEmpty())) {
-                continue;
-            }
-            MatchQuery relaxed = new MatchQuery(query.pattern(), other, query.subjects(), false, NEAR_MISSES_MAX);
-            List<Match> near = bestFirst(relaxed, patterns, new HashSet<>());
-            if (!near.isEmpty()) {
-                found.add("nothing matches in mode " + query.mode() + "; mode " + other + " would match "
-                        + near.stream()
-                                .map(match ->
-                                        match.tag() + " (" + match.degree() + " at distance " + match.distance() + ")")
-                                .collect(Collectors.joining(", ")));
-            }
-        }
-        return found;
-    }
-
-    /** @param serviceNames receives the matched names that stand for a service only */
-    private List<Match> bestFirst(MatchQuery query, List<TagPattern> patterns, Set<String> serviceNames) {
-        List<Match> names = nameMatches(query.withPattern(patterns.get(0)), serviceNames);
-        if (segments.size() == 1 && patterns.size() == 1 && names.isEmpty()) {
-            return matches(segments.get(0), query.withPattern(patterns.get(0)));
-        }
-        List<Match> all = new ArrayList<>(names);
-        for (TagPattern pattern : patterns) {
-            for (Segment segment : segments) {
-                for (Match match : matches(segment, query.withPattern(pattern))) {
-                    serviceNames.remove(match.tag()); // a name with a colon is also an IRI, and has matched as one
-                    all.add(match);
-                }
-            }
-        }
-        all.sort(Match.BEST_FIRST);
-        if (patterns.size() > 1 || !names.isEmpty()) {
-            Set<String> seen = new HashSet<>();
-            all.removeIf(match -> !seen.add(match.tag()));
-        }
-        return all.size() <= query.limit() ? all : all.subList(0, query.limit());
-    }
-
-    /** Returns one match per registered name. Its term as a tag wins over that as a service, which finds less. */
-    private List<Match> nameMatches(MatchQuery query, Set<String> serviceNames) {
-        Segment terms = closure.plainNameTerms();
-        if (terms.slotsUsed() == 0) {
-            return List.of();
-        }
-        Map<String, Match> byName = new HashMap<>();
-        for (long score : terms.match(query)) {
-            String term = terms.tag(Score.tag(score));
-            String name = PlainNames.name(term);
-            if (PlainNames.isService(term)) {
-                if (!byName.containsKey(name) && isRegistered.test(name)) {
-                    byName.put(name, match(name, term, score, query));
-                    serviceNames.add(name);
-                }
-            } else if (serviceNames.remove(name) || (!byName.containsKey(name) && isRegistered.test(name))) {
-                byName.put(name, match(name, term, score, query));
-            }
-        }
-        return List.copyOf(byName.values());
-    }
-
-    private List<Match> matches(Segment segment, MatchQuery query) {
-        long[] scores = segment.match(query);
-        int count = Math.min(scores.length, query.limit());
-        List<Match> matches = new ArrayList<>(count);
-        for (int i = 0; i < count; i++) {
-            String tag = segment.tag(Score.tag(scores[i]));
-            matches.add(match(tag, tag, scores[i], query));
-        }
-        return matches;
-    }
-
-    /** @param indexed the tag itself, or the term that stands for it */
-    private Match match(String tag, String indexed, long score, MatchQuery query) {
-        Degree degree = Score.degree(score);
-        List<String> explanation = query.explain()
-                ? Explanation.of(closure, query.pattern(), Tag.parse(indexed), degree, Score.isOtherWay(score))
-                : List.of();
-        return new Match(tag, degree, Score.steps(score), explanation);
-    }
-
-    private static Stream<Iri> terms(TagPattern pattern) {
-        if (pattern instanceof TagPattern.Concept concept) {
-            return Stream.of(concept.concept());
-        }
-        if (pattern instanceof TagPattern.Shape shape) {
-            Stream<Iri> object =
-                    shape.object().stream().filter(Iri.class::isInstance).map(Iri.class::cast);
-            return Stream.concat(Stream.concat(shape.subject().stream(), shape.predicate().stream()), object);
-        }
-        throw new IllegalArgumentException("no such pattern: " + pattern);
+    private IndexSearch search(WorkLimit work) {
+        return new IndexSearch(closure, segments, isRegistered, work);
     }
 
     /**

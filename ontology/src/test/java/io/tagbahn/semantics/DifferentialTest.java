@@ -12,6 +12,7 @@ import io.tagbahn.model.TagPattern;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
@@ -60,6 +61,30 @@ class DifferentialTest {
             }
             compare("changed, seed " + seed, ontologies, index, List.copyOf(present), random, 20);
         }
+    }
+
+    @Test
+    void limitedSearchGivesAPrefixOfTheFullResultOrGivesUp() {
+        int givenUp = 0;
+        int cut = 0;
+        for (long seed = 0; seed < 20L * CASES; seed++) {
+            RandomOntology random = RandomOntology.small(seed);
+            Closure closure = Closure.of(List.of(TestOntologies.turtle(random.turtle())));
+            TagIndex index = TagIndex.of(closure, random.tags(1_000)).with(random.tags(200), random.tags(100));
+            for (int limit = 1; limit <= 20; limit++) {
+                MatchQuery query = random.query();
+                Optional<MatchResult> brief = index.tryMatch(query, limit, 1_000);
+                List<Match> all = index.match(query).matches();
+                List<Match> best = index.match(query.limitedTo(limit)).matches();
+
+                assertThat(best).as("seed %d, %s", seed, query).isEqualTo(all.subList(0, Math.min(limit, all.size())));
+                brief.ifPresent(result -> assertThat(result.matches()).isEqualTo(best));
+                givenUp += brief.isEmpty() ? 1 : 0;
+                cut += all.size() > 16 + 8 * limit ? 1 : 0;
+            }
+        }
+        assertThat(givenUp).isBetween(1, 399 * CASES);
+        assertThat(cut).isPositive();
     }
 
     @Test

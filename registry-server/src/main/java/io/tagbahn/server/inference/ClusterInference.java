@@ -73,7 +73,7 @@ public final class ClusterInference {
         return new InvalidArgument(
                 "pattern",
                 pattern.spelling() + " matches too much to combine or filter: over " + MatchQuery.LIMIT_MAX
-                        + " tags or " + engine.responseBytesMax() + " bytes on one node; use a narrower term");
+                        + " tags or " + engine.responseBytesMax() + " bytes on another node; use a narrower term");
     }
 
     InferenceEngine engine() {

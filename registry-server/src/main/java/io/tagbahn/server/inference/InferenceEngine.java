@@ -3,21 +3,17 @@ package io.tagbahn.server.inference;
 
 import io.tagbahn.concurrent.Threads;
 import io.tagbahn.model.InvalidArgument;
-import io.tagbahn.model.Match;
 import io.tagbahn.model.Overloaded;
 import io.tagbahn.model.RegistryException;
 import io.tagbahn.model.RegistryFault;
 import io.tagbahn.model.Signal;
 import io.tagbahn.semantics.Closure;
-import io.tagbahn.semantics.MatchQuery;
-import io.tagbahn.semantics.MatchResult;
 import io.tagbahn.semantics.TagIndex;
 import io.tagbahn.server.ontology.OntologyFiles;
 import io.tagbahn.server.ontology.OntologyRepository;
 import io.tagbahn.server.ontology.OntologyTerms;
 import io.tagbahn.server.store.EntryListener;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ArrayBlockingQueue;
@@ -35,7 +31,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * This node's inference engine: its ontologies, the index of its tags, and the threads that match and compile. The work
+ * This node's inference engine: its ontologies, the index of its tags, and the threads that match and compile. Long work
  * has its own threads and queues, so that a wide query never delays a plain lookup. Thread-safe.
  */
 public final class InferenceEngine implements AutoCloseable {
@@ -236,34 +232,14 @@ public final class InferenceEngine implements AutoCloseable {
         return index.current();
     }
 
-    /** Collects the result for each matching tag. */
-    interface Visitor {
-        /** @return true if the tag counts towards the query's limit */
-        boolean visit(Match match, MatchResult result);
+    /** Returns the index if it has all earlier writes, and empty if it must first catch up. Never blocks. */
+    Optional<TagIndex> indexIfCurrent() {
+        return index.ifCurrent();
     }
 
-    /**
-     * Returns up to the query's limit of matches that the visitor accepts. Rejected matches do not use up the limit.
-     */
-    static MatchResult counting(TagIndex index, MatchQuery query, Visitor visitor) {
-        int asked = query.limit();
-        MatchResult result = index.match(query);
-        int seen = 0;
-        List<Match> counted = new ArrayList<>();
-        while (true) {
-            List<Match> matches = result.matches();
-            for (; seen < matches.size() && counted.size() < query.limit(); seen++) {
-                if (visitor.visit(matches.get(seen), result)) {
-                    counted.add(matches.get(seen));
-                }
-            }
-            boolean more = matches.size() == asked && asked < MatchQuery.LIMIT_MAX;
-            if (counted.size() == query.limit() || !more) {
-                return new MatchResult(counted, result.diagnostics(), result.nearMisses(), result.serviceNames());
-            }
-            asked = (int) Math.min(MatchQuery.LIMIT_MAX, 4L * asked);
-            result = index.match(query.limitedTo(asked));
-        }
+    /** Counts a query that ran on its caller's thread. */
+    void countBriefQuery() {
+        queries.increment();
     }
 
     /** @throws InvalidArgument if the matches do not fit into a response */

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Function;
@@ -155,6 +156,11 @@ public final class LiveIndex implements EntryListener {
             }
             return index;
         }
+    }
+
+    /** Like {@link #current}, but returns empty instead of applying changes or waiting for a thread that does. */
+    Optional<TagIndex> ifCurrent() {
+        return behind ? Optional.empty() : Optional.of(index);
     }
 
     /** Applies changes. If that fails they stay pending, and newer changes take precedence over them. */

@@ -10,7 +10,6 @@ import io.tagbahn.server.cluster.ownership.ScanScope;
 import io.tagbahn.server.cluster.replica.LocalStore;
 import io.tagbahn.server.protocol.MatchRequest;
 import io.tagbahn.server.protocol.MatchResponse;
-import io.tagbahn.server.protocol.ReplicaStatus;
 import io.tagbahn.server.store.InstanceView;
 import io.tagbahn.server.store.Utf8;
 import java.time.Duration;
@@ -23,13 +22,23 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 
-/** Matches queries against this node's own tags, for the local coordinator and for other nodes. */
+/**
+ * Matches queries against this node's own tags, for the local coordinator and for other nodes.
+ *
+ * <p>Most queries take less time than a handover to another thread. Each therefore starts on the calling thread, and
+ * moves to a matching thread only if it proves expensive. No result is cached, so none can be stale.
+ */
 public final class LocalMatcher implements InferencePeer {
 
     /** An upper bound on a match's encoded size without its strings and instances. */
     private static final int MATCH_BYTES = 64;
 
     private static final int TEXT_BYTES = 8;
+
+    /** The work allowed on the calling thread, which may be an event loop: about 0.1 ms. */
+    private static final int BRIEF_STEPS_MAX = 12_000;
+
+    private static final int BRIEF_INSTANCES_MAX = 2_000;
 
     private final InferenceEngine engine;
     private final LocalStore local;
@@ -56,42 +65,102 @@ public final class LocalMatcher implements InferencePeer {
             return CompletableFuture.failedFuture(
                     new NotReady("the node is still loading its ontologies", Optional.of(Duration.ofSeconds(1))));
         }
-        return engine.submit(deadlineNanos, () -> matched(request));
+        Optional<MatchResponse<InstanceView>> brief;
+        try {
+            brief = matched(request, true);
+        } catch (RuntimeException e) {
+            brief = Optional.empty(); // the matching thread reports failures
+        }
+        if (brief.isPresent()) {
+            engine.countBriefQuery();
+            return CompletableFuture.completedFuture(brief.get());
+        }
+        return engine.submit(deadlineNanos, () -> matched(request, false).orElseThrow());
     }
 
-    private MatchResponse<InstanceView> matched(MatchRequest request) {
+    /** @param briefly whether to give up, and return empty, if the query proves expensive */
+    private Optional<MatchResponse<InstanceView>> matched(MatchRequest request, boolean briefly) {
         // Read the coverage before the data. Otherwise data that state transfer adds in between would be missing.
         ScanScope scope = ownership.scanScope();
-        ReplicaStatus node = scope.status();
-        // No coordinator has a version with this suffix. It therefore retries, and then marks the result as degraded.
-        String suffix = ontologiesCurrent.getAsBoolean() ? "" : "-outdated";
-        // Each name is checked once, so that repeating the match with a higher limit keeps the order.
-        Map<String, Boolean> registered = new HashMap<>();
-        TagIndex index = engine.index().withNames(name -> registered.computeIfAbsent(name, local::hasEntry));
-        String version = index.closure().version() + suffix;
-        if (!request.accepts(version)) {
-            return new MatchResponse<>(node, version, List.of(), List.of(), List.of());
+        boolean isCurrent = ontologiesCurrent.getAsBoolean();
+        Optional<TagIndex> index = briefly ? engine.indexIfCurrent() : Optional.of(engine.index());
+        if (index.isEmpty()) {
+            return Optional.empty();
         }
-        List<MatchResponse.Found<InstanceView>> found = new ArrayList<>();
-        long[] bytes = new long[1];
-        MatchResult result = InferenceEngine.counting(index, request.query(), (match, all) -> {
+        // No coordinator has a version with this suffix. It therefore retries, and then marks the result as degraded.
+        String active = index.get().closure().version();
+        String version = isCurrent ? active : active + "-outdated";
+        if (!request.accepts(version)) {
+            return Optional.of(new MatchResponse<>(scope.status(), version, List.of(), List.of(), List.of(), true));
+        }
+        Collector collector = new Collector(request, scope, briefly);
+        return collector
+                .fill(index.get())
+                .map(result -> new MatchResponse<>(
+                        scope.status(), version, collector.found, result.diagnostics(), result.nearMisses(), true));
+    }
+
+    /** Collects the best matches that have instances. The others do not use up the query's limit. */
+    private final class Collector {
+        private final MatchRequest request;
+        private final ScanScope scope;
+        private final boolean briefly;
+        private final List<MatchResponse.Found<InstanceView>> found = new ArrayList<>();
+        private long bytes;
+        private long instances;
+
+        Collector(MatchRequest request, ScanScope scope, boolean briefly) {
+            this.request = request;
+            this.scope = scope;
+            this.briefly = briefly;
+        }
+
+        /** Returns the index's last result, or empty after giving up. */
+        Optional<MatchResult> fill(TagIndex tags) {
+            // Each name is checked once, so that repeating the match with a higher limit keeps the order.
+            Map<String, Boolean> registered = new HashMap<>();
+            TagIndex index = tags.withNames(name -> registered.computeIfAbsent(name, local::hasEntry));
+            int limit =
+                    request.exhaustive() ? Integer.MAX_VALUE : request.query().limit();
+            int seen = 0;
+            for (int asked = limit; ; asked = (int) Math.min(Integer.MAX_VALUE, 4L * asked)) {
+                Optional<MatchResult> result =
+                        index.tryMatch(request.query(), asked, briefly ? BRIEF_STEPS_MAX : Integer.MAX_VALUE);
+                if (result.isEmpty()) {
+                    return result;
+                }
+                List<Match> matches = result.get().matches();
+                for (; seen < matches.size() && found.size() < limit; seen++) {
+                    if (briefly && instances > BRIEF_INSTANCES_MAX) {
+                        return Optional.empty();
+                    }
+                    add(matches.get(seen), result.get());
+                }
+                if (found.size() == limit || matches.size() < asked) {
+                    return result;
+                }
+            }
+        }
+
+        private void add(Match match, MatchResult result) {
             if (!scope.reportable().test(match.tag())) {
-                return false;
+                return;
             }
             List<InstanceView> peers = new ArrayList<>(1);
             local.forEachInstance(match.tag(), peers::add);
-            peers.removeIf(peer -> !all.admits(match, peer.instance()));
-            if (peers.isEmpty()) {
-                return false;
+            if (!result.serviceNames().isEmpty()) {
+                peers.removeIf(peer -> !result.admits(match, peer.instance()));
             }
-            bytes[0] += request.exhaustive() ? 0 : bytes(match, peers);
-            if (bytes[0] > engine.responseBytesMax()) {
+            if (peers.isEmpty()) {
+                return;
+            }
+            instances += peers.size();
+            bytes += request.exhaustive() ? 0 : bytes(match, peers);
+            if (bytes > engine.responseBytesMax()) {
                 throw engine.tooLong();
             }
             found.add(new MatchResponse.Found<>(match, peers, scope.coverage().covers(match.tag())));
-            return true;
-        });
-        return new MatchResponse<>(node, version, found, result.diagnostics(), result.nearMisses());
+        }
     }
 
     static long bytes(Match match, List<InstanceView> peers) {

@@ -3,14 +3,11 @@ package io.tagbahn.server.inference;
 
 import io.tagbahn.model.DegradedReason;
 import io.tagbahn.model.Freshness;
-import io.tagbahn.model.NotReady;
 import io.tagbahn.model.QueryResult;
 import io.tagbahn.model.RankedInstance;
 import io.tagbahn.model.TermMatch;
 import io.tagbahn.semantics.MatchQuery;
-import io.tagbahn.server.cluster.read.ReadGap;
 import io.tagbahn.server.store.Utf8;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -109,7 +106,7 @@ final class QueryLookup {
 
     private CompletionStage<List<QueryJoin.Row>> afterNoMatch() {
         if (reads.degradedReason() == DegradedReason.INCOMPLETE) {
-            throw ReadGap.PARTIAL_DATA.error();
+            throw reads.incomplete("cannot tell whether any instance matches");
         }
         return compute(size(), this::missingClauses).thenCompose(missing -> {
             missing.forEach(clause -> unmet.add(describe(clause)));
@@ -170,10 +167,7 @@ final class QueryLookup {
 
     private QueryLookupResult result(List<QueryJoin.Row> rows) {
         if (!rows.isEmpty() && exclusionReads.degradedReason() == DegradedReason.INCOMPLETE) {
-            throw new NotReady(
-                    "the instances under the query's not terms are only partly known, so the result could include"
-                            + " excluded ones; retry later",
-                    Optional.of(Duration.ofSeconds(1)));
+            throw exclusionReads.incomplete("cannot tell which instances the not terms exclude");
         }
         int total = rows.size();
         List<QueryJoin.Row> best = QueryJoin.best(rows, plan.query().limit());

@@ -8,12 +8,15 @@ import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Match;
 import io.tagbahn.model.Overloaded;
+import io.tagbahn.semantics.Closure;
 import io.tagbahn.semantics.MatchQuery;
+import io.tagbahn.semantics.TagIndex;
 import io.tagbahn.server.cluster.ownership.Ownership;
 import io.tagbahn.server.cluster.read.ScatterGather;
 import io.tagbahn.server.cluster.replica.PeerLookup;
 import io.tagbahn.server.protocol.MatchRequest;
 import io.tagbahn.server.protocol.MatchResponse;
+import io.tagbahn.server.protocol.ReplicaStatus;
 import io.tagbahn.server.store.InstanceView;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -43,6 +46,9 @@ final class SemanticLookup {
     private static final Duration DIFFERING_MAX = Duration.ofSeconds(2);
 
     private static final int DIAGNOSTICS_MAX = 20;
+
+    static final String TOO_OLD =
+            "some nodes run an earlier release, which cannot match plain names or prefixes; upgrade them";
 
     private static final Comparator<SemanticLookupResult.Found> BEST_FIRST =
             Comparator.comparing(SemanticLookupResult.Found::match, Match.BEST_FIRST);
@@ -109,9 +115,26 @@ final class SemanticLookup {
                         ownership.view(),
                         peers,
                         peer -> peer.match(request, deadlineNanos),
-                        MatchResponse<InstanceView>::node,
+                        this::statusOf,
                         error -> error instanceof InvalidArgument || error instanceof Overloaded)
                 .send();
+    }
+
+    /** Counts a node that cannot find all matches as one with incomplete data, so that other owners are asked too. */
+    private ReplicaStatus statusOf(MatchResponse<InstanceView> response) {
+        ReplicaStatus node = response.node();
+        return isTooOld(response)
+                ? new ReplicaStatus(node.ring(), node.bootstrapped(), node.selfPreserving(), List.of(), node.layout())
+                : node;
+    }
+
+    private boolean isTooOld(MatchResponse<InstanceView> response) {
+        if (response.resolvesNames()) {
+            return false;
+        }
+        Closure closure = engine.closure();
+        return closure.concepts().resolve(query.pattern()).size() > 1
+                || TagIndex.empty(closure).withNames(name -> true).hasMatch(query);
     }
 
     private SemanticLookupResult merged(
@@ -122,7 +145,7 @@ final class SemanticLookup {
                 all.size() == 1 ? only(all.iterator().next()) : united(all);
         if (!exhaustive) {
             engine.checkSize(found);
-        } else if (all.stream().anyMatch(response -> response.found().size() == query.limit())) {
+        } else if (counted.entrySet().stream().anyMatch(this::isCutOff)) {
             throw engine.tooLong(); // a node may have more
         }
         Set<String> diagnostics = new LinkedHashSet<>();
@@ -138,6 +161,9 @@ final class SemanticLookup {
         if (reported.size() > DIAGNOSTICS_MAX) {
             reported.subList(DIAGNOSTICS_MAX, reported.size()).clear();
         }
+        if (responses.complete().isEmpty() && all.stream().anyMatch(this::isTooOld)) {
+            reported.add(TOO_OLD);
+        }
         if (mixed) {
             reported.add("registry nodes currently use different sets of ontologies");
         }
@@ -147,6 +173,12 @@ final class SemanticLookup {
                 mixed ? DegradedReason.INCOMPLETE : responses.degradedReason(),
                 reported,
                 Set.copyOf(counted.keySet()));
+    }
+
+    /** Only this node ignores the limit of an exhaustive query. */
+    private boolean isCutOff(Map.Entry<String, MatchResponse<InstanceView>> response) {
+        return response.getValue().found().size() == query.limit()
+                && !response.getKey().equals(ownership.view().self());
     }
 
     private static List<SemanticLookupResult.Found> only(MatchResponse<InstanceView> response) {

@@ -7,9 +7,11 @@ import io.tagbahn.model.DegradedReason;
 import io.tagbahn.model.Degree;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Match;
+import io.tagbahn.model.NotReady;
 import io.tagbahn.model.TagPattern;
 import io.tagbahn.semantics.MatchQuery;
 import io.tagbahn.server.cluster.Cluster;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -22,6 +24,8 @@ import java.util.concurrent.CompletionStage;
 
 /** Reads the hits of one query's terms from the cluster, and tracks how far they can be trusted. Thread-safe. */
 final class TermReads {
+
+    private static final Duration RETRY_AFTER = Duration.ofSeconds(1);
 
     private final Cluster cluster;
     private final ClusterInference inference;
@@ -106,6 +110,14 @@ final class TermReads {
             });
         }
         return all;
+    }
+
+    /** Returns the error for a result that cannot be given, because these reads are incomplete. */
+    synchronized NotReady incomplete(String consequence) {
+        String cause = diagnostics.contains(SemanticLookup.TOO_OLD)
+                ? SemanticLookup.TOO_OLD
+                : "some nodes did not respond or have only part of their data; retry later";
+        return new NotReady(consequence + ": " + cause, Optional.of(RETRY_AFTER));
     }
 
     synchronized Set<String> by() {

@@ -12,13 +12,15 @@ import java.util.List;
  * @param found best first
  * @param diagnostics human-readable hints
  * @param nearMisses the diagnostics that apply only if no node found anything
+ * @param resolvesNames false for a node of an earlier release, which matches no plain names and expands no prefixes
  */
 public record MatchResponse<P>(
         ReplicaStatus node,
         String ontologyVersion,
         List<Found<P>> found,
         List<String> diagnostics,
-        List<String> nearMisses) {
+        List<String> nearMisses,
+        boolean resolvesNames) {
 
     /**
      * A matching tag and its instances.

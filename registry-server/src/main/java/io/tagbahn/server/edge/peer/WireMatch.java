@@ -53,12 +53,13 @@ final class WireMatch {
                     found.complete()));
         }
         return new io.tagbahn.thrift.peer.Matched(
-                WirePeer.toWire(response.node()),
-                response.ontologyVersion(),
-                peers,
-                matches,
-                response.diagnostics(),
-                response.nearMisses());
+                        WirePeer.toWire(response.node()),
+                        response.ontologyVersion(),
+                        peers,
+                        matches,
+                        response.diagnostics(),
+                        response.nearMisses())
+                .setResolvesNames(response.resolvesNames());
     }
 
     /** @throws InvalidArgument if an index is outside the list of instances, or a distance is negative */
@@ -92,6 +93,7 @@ final class WireMatch {
                 wire.getOntologyVersion(),
                 found,
                 wire.getDiagnostics(),
-                wire.getNearMisses());
+                wire.getNearMisses(),
+                wire.isResolvesNames());
     }
 }
