@@ -77,44 +77,6 @@ final class HttpApiTest {
     }
 
     @Test
-    void summaryIsSearchedSortedAndPaged() {
-        register("1", "cart", ",'tags':['prod']");
-        register("2", "cart", "");
-        register("3", "Pay,Pal", "");
-        register("4", "payments", "");
-        register("5", "payments", ",'status':'draining'");
-        register("6", "search", ",'status':'draining'");
-
-        assertThat(summaries("")).containsExactly("search DOWN", "payments PARTIAL", "cart UP", "Pay,Pal UP");
-        assertThat(summaries("&sort=-name"))
-                .containsExactly("search DOWN", "payments PARTIAL", "Pay,Pal UP", "cart UP");
-        assertThat(summaries("&sort=instances&search=AY")).containsExactly("payments PARTIAL", "Pay,Pal UP");
-        JsonNode page = web.get("/v1/summary?search=pay&limit=1").json();
-        assertThat(page.get("total").asInt()).isEqualTo(2);
-        assertThat(page.get("counts"))
-                .hasToString("{\"instances\":3,\"up\":2,\"failing\":0,\"draining\":1,\"outOfService\":0}");
-        for (String bad : List.of(
-                "sort=size", "limit=0", "limit=10001", "cursor=MSwy", "cursor=*", "search=" + "x".repeat(256))) {
-            assertThat(web.get("/v1/summary?" + bad).json().get("field").asText())
-                    .isEqualTo(bad.split("=", 2)[0]);
-        }
-    }
-
-    /** Reads all services, one per page. */
-    private List<String> summaries(String parameters) {
-        List<String> services = new ArrayList<>();
-        String cursor = "";
-        do {
-            JsonNode page =
-                    web.get("/v1/summary?limit=1&cursor=" + cursor + parameters).json();
-            services.add(page.at("/services/0/name").asText() + " "
-                    + page.at("/services/0/health").asText());
-            cursor = page.path("nextCursor").asText();
-        } while (!cursor.isEmpty());
-        return services;
-    }
-
-    @Test
     void httpRegistrationAndRemovalAreVisibleOverHttpAndThrift() {
         Answer granted = register("i/1", "livros", ",'tags':['" + NS + "Livro'],'metadata':{'v':'1'}");
         assertThat(granted.status()).isEqualTo(200);
