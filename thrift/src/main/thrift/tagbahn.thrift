@@ -732,6 +732,30 @@ struct TokenIdQuery {
   10: optional CallContext context
 }
 
+// ---------------------------------------------------------------- backup
+
+struct PageQuery {
+  /** The `nextCursor` of the previous page. */
+  1: optional string cursor
+  10: optional CallContext context
+}
+
+struct PersistentListing {
+  /** The queries that would create the registrations again. */
+  1: required list<RegisterQuery> registrations
+  /** Absent on the last page. An empty page need not be the last. */
+  2: optional string nextCursor
+}
+
+/** Up to 100 tokens and status overrides. */
+struct AdminState {
+  /** One opaque line for each token, with the hash of its secret. */
+  1: required list<string> tokens
+  2: required list<StatusQuery> overrides
+  /** From exportAdminState; absent on the last page. */
+  3: optional string nextCursor
+}
+
 // ---------------------------------------------------------------- cluster
 
 enum MemberState {
@@ -857,6 +881,18 @@ service Discovery {
 
   /** Responds immediately in every state, so it also serves as a ping. */
   NodeStatus status(1: CallContext context)
+
+  /** Lists the persistent registrations. Needs a majority of the nodes and an unrestricted token. Ask one node for all pages. */
+  PersistentListing listPersistent(1: required PageQuery query)
+    throws (2: InvalidArgument invalidArgument, 3: NotReady notReady, 4: Overloaded overloaded, 5: Unauthorized unauthorized)
+
+  /** Lists the tokens and status overrides. Requires an unrestricted token with every scope. */
+  AdminState exportAdminState(1: required PageQuery query)
+    throws (2: InvalidArgument invalidArgument, 3: NotReady notReady, 4: Overloaded overloaded, 5: Unauthorized unauthorized)
+
+  /** Adds exported tokens and sets exported status overrides. Requires an unrestricted token with every scope. */
+  void importAdminState(1: required AdminState state, 2: CallContext context)
+    throws (2: InvalidArgument invalidArgument, 3: NotReady notReady, 4: Overloaded overloaded, 5: Unauthorized unauthorized)
 
   /** Creates a token. Requires an unrestricted token with OPERATE and every scope of the new token. */
   NewToken createToken(1: required TokenQuery query)

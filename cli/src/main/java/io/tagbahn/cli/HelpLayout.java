@@ -52,7 +52,9 @@ final class HelpLayout {
         command.options().stream()
                 .filter(OptionSpec::required)
                 .forEach(option -> words.add(option.longestName() + "=" + option.paramLabel()));
-        command.positionalParameters().forEach(parameter -> words.add(parameter.paramLabel()));
+        command.positionalParameters().stream()
+                .filter(parameter -> !parameter.hidden())
+                .forEach(parameter -> words.add(parameter.paramLabel()));
         words.add("[OPTIONS]");
         return String.join(" ", words) + System.lineSeparator();
     }

@@ -4,6 +4,7 @@ package io.tagbahn.cli;
 import io.tagbahn.cli.console.Environment;
 import io.tagbahn.cli.console.ExitCode;
 import io.tagbahn.cli.console.Output;
+import io.tagbahn.cli.console.ProcessSignals;
 import io.tagbahn.cli.console.StopSignal;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
@@ -30,7 +31,7 @@ public final class Main {
         configureLogging();
         PrintStream err = new PrintStream(new FileOutputStream(FileDescriptor.err), true, StandardCharsets.UTF_8);
         Output out = new Output(new FileOutputStream(FileDescriptor.out), Main::isOutputTerminal);
-        StopSignal stop = new StopSignal();
+        StopSignal stop = new StopSignal(ProcessSignals::handle);
         CountDownLatch ended = new CountDownLatch(1);
         AtomicInteger exitCode = new AtomicInteger(ExitCode.UNAVAILABLE);
         Thread stopper = new Thread(() -> stopGracefully(stop, ended, exitCode), "tagbahn-stop");

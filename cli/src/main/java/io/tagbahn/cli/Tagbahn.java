@@ -3,6 +3,7 @@ package io.tagbahn.cli;
 
 import io.tagbahn.bench.calls.Policy;
 import io.tagbahn.cli.bench.BenchCommand;
+import io.tagbahn.cli.command.ApplyCommand;
 import io.tagbahn.cli.command.ClusterCommand;
 import io.tagbahn.cli.command.ConceptsCommand;
 import io.tagbahn.cli.command.DemoCommand;
@@ -10,6 +11,7 @@ import io.tagbahn.cli.command.DeregisterCommand;
 import io.tagbahn.cli.command.DiscoverCommand;
 import io.tagbahn.cli.command.DiscoverCommand.Inference;
 import io.tagbahn.cli.command.DiscoverCommand.Mode;
+import io.tagbahn.cli.command.ExportCommand;
 import io.tagbahn.cli.command.InstancesCommand;
 import io.tagbahn.cli.command.KeysCommand;
 import io.tagbahn.cli.command.KeysCommand.Action;
@@ -26,6 +28,7 @@ import io.tagbahn.cli.command.ServeCommand;
 import io.tagbahn.cli.command.ServicesCommand;
 import io.tagbahn.cli.command.SetStatusCommand;
 import io.tagbahn.cli.command.SetStatusCommand.Status;
+import io.tagbahn.cli.command.SnapshotCommand;
 import io.tagbahn.cli.command.TokenCommand;
 import io.tagbahn.cli.command.WatchCommand;
 import io.tagbahn.cli.console.Environment;
@@ -142,6 +145,13 @@ final class Tagbahn {
         commands.put("register", () -> new RegisterCommand(environment));
         commands.put("deregister", () -> new DeregisterCommand(environment));
         commands.put("set-status", () -> new SetStatusCommand(environment));
+        commands.put("apply", () -> new ApplyCommand(environment));
+        commands.put("export", () -> new ExportCommand(environment));
+        commands.put(
+                "snapshot",
+                () -> new CommandLine(new SnapshotCommand())
+                        .addSubcommand(new SnapshotCommand.Save(environment))
+                        .addSubcommand(new SnapshotCommand.Restore(environment)));
         commands.put("discover", () -> new DiscoverCommand(environment));
         commands.put(
                 "ontology",

@@ -38,10 +38,10 @@ final class ChaosIT {
 
     @Test
     void nothingIsLostOrWrongWhileNodesAreKilledRestartedAndJoin() {
-        List<JsonObject> rows = run("lookups", "everywhere", "lease");
+        List<JsonObject> rows = run("lookups", "everywhere", "lease", "persistent");
         assertThat(rows)
                 .extracting(row -> row.get("scenario").getAsString())
-                .contains("lookups", "everywhere", "lease");
+                .contains("lookups", "everywhere", "lease", "persistent");
         for (JsonObject row : rows) {
             assertThat(row.has("broken")).as(row.toString()).isFalse();
             for (String figure : NEVER) {

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -454,5 +455,72 @@ final class RegisterCommandTest {
         Outcome outcome = run("set-status", "--id", "books", "sleepy");
         assertThat(outcome.exitCode()).isEqualTo(2);
         assertThat(outcome.err()).contains("up").contains("draining").contains("out-of-service");
+    }
+
+    private static String[] films(String... more) {
+        return Stream.concat(Stream.of("register", "--name", "films", "--address", "10.0.0.6:80"), Stream.of(more))
+                .toArray(String[]::new);
+    }
+
+    private CompletableFuture<Outcome> runChild(TestingRun run, String script) {
+        run.with(RegistryOptions.VARIABLE, node.address());
+        CompletableFuture<Outcome> ended = CompletableFuture.supplyAsync(() ->
+                run.run(films("--", "sh", "-c", script, folder.resolve("flag").toString())));
+        await().atMost(SOON).until(() -> names().equals(List.of("films")));
+        return ended.orTimeout(SOON.toSeconds(), TimeUnit.SECONDS);
+    }
+
+    @Test
+    void childIsRegisteredUntilItExitsAndGivesItsExitCode() throws IOException {
+        CompletableFuture<Outcome> ended =
+                runChild(new TestingRun(), "until [ -e \"$0\" ]; do sleep 0.05; done; exit 7");
+        Files.createFile(folder.resolve("flag"));
+
+        assertThat(ended.join().exitCode()).isEqualTo(7);
+        assertThat(ended.join().out()).isEmpty();
+        assertThat(names()).isEmpty();
+    }
+
+    @Test
+    void childGetsTheStopSignal() {
+        TestingRun run = new TestingRun();
+        CompletableFuture<Outcome> ended = runChild(run, "exec sleep 60");
+        run.stop().raise();
+
+        assertThat(ended.join().exitCode()).isEqualTo(128 + 15);
+        assertThat(names()).isEmpty();
+    }
+
+    @Test
+    void childNeedsTheDelimiterAndAProgram() {
+        assertThat(TestingRun.of(films("stray")).err()).contains("unexpected argument 'stray'");
+        assertThat(TestingRun.of(films("--once", "--", "true")).err()).contains("--once cannot be combined");
+        assertThat(new TestingRun()
+                        .with(RegistryOptions.VARIABLE, node.address())
+                        .run(films("--", folder.resolve("missing").toString()))
+                        .exitCode())
+                .isEqualTo(127);
+    }
+
+    @Test
+    void waitsForARegistryThatStartsLaterButNotForever() {
+        int port = FreePorts.next();
+        TestingRun run = new TestingRun().with(RegistryOptions.VARIABLE, "127.0.0.1:" + port);
+        assertThat(TestingRun.of(films("--registry", "127.0.0.1:" + port, "--wait", "100ms", "--timeout", "200ms"))
+                        .exitCode())
+                .isEqualTo(3);
+
+        CompletableFuture<Outcome> ended = CompletableFuture.supplyAsync(() -> run.run(films()));
+        await().atMost(SOON).until(() -> run.err().contains("waiting up to 1m for the registry"));
+        try (TestingNode late = TestingNode.start(folder, port)) {
+            await().atMost(SOON)
+                    .until(() -> TestingRun.at(late, "discover", "films").exitCode() == 0
+                            && run.out().contains("registered"));
+            run.stop().raise();
+            assertThat(ended.orTimeout(SOON.toSeconds(), TimeUnit.SECONDS)
+                            .join()
+                            .exitCode())
+                    .isZero();
+        }
     }
 }

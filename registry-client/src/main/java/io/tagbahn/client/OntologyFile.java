@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.stream.Stream;
 
 /** An ontology document to upload with {@link RegistryOntologies#put}. */
 public final class OntologyFile {
@@ -41,7 +42,16 @@ public final class OntologyFile {
         return new OntologyFile(iri, RdfFormat.TURTLE, OntologyReader.YAML, yaml);
     }
 
-    String mediaType() {
+    /** Creates a document with the media type that the registry reported for it, which may be that of a taxonomy. */
+    public static OntologyFile of(Iri iri, String mediaType, byte[] document) {
+        RdfFormat format = Stream.of(RdfFormat.values())
+                .filter(each -> each.mediaType().equals(mediaType))
+                .findFirst()
+                .orElse(RdfFormat.TURTLE);
+        return new OntologyFile(iri, format, mediaType, document);
+    }
+
+    public String mediaType() {
         return mediaType;
     }
 

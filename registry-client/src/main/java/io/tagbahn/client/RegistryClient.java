@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client;
 
+import io.tagbahn.model.Criticality;
 import io.tagbahn.model.HeartbeatResult;
 import io.tagbahn.model.HostPort;
 import io.tagbahn.model.Instance;
@@ -125,6 +126,30 @@ public final class RegistryClient implements AutoCloseable {
      */
     public Registration keepRegistered(Instance instance, List<Tag> tags, RegistrationListener listener) {
         return runtime.keeper().keep(instance, tags, listener);
+    }
+
+    /**
+     * Registers an instance without a lease. It needs no heartbeats, outlives this client and the registry's restarts, and
+     * lasts until it is {@linkplain #deregister deregistered}. Returns once a majority of the nodes has it on disk.
+     *
+     * @throws RegistryException {@code NotReady} without a majority, or while a node runs an earlier release
+     */
+    public LeaseGrant registerPersistent(Instance instance, List<Tag> tags) {
+        return runtime.awaitWrite(persisted(instance, tags));
+    }
+
+    /** Asynchronous version of {@link #registerPersistent}. */
+    public CompletionStage<LeaseGrant> registerPersistentAsync(Instance instance, List<Tag> tags) {
+        return runtime.callbacks().on(persisted(instance, tags));
+    }
+
+    private CompletableFuture<LeaseGrant> persisted(Instance instance, List<Tag> tags) {
+        RegisterRequest request = RegisterRequest.persistent(instance, tags);
+        return runtime.calls()
+                .call(
+                        runtime.config().call().writeTimeout(),
+                        Criticality.CRITICAL,
+                        (node, context) -> node.advertise(request, context));
     }
 
     private CompletableFuture<Registration> registered(
@@ -271,6 +296,11 @@ public final class RegistryClient implements AutoCloseable {
     /** Returns the API for managing the registry's ontologies. */
     public RegistryOntologies ontologies() {
         return new RegistryOntologies(runtime);
+    }
+
+    /** Returns the API for exporting and importing the state on disk. */
+    public RegistryBackup backup() {
+        return new RegistryBackup(runtime);
     }
 
     /** Returns the API for managing access tokens. */

@@ -57,6 +57,8 @@ interface RegistryNode {
 
     AccessNode access();
 
+    BackupNode backup();
+
     /** Fails the calls in flight and closes the connections. Idempotent; returns in bounded time. */
     void close();
 }

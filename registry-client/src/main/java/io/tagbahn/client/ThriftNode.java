@@ -13,6 +13,7 @@ import io.tagbahn.model.LeaseRef;
 import io.tagbahn.model.Member;
 import io.tagbahn.model.NamesPage;
 import io.tagbahn.model.NodeStatus;
+import io.tagbahn.model.NotReady;
 import io.tagbahn.model.Overloaded;
 import io.tagbahn.model.RegisterRequest;
 import io.tagbahn.model.RegistryException;
@@ -80,7 +81,18 @@ final class ThriftNode implements RegistryNode {
                 new Discovery.advertise_args(WireLease.toWire(request, context)),
                 Discovery.advertise_result::new,
                 context,
-                result -> WireLease.fromWire(present(result.getSuccess())));
+                result -> checked(request, WireLease.fromWire(present(result.getSuccess()))));
+    }
+
+    /** A node of an earlier release ignores the request for persistence. */
+    private LeaseGrant checked(RegisterRequest request, LeaseGrant grant) {
+        if (request.persistent() && !grant.persistent()) {
+            throw new NotReady(
+                    "persistent registrations need all nodes to be upgraded; " + address()
+                            + " runs an earlier release and granted a lease, which will expire",
+                    Optional.empty());
+        }
+        return grant;
     }
 
     @Override
@@ -163,6 +175,11 @@ final class ThriftNode implements RegistryNode {
                 result -> present(result.getSuccess()).stream()
                         .map(WireCluster::fromWire)
                         .toList());
+    }
+
+    @Override
+    public BackupNode backup() {
+        return new ThriftBackup(this);
     }
 
     @Override

@@ -145,6 +145,11 @@ final class InMemoryNode implements RegistryNode {
     }
 
     @Override
+    public BackupNode backup() {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
     public InventoryNode inventory() {
         throw new UnsupportedOperationException();
     }

@@ -85,6 +85,11 @@ record VerificationConnection(RegistryNode to) implements RegistryNode {
     }
 
     @Override
+    public BackupNode backup() {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
     public InventoryNode inventory() {
         throw new UnsupportedOperationException();
     }

@@ -45,13 +45,17 @@ public final class WireLease {
     }
 
     public static RegisterQuery toWire(RegisterRequest request, CallContext context) {
+        return toWire(request).setContext(WireContext.toWire(context));
+    }
+
+    static RegisterQuery toWire(RegisterRequest request) {
         List<String> tags = new ArrayList<>(request.tags().size());
         request.tags().forEach(tag -> tags.add(tag.spelling()));
         RegisterQuery wire = query(request.instance(), tags, request.lease(), request.mode(), request.generation());
         if (request.persistent()) {
             wire.setPersistent(true);
         }
-        return wire.setContext(WireContext.toWire(context));
+        return wire;
     }
 
     public static RegisterQuery query(

@@ -31,6 +31,7 @@ public final class Chaos {
             new EverywhereScenario(),
             new UpgradeScenario(),
             new CrashesScenario(),
+            new PersistentScenario(),
             new HistoryScenario());
 
     /** A quick run does not measure timing, so its scenarios can run concurrently. */
@@ -48,6 +49,7 @@ public final class Chaos {
      * @param folder holds the nodes' data and logs
      * @param seed the random seed
      * @param outageSeconds length of the outage in the {@code outage} and {@code router} scenarios
+     * @param registrations size of the {@code persistent} scenario
      * @param history parameters of the {@code history} scenario
      */
     public record Plan(
@@ -58,6 +60,7 @@ public final class Chaos {
             Path folder,
             long seed,
             OptionalInt outageSeconds,
+            OptionalInt registrations,
             HistoryOptions history) {
 
         public Plan {
@@ -96,6 +99,7 @@ public final class Chaos {
                 plan.quick(),
                 plan.seed(),
                 plan.outageSeconds(),
+                plan.registrations(),
                 plan.history(),
                 progress,
                 new AtomicInteger());

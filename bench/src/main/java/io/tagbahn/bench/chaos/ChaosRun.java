@@ -24,6 +24,7 @@ import java.util.function.Supplier;
  * @param trials the number of trials, if overridden
  * @param quick whether the run should take about a minute
  * @param outageSeconds the length of an outage, if overridden
+ * @param registrations the number of persistent registrations, if overridden
  * @param progress receives progress messages
  */
 record ChaosRun(
@@ -36,6 +37,7 @@ record ChaosRun(
         boolean quick,
         long seed,
         OptionalInt outageSeconds,
+        OptionalInt registrations,
         HistoryOptions history,
         Consumer<String> progress,
         AtomicInteger clusters) {

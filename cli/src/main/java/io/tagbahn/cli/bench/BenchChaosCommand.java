@@ -51,7 +51,7 @@ import picocli.CommandLine.Option;
         footer = {
             "",
             "Scenarios: kill, pause, stuck, starve, burst, rejoin, partition (needs root), lookups, amnesia, outage,",
-            "router, lease, churn, everywhere, upgrade (needs --from). Only if named: crashes, history.",
+            "router, lease, churn, everywhere, upgrade (needs --from). Only if named: crashes, persistent, history.",
             "Exits with 1 if a scenario misses its target, and with 0 if all pass or are skipped.",
             "",
             "Examples:",
@@ -65,6 +65,7 @@ final class BenchChaosCommand implements Callable<Integer> {
     private static final int NODES_MIN = 3;
     private static final int NODES_MAX = 100;
     private static final int TRIALS_MAX = 10_000;
+    private static final int REGISTRATIONS_MAX = 500_000;
     private static final int OUTAGE_MAX = 3_600;
     private static final Duration DURATION_MAX = Duration.ofHours(1);
     private static final String UPGRADE = "upgrade";
@@ -76,7 +77,7 @@ final class BenchChaosCommand implements Callable<Integer> {
     @Option(
             names = "--scenario",
             paramLabel = "NAME",
-            description = "Run this scenario. Repeatable. Default: all but crashes and history.")
+            description = "Run this scenario. Repeatable. Default: all but crashes, persistent and history.")
     private List<String> scenarios = new ArrayList<>();
 
     @Option(
@@ -97,6 +98,13 @@ final class BenchChaosCommand implements Callable<Integer> {
             description =
                     "Stop the registry for this long in the outage and router scenarios. Default: 60, or 10 with --quick.")
     private @Nullable Integer outage;
+
+    @Option(
+            names = "--registrations",
+            paramLabel = "N",
+            description =
+                    "Register this many instances in the persistent scenario. Default: 10000, or 1000 with --quick.")
+    private @Nullable Integer registrations;
 
     @Option(
             names = "--duration",
@@ -155,7 +163,15 @@ final class BenchChaosCommand implements Callable<Integer> {
         Path outDir = out;
         Path folder = outDir == null ? Folders.temporary() : outDir;
         Chaos.Plan plan = new Chaos.Plan(
-                scenarios, optional(nodes), optional(trials), quick, folder, seed, optional(outage), history);
+                scenarios,
+                optional(nodes),
+                optional(trials),
+                quick,
+                folder,
+                seed,
+                optional(outage),
+                optional(registrations),
+                history);
         try {
             List<Finding> findings = run(plan, starter, previous);
             if (environment.stop().isRaised()) {
@@ -241,6 +257,10 @@ final class BenchChaosCommand implements Callable<Integer> {
         }
         if (duration != null && (duration.toSeconds() < 1 || duration.compareTo(DURATION_MAX) > 0)) {
             throw new UsageError("--duration must be between 1s and " + DURATION_MAX.toHours() + "h");
+        }
+        if (registrations != null && (registrations < 1 || registrations > REGISTRATIONS_MAX)) {
+            throw new UsageError(
+                    "--registrations must be between 1 and " + REGISTRATIONS_MAX + ", got " + registrations);
         }
         if (trials != null && (trials < 1 || trials > TRIALS_MAX)) {
             throw new UsageError("--trials must be between 1 and " + TRIALS_MAX + ", got " + trials);

@@ -61,6 +61,9 @@ final class JsonOutput {
         document.addProperty("instanceId", grant.instanceId().value());
         document.addProperty("generation", grant.generation());
         document.addProperty("leaseMillis", grant.lease().toMillis());
+        if (grant.persistent()) {
+            document.addProperty("persistent", true);
+        }
         document.addProperty("copiesMade", grant.copiesMade());
         document.addProperty("copiesWanted", grant.copiesWanted());
         document.addProperty("tags", tags);

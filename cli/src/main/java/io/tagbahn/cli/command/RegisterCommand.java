@@ -35,6 +35,7 @@ import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -45,7 +46,11 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.ParseResult;
+import picocli.CommandLine.Spec;
 
 /** {@code tagbahn register}. */
 @Command(
@@ -53,15 +58,17 @@ import picocli.CommandLine.Option;
         description = {
             "Register an instance and keep its lease alive.",
             "",
-            "Runs until SIGINT or SIGTERM, then deregisters the instance."
+            "Runs until SIGINT or SIGTERM, then deregisters the instance. With -- COMMAND at the end, runs that command, forwards signals to it, and exits with its code."
         },
         footer = {
             "",
             "Exits with 2 if another process takes over the same id.",
             "",
-            "Example:",
+            "Examples:",
             "  tagbahn register --name payments --address 10.0.0.5:8080 \\",
-            "      --tag :CardPayment --prefix '=https://shop.example/ns#'"
+            "      --tag :CardPayment --prefix '=https://shop.example/ns#'",
+            "  tagbahn register --name orders-db --address db.shop.example:5432 --persistent",
+            "  tagbahn register --name web --address 10.0.0.5:8000 -- python3 -m http.server"
         })
 public final class RegisterCommand implements Callable<Integer> {
 
@@ -76,6 +83,8 @@ public final class RegisterCommand implements Callable<Integer> {
 
     /** Limits how long an unresponsive registry can delay the exit. */
     private static final Duration DEREGISTER_MAX = Duration.ofSeconds(4);
+
+    private static final Duration WAIT_DEFAULT = Duration.ofMinutes(1);
 
     private final Environment environment;
 
@@ -147,6 +156,24 @@ public final class RegisterCommand implements Callable<Integer> {
             description = "Exit after registering. The registration expires after --ttl unless it is renewed.")
     private boolean once;
 
+    @Option(
+            names = "--persistent",
+            description = "Register without a lease and exit. The registration lasts until it is deregistered.")
+    private boolean persistent;
+
+    @Option(
+            names = "--wait",
+            paramLabel = "DURATION",
+            description =
+                    "Wait this long for a registry that is not up yet. Default: --timeout or 1m; 0s with --once or --persistent.")
+    private @Nullable Duration wait;
+
+    @Parameters(paramLabel = "COMMAND", hidden = true) // the synopsis would show it before the options
+    private List<String> command = new ArrayList<>();
+
+    @Spec
+    private @Nullable CommandSpec spec;
+
     public RegisterCommand(Environment environment) {
         this.environment = environment;
     }
@@ -156,13 +183,49 @@ public final class RegisterCommand implements Callable<Integer> {
         if (ttl.compareTo(LEASE_MIN) < 0 || ttl.compareTo(LEASE_MAX) > 0) {
             throw new InvalidArgument("--ttl", "must be between 1s and 24d, got " + UsageError.format(ttl));
         }
+        checkCombination();
         Instance instance = instance();
         List<Tag> all = allTags();
         RegistryClientConfig config = registry.apply(environment);
         config = config.withLease(config.lease().withDuration(ttl));
         try (RegistryClient client = RegistryClient.connect(config)) {
-            return once ? registerOnce(client, instance, all) : keepRegistered(client, instance, all);
+            if (!command.isEmpty()) {
+                Listener listener = new Listener(environment);
+                return new RegisteredProcess(environment, this::deregister)
+                        .run(command, () -> client.keepRegistered(instance, all, listener), listener.ended);
+            }
+            if (!once && !persistent) {
+                return keepRegistered(client, instance, all);
+            }
+            RegistryWait.await(client, wait == null ? Duration.ZERO : wait, environment);
+            return persistent ? registerPersistent(client, instance, all) : registerOnce(client, instance, all);
         }
+    }
+
+    private void checkCombination() {
+        ParseResult parsed = Objects.requireNonNull(spec).commandLine().getParseResult();
+        if (persistent && parsed.hasMatchedOption("--ttl")) {
+            throw new UsageError("--persistent registers without a lease; omit --ttl");
+        }
+        if (command.isEmpty()) {
+            return;
+        }
+        List<String> words = parsed.originalArgs();
+        if (words.indexOf("--") != words.size() - command.size() - 1) {
+            throw new UsageError("unexpected argument '" + command.get(0) + "'; to run a command, put -- before it");
+        }
+        for (String option : List.of("--once", "--persistent", "--wait", "--json")) {
+            if (parsed.hasMatchedOption(option)) {
+                throw new UsageError(option + " cannot be combined with a command");
+            }
+        }
+    }
+
+    private int registerPersistent(RegistryClient client, Instance instance, List<Tag> all) {
+        long start = environment.nanos().getAsLong();
+        LeaseGrant grant = client.registerPersistent(instance, all);
+        print(grant, all.size(), start, grant.warnings());
+        return ExitCode.DONE;
     }
 
     private Instance instance() {
@@ -246,6 +309,10 @@ public final class RegisterCommand implements Callable<Integer> {
 
     private int keepRegistered(RegistryClient client, Instance instance, List<Tag> all) {
         environment.stop().enableGracefulStop();
+        RegistryWait.await(client, wait == null ? registry.timeout().orElse(WAIT_DEFAULT) : wait, environment);
+        if (environment.stop().isRaised()) {
+            return ExitCode.DONE;
+        }
         long start = environment.nanos().getAsLong();
         Listener listener = new Listener(environment);
         CompletableFuture<Registration> registering =
@@ -292,8 +359,10 @@ public final class RegisterCommand implements Callable<Integer> {
             environment
                     .out()
                     .line("registered " + grant.instanceId() + " with " + Plural.of(count, "tag") + " in " + millis
-                            + " ms: generation " + grant.generation() + ", lease "
-                            + grant.lease().toMillis() + " ms, "
+                            + " ms: generation " + grant.generation()
+                            + (grant.persistent()
+                                    ? ", persistent, "
+                                    : ", lease " + grant.lease().toMillis() + " ms, ")
                             + grant.copiesMade() + " of " + Plural.of(grant.copiesWanted(), "copy", "copies"));
         }
         environment.out().flush();

@@ -12,5 +12,8 @@ public final class ExitCode {
     /** The registry is unreachable or not ready, or an I/O operation failed. */
     public static final int UNAVAILABLE = 3;
 
+    /** {@code register} could not start its command. Shells use the same code. */
+    public static final int COMMAND_NOT_STARTED = 127;
+
     private ExitCode() {}
 }

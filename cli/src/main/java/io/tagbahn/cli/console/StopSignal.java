@@ -3,17 +3,39 @@ package io.tagbahn.cli.console;
 
 import io.tagbahn.model.NotReady;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 
 /** A request to stop the command (SIGINT or SIGTERM). Once raised, it stays raised. Thread-safe. */
 public final class StopSignal {
 
     private final CompletableFuture<Void> raised = new CompletableFuture<>();
     private volatile boolean graceful;
+
+    private final BiConsumer<String, Runnable> signals;
+
+    /** Creates one that is not connected to the process's signals. */
+    public StopSignal() {
+        this((name, handler) -> {});
+    }
+
+    /** @param signals installs a handler for the signal with a name */
+    public StopSignal(BiConsumer<String, Runnable> signals) {
+        this.signals = signals;
+    }
+
+    /** Passes these signals to a listener, instead of letting them stop the command. {@link #raise} counts as {@code TERM}. */
+    public void intercept(List<String> names, Consumer<String> listener) {
+        enableGracefulStop();
+        raised.minimalCompletionStage().thenRun(() -> listener.accept("TERM"));
+        names.forEach(name -> signals.accept(name, () -> listener.accept(name)));
+    }
 
     /** Declares that the command shuts down gracefully on a signal. Otherwise a signal ends the process immediately. */
     public void enableGracefulStop() {

@@ -77,6 +77,14 @@ public final class Permissions {
         }
     };
 
+    /** Permits exporting and importing tokens, which may have any scope. */
+    public static final Permission ADMINISTER = (caller, closure) -> {
+        MANAGE_TOKENS.check(caller, closure);
+        for (Scope scope : Scope.values()) {
+            caller.require(scope);
+        }
+    };
+
     private Permissions() {}
 
     /**

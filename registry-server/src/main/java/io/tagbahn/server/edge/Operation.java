@@ -25,6 +25,9 @@ public enum Operation {
     MEMBERS("members", Criticality.NORMAL, true),
 
     LIST_TOKENS("listTokens", Criticality.NORMAL, false),
+    LIST_PERSISTENT("listPersistent", Criticality.NORMAL, false),
+    EXPORT_ADMIN_STATE("exportAdminState", Criticality.NORMAL, false),
+    IMPORT_ADMIN_STATE("importAdminState", Criticality.NORMAL, false),
     GET_ONTOLOGY("getOntology", Criticality.NORMAL, false),
     LIST_ONTOLOGIES("listOntologies", Criticality.NORMAL, false),
     PUT_ONTOLOGY("putOntology", Criticality.NORMAL, false),

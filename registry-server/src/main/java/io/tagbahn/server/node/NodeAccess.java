@@ -7,6 +7,7 @@ import io.tagbahn.server.access.AccessMode;
 import io.tagbahn.server.access.Token;
 import io.tagbahn.server.access.cluster.TokenReplicator;
 import io.tagbahn.server.access.cluster.TokenTable;
+import io.tagbahn.server.cluster.Cluster;
 import io.tagbahn.server.node.config.AccessSettings;
 import io.tagbahn.server.node.disk.AccessFiles;
 import io.tagbahn.server.node.disk.DiskWriter;
@@ -16,6 +17,7 @@ import io.tagbahn.server.security.TlsFiles;
 import io.tagbahn.server.service.AccessService;
 import io.tagbahn.server.service.Audit;
 import io.tagbahn.server.service.AuditEntry;
+import io.tagbahn.server.service.BackupService;
 import io.tagbahn.server.service.RequestGuard;
 import io.tagbahn.server.service.ServiceLimits;
 import io.tagbahn.text.Causes;
@@ -23,6 +25,7 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -76,6 +79,10 @@ final class NodeAccess implements AutoCloseable {
     AccessService service(RequestGuard guard, ServiceLimits limits) {
         RandomGenerator random = sources.random();
         return new AccessService(guard, tokens, this::replicator, limits, sources.clock(), random);
+    }
+
+    BackupService backup(RequestGuard guard, Supplier<Cluster> cluster) {
+        return new BackupService(guard, cluster, tokens, this::replicator);
     }
 
     TokenTable tokens() {

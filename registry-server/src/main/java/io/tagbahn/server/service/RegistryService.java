@@ -288,12 +288,7 @@ public final class RegistryService {
             InstanceId id, InstanceStatus status, Optional<String> reason, CallContext context) {
         CompletionStage<Void> done = guard.write(context, Permissions.OPERATE, (deadlineNanos, caller) -> {
                     String text = reason.orElse("");
-                    if (text.length() > REASON_BYTES_MAX || Utf8.length(text) > REASON_BYTES_MAX) {
-                        throw new InvalidArgument("reason", "must be at most " + REASON_BYTES_MAX + " bytes of UTF-8");
-                    }
-                    if (text.chars().anyMatch(Character::isISOControl)) {
-                        throw new InvalidArgument("reason", "must not contain control characters");
-                    }
+                    checkReason(text);
                     return withinLimits(caller, id, deadlineNanos, known -> {
                         // An override outlives its instance, and without the instance the token's limits cannot be
                         // checked.
@@ -309,6 +304,15 @@ public final class RegistryService {
         details.put("status", status.toString().toLowerCase(Locale.ROOT));
         reason.ifPresent(why -> details.put("reason", why));
         return guard.audited("setStatus", details, context, done);
+    }
+
+    static void checkReason(String text) {
+        if (text.length() > REASON_BYTES_MAX || Utf8.length(text) > REASON_BYTES_MAX) {
+            throw new InvalidArgument("reason", "must be at most " + REASON_BYTES_MAX + " bytes of UTF-8");
+        }
+        if (text.chars().anyMatch(Character::isISOControl)) {
+            throw new InvalidArgument("reason", "must not contain control characters");
+        }
     }
 
     /** Counts the status overrides requested through this node. A cached snapshot is stale once this changes. */

@@ -7,6 +7,7 @@ public record Services(
         RegistryService registry,
         DiscoveryService discovery,
         RegistrationsService registrations,
+        BackupService backup,
         SemanticService semantic,
         OntologyService ontologies,
         WatchService watches,

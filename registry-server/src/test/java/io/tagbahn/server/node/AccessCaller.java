@@ -3,6 +3,7 @@ package io.tagbahn.server.node;
 
 import static io.tagbahn.server.node.TestingCaller.instance;
 
+import io.tagbahn.thrift.AdminState;
 import io.tagbahn.thrift.CallContext;
 import io.tagbahn.thrift.CatalogQuery;
 import io.tagbahn.thrift.ConceptSearch;
@@ -19,6 +20,7 @@ import io.tagbahn.thrift.ListServicesResult;
 import io.tagbahn.thrift.NewToken;
 import io.tagbahn.thrift.NodeStatus;
 import io.tagbahn.thrift.OntologyQuery;
+import io.tagbahn.thrift.PageQuery;
 import io.tagbahn.thrift.PutOntologyQuery;
 import io.tagbahn.thrift.RegisterQuery;
 import io.tagbahn.thrift.Registry;
@@ -80,6 +82,30 @@ final class AccessCaller implements AutoCloseable {
                 "deregister",
                 new Discovery.deregister_args(new DeregisterQuery(new LeaseRef(id, generation)).setContext(context())),
                 Discovery.deregister_result::new,
+                result -> "done");
+    }
+
+    void listPersistent() {
+        calls.call(
+                "listPersistent",
+                new Discovery.listPersistent_args(new PageQuery().setContext(context())),
+                Discovery.listPersistent_result::new,
+                result -> "done");
+    }
+
+    void exportAdminState() {
+        calls.call(
+                "exportAdminState",
+                new Discovery.exportAdminState_args(new PageQuery().setContext(context())),
+                Discovery.exportAdminState_result::new,
+                result -> "done");
+    }
+
+    void importAdminState() {
+        calls.call(
+                "importAdminState",
+                new Discovery.importAdminState_args(new AdminState(List.of(), List.of()), context()),
+                Discovery.importAdminState_result::new,
                 result -> "done");
     }
 

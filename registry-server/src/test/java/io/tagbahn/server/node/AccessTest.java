@@ -157,6 +157,9 @@ class AccessTest {
         all.put("owners", AccessCaller::owners);
         all.put("createToken", caller -> caller.create(Scope.READ));
         all.put("listTokens", AccessCaller::list);
+        all.put("listPersistent", AccessCaller::listPersistent);
+        all.put("exportAdminState", AccessCaller::exportAdminState);
+        all.put("importAdminState", AccessCaller::importAdminState);
         all.put("revokeToken", caller -> caller.revoke("aaaaaaaaaa"));
         return all;
     }
@@ -279,6 +282,7 @@ class AccessTest {
                         "tagDiscover",
                         "listServices",
                         "listInstances",
+                        "listPersistent",
                         "serviceNames",
                         "semanticDiscover",
                         "catalog",

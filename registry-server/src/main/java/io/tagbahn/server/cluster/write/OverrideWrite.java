@@ -37,12 +37,20 @@ import org.slf4j.LoggerFactory;
  */
 final class OverrideWrite {
 
+    /** The instances whose status may be set. */
+    enum Target {
+        REGISTERED,
+        /** For a restored override, whose instance may register later. */
+        ANY
+    }
+
     private static final Duration RETRY_AFTER = Duration.ofSeconds(1);
 
     private static final Logger log = LoggerFactory.getLogger(OverrideWrite.class);
 
     private final MajorityWrite.Context context;
     private final WriteRequest.StatusChange change;
+    private final Target target;
     private final InstanceId id;
     private final long deadlineNanos;
 
@@ -56,16 +64,18 @@ final class OverrideWrite {
 
     private int voters;
 
-    private OverrideWrite(MajorityWrite.Context context, WriteRequest.StatusChange change, long deadlineNanos) {
+    private OverrideWrite(
+            MajorityWrite.Context context, WriteRequest.StatusChange change, Target target, long deadlineNanos) {
         this.context = context;
         this.change = change;
+        this.target = target;
         this.id = change.id();
         this.deadlineNanos = deadlineNanos;
     }
 
     static CompletionStage<Void> execute(
-            MajorityWrite.Context context, WriteRequest.StatusChange change, long deadlineNanos) {
-        return new OverrideWrite(context, change, deadlineNanos).execute();
+            MajorityWrite.Context context, WriteRequest.StatusChange change, Target target, long deadlineNanos) {
+        return new OverrideWrite(context, change, target, deadlineNanos).execute();
     }
 
     private CompletionStage<Void> execute() {
@@ -138,7 +148,7 @@ final class OverrideWrite {
             return write(override).thenCombine(sendToOlder(view, registered, override), (done, sent) -> null);
         }
         return askOlder(view).thenCompose(known -> {
-            if (!known) {
+            if (!known && target == Target.REGISTERED) {
                 checkUnregistered(view);
             }
             return write(override);

@@ -44,6 +44,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
 /**
  * Coordinates the writes that this node receives from clients. Thread-safe.
@@ -126,14 +127,10 @@ public final class WriteCoordinator {
 
     private <T> CompletionStage<T> persistentWrite(
             InstanceId id, long deadlineNanos, Function<PersistentWrite, CompletionStage<T>> write) {
-        ClusterView view = ownership.view();
-        if (view.voters() > 1 && view.isJoining(view.self())) {
-            return CompletableFuture.failedFuture(joining());
-        }
-        if (view.voters() > 1 && (ownership.isResuming() || ownership.isCutOff())) {
+        if (ownership.isCutOff() && !ownership.view().isAlone()) {
             return CompletableFuture.failedFuture(Ownership.refusalAfterPause());
         }
-        return write.apply(new PersistentWrite(majority, id, deadlineNanos));
+        return unlessOutdated(() -> write.apply(new PersistentWrite(majority, id, deadlineNanos)));
     }
 
     private CompletionStage<WriteResult> registerLeased(RegisterCommand command, long deadlineNanos) {
@@ -276,17 +273,35 @@ public final class WriteCoordinator {
 
     /** Sets or clears a status override. Completes once a majority of the nodes has it on disk. */
     public CompletionStage<Void> setStatus(InstanceId id, InstanceStatus status, String reason, long deadlineNanos) {
-        ClusterView view = ownership.view();
-        if (view.voters() == 1) {
+        if (ownership.view().voters() == 1) {
             return local.setStatus(id, status, reason, deadlineNanos);
         }
-        if (view.isJoining(view.self())) {
+        return writeOverride(
+                new WriteRequest.StatusChange(id, status, reason), OverrideWrite.Target.REGISTERED, deadlineNanos);
+    }
+
+    /** Like {@link #setStatus}, for an instance that need not be registered. */
+    public CompletionStage<Void> restoreStatus(
+            InstanceId id, InstanceStatus status, String reason, long deadlineNanos) {
+        return writeOverride(
+                new WriteRequest.StatusChange(id, status, reason), OverrideWrite.Target.ANY, deadlineNanos);
+    }
+
+    private CompletionStage<Void> writeOverride(
+            WriteRequest.StatusChange change, OverrideWrite.Target target, long deadlineNanos) {
+        return unlessOutdated(() -> OverrideWrite.execute(majority, change, target, deadlineNanos));
+    }
+
+    /** Starts a write to a majority, unless this node may not know all members or the request waited during a pause. */
+    private <T> CompletionStage<T> unlessOutdated(Supplier<CompletionStage<T>> write) {
+        ClusterView view = ownership.view();
+        if (view.voters() > 1 && view.isJoining(view.self())) {
             return CompletableFuture.failedFuture(joining());
         }
-        if (ownership.isResuming()) {
+        if (view.voters() > 1 && ownership.isResuming()) {
             return CompletableFuture.failedFuture(Ownership.refusalAfterPause());
         }
-        return OverrideWrite.execute(majority, new WriteRequest.StatusChange(id, status, reason), deadlineNanos);
+        return write.get();
     }
 
     private static NotReady joining() {

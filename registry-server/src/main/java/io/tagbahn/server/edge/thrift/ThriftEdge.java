@@ -67,6 +67,7 @@ public final class ThriftEdge {
         edge.addWrites(service);
         edge.addReads(service);
         edge.addCluster(service);
+        service.all(BackupEdge.serviceOf(services.backup(), admission));
         service.all(InventoryEdge.serviceOf(services.registrations(), admission));
         return service.all(SemanticEdge.serviceOf(services.semantic(), services.ontologies(), admission))
                 .all(WatchEdge.serviceOf(services.watches(), admission))

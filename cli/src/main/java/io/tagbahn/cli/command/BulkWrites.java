@@ -1,0 +1,61 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.cli.command;
+
+import io.tagbahn.model.InstanceId;
+import io.tagbahn.model.InvalidArgument;
+import io.tagbahn.model.RegistryException;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
+
+/** Runs many writes a few at a time, so that the nodes can commit them in groups. */
+final class BulkWrites {
+
+    private static final int IN_FLIGHT_MAX = 32;
+
+    private BulkWrites() {}
+
+    /**
+     * Starts no further write after a failure, but waits for those in flight, so that every change is reported.
+     *
+     * @param onWritten receives each successful write, in order and on the calling thread
+     * @throws RegistryException the first failure; an {@link InvalidArgument} names the item
+     */
+    static <T, R> void run(
+            List<T> items,
+            Function<T, InstanceId> idOf,
+            Function<T, CompletionStage<R>> write,
+            BiConsumer<T, R> onWritten) {
+        Queue<CompletableFuture<R>> inFlight = new ArrayDeque<>();
+        RuntimeException failure = null;
+        int started = 0;
+        for (T item : items) {
+            while (failure == null && started < items.size() && inFlight.size() < IN_FLIGHT_MAX) {
+                inFlight.add(write.apply(items.get(started++)).toCompletableFuture());
+            }
+            if (inFlight.isEmpty()) {
+                break;
+            }
+            try {
+                onWritten.accept(item, inFlight.remove().join());
+            } catch (CompletionException e) {
+                failure = failure == null ? describe(e, idOf.apply(item)) : failure;
+            }
+        }
+        if (failure != null) {
+            throw failure;
+        }
+    }
+
+    private static RuntimeException describe(CompletionException error, InstanceId id) {
+        if (error.getCause() instanceof InvalidArgument invalid) {
+            return new InvalidArgument(id.value(), String.valueOf(invalid.getMessage()));
+        }
+        return error.getCause() instanceof RegistryException cause ? cause : error;
+    }
+}

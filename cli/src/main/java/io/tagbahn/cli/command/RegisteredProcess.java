@@ -1,0 +1,137 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.cli.command;
+
+import io.tagbahn.cli.console.Environment;
+import io.tagbahn.cli.console.ExitCode;
+import io.tagbahn.cli.console.ProcessSignals;
+import io.tagbahn.client.Registration;
+import io.tagbahn.model.LeaseGrant;
+import io.tagbahn.model.RegistryException;
+import io.tagbahn.text.Causes;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs a child process and keeps an instance registered while it runs.
+ *
+ * <p>The child starts at once and does not depend on the registry: it is stopped only if the first registration is
+ * rejected, which is a mistake in the command line.
+ */
+final class RegisteredProcess {
+
+    /** These signals deregister the instance before they are forwarded, so that callers leave while it still serves. */
+    private static final List<String> STOP_SIGNALS = List.of("TERM", "INT");
+
+    private static final List<String> OTHER_SIGNALS = List.of("HUP", "USR1");
+
+    /** Set by the launcher if it had to change the locale; holds the caller's {@code LC_ALL}. */
+    private static final String CALLER_LOCALE = "TAGBAHN_CALLER_LC_ALL";
+
+    private final Environment environment;
+    private final Consumer<Registration> deregister;
+
+    /** Work for the command's thread, from signal handlers and the client. Each event adds one task. */
+    private final BlockingQueue<Runnable> events = new LinkedBlockingQueue<>();
+
+    // Confined to the command's thread.
+    private @Nullable Process child;
+    private @Nullable Registration registration;
+    private @Nullable RegistryException rejection;
+
+    RegisteredProcess(Environment environment, Consumer<Registration> deregister) {
+        this.environment = environment;
+        this.deregister = deregister;
+    }
+
+    /**
+     * Returns the child's exit code, which is 128 plus the signal's number if a signal killed it.
+     *
+     * @param ended completes if the registry ends the registration for good
+     * @throws RegistryException if the first registration was rejected, once the child has exited
+     */
+    int run(List<String> command, Supplier<Registration> register, CompletionStage<RegistryException> ended) {
+        environment
+                .stop()
+                .intercept(
+                        Stream.concat(STOP_SIGNALS.stream(), OTHER_SIGNALS.stream())
+                                .toList(),
+                        signal -> events.add(() -> forward(signal)));
+        Process process;
+        try {
+            process = start(command);
+        } catch (IOException e) {
+            environment.printStatus(
+                    "cannot run " + command.get(0) + ": " + Causes.reason(e.getCause() == null ? e : e.getCause()));
+            return ExitCode.COMMAND_NOT_STARTED;
+        }
+        child = process;
+        process.onExit().minimalCompletionStage().thenRun(() -> events.add(() -> {}));
+        try {
+            Registration kept = register.get();
+            registration = kept;
+            kept.registered().thenAccept(this::printRegistered);
+            ended.thenAccept(reason -> events.add(() -> onEnded(kept, reason)));
+            while (process.isAlive()) {
+                events.take().run();
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        } finally {
+            process.destroy();
+        }
+        endRegistration();
+        if (rejection != null) {
+            throw rejection;
+        }
+        return process.onExit().join().exitValue();
+    }
+
+    private static Process start(List<String> command) throws IOException {
+        ProcessBuilder builder = new ProcessBuilder(command).inheritIO();
+        Map<String, String> variables = builder.environment();
+        String locale = variables.remove(CALLER_LOCALE);
+        if (locale != null) {
+            variables.compute("LC_ALL", (name, ours) -> locale.isEmpty() ? null : locale);
+        }
+        return builder.start();
+    }
+
+    /** Standard output belongs to the child. */
+    private void printRegistered(LeaseGrant grant) {
+        grant.warnings().forEach(warning -> environment.printWarning(warning.tag() + ": " + warning.message()));
+        environment.printStatus("registered " + grant.instanceId());
+    }
+
+    private void forward(String signal) {
+        if (STOP_SIGNALS.contains(signal)) {
+            endRegistration();
+        }
+        ProcessSignals.send(signal, Objects.requireNonNull(child));
+    }
+
+    private void onEnded(Registration kept, RegistryException reason) {
+        registration = null;
+        if (kept.grant().isEmpty()) {
+            rejection = reason;
+            forward("TERM");
+        } else {
+            environment.printWarning("the command keeps running, but is no longer registered: " + reason.getMessage());
+        }
+    }
+
+    private void endRegistration() {
+        if (registration != null) {
+            deregister.accept(registration);
+            registration = null;
+        }
+    }
+}

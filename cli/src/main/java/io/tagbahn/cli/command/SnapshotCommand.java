@@ -1,0 +1,134 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.cli.command;
+
+import io.tagbahn.cli.console.Environment;
+import io.tagbahn.cli.console.ExitCode;
+import io.tagbahn.client.OntologyFile;
+import io.tagbahn.client.RegistryClient;
+import io.tagbahn.client.RegistryOntologies;
+import io.tagbahn.model.AdminState;
+import io.tagbahn.model.InvalidArgument;
+import io.tagbahn.model.RegisterRequest;
+import io.tagbahn.text.Causes;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
+
+/** {@code tagbahn snapshot}. */
+@Command(
+        name = "snapshot",
+        description = {
+            "Back up and restore a cluster.",
+            "",
+            "A snapshot holds the ontologies, tokens, status overrides and persistent registrations. Both commands need an unlimited token with every scope."
+        })
+public final class SnapshotCommand {
+
+    /** {@code tagbahn snapshot save}. */
+    @Command(
+            name = "save",
+            description = "Write a snapshot to a file that only you can read.",
+            footer = {"", "Example:", "  tagbahn snapshot save backup.zip"})
+    public static final class Save implements Callable<Integer> {
+
+        private final Environment environment;
+
+        @Mixin
+        private RegistryOptions registry = new RegistryOptions();
+
+        @Parameters(paramLabel = "FILE", description = "Write this file, replacing it if it exists.")
+        private Path file = Path.of("");
+
+        public Save(Environment environment) {
+            this.environment = environment;
+        }
+
+        @Override
+        public Integer call() {
+            Snapshot snapshot;
+            try (RegistryClient client = registry.connect(environment)) {
+                AdminState admin = client.backup().exportAdminState();
+                List<RegisterRequest> registrations = client.backup().persistentRegistrations();
+                RegistryOntologies ontologies = ontologies(client, registry);
+                List<OntologyFile> documents = ontologies.list().stream()
+                        .map(info -> ontologies.get(info.iri()))
+                        .map(stored -> OntologyFile.of(stored.info().iri(), stored.mediaType(), stored.document()))
+                        .toList();
+                snapshot = new Snapshot(documents, admin, registrations);
+            }
+            try {
+                snapshot.save(file);
+            } catch (IOException e) {
+                throw new UncheckedIOException("cannot write " + file + ": " + Causes.reason(e), e);
+            }
+            environment.printStatus("saved " + snapshot.summary() + " to " + file);
+            return ExitCode.DONE;
+        }
+    }
+
+    /** {@code tagbahn snapshot restore}. */
+    @Command(
+            name = "restore",
+            description = {
+                "Add the contents of a snapshot to a cluster.",
+                "",
+                "Replaces items with the same id and removes nothing. Revoked tokens stay revoked. Repeat it after a failure."
+            },
+            footer = {"", "Example:", "  tagbahn snapshot restore backup.zip"})
+    public static final class Restore implements Callable<Integer> {
+
+        private final Environment environment;
+
+        @Mixin
+        private RegistryOptions registry = new RegistryOptions();
+
+        @Parameters(paramLabel = "FILE", description = "Read this file from 'tagbahn snapshot save'.")
+        private Path file = Path.of("");
+
+        public Restore(Environment environment) {
+            this.environment = environment;
+        }
+
+        @Override
+        public Integer call() {
+            Snapshot snapshot = Snapshot.load(file);
+            try (RegistryClient client = registry.connect(environment)) {
+                // Overrides go first, so that no drained instance gets traffic in between.
+                client.backup().importAdminState(snapshot.admin());
+                putAll(ontologies(client, registry), snapshot.ontologies());
+                Reconciliation.of(client.backup().persistentRegistrations(), snapshot.registrations())
+                        .write(client, (request, grant) -> {});
+            }
+            environment.printStatus("restored " + snapshot.summary());
+            return ExitCode.DONE;
+        }
+
+        /** A document may be valid only after another, so rejected ones are tried again as long as any succeeds. */
+        private static void putAll(RegistryOntologies ontologies, List<OntologyFile> documents) {
+            List<OntologyFile> rejected = new ArrayList<>();
+            for (OntologyFile document : documents) {
+                try {
+                    ontologies.put(document);
+                } catch (InvalidArgument e) {
+                    rejected.add(document);
+                    if (rejected.size() == documents.size()) {
+                        throw new InvalidArgument(document.iri().value(), e.reason());
+                    }
+                }
+            }
+            if (!rejected.isEmpty()) {
+                putAll(ontologies, rejected);
+            }
+        }
+    }
+
+    private static RegistryOntologies ontologies(RegistryClient client, RegistryOptions registry) {
+        return registry.timeout().map(client.ontologies()::withTimeout).orElseGet(client::ontologies);
+    }
+}

@@ -1,0 +1,58 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** {@code register -- COMMAND} as a real process, with real signals. */
+final class RegisterIT {
+
+    @TempDir
+    private Path folder;
+
+    @Test
+    void signalsAreForwardedAndTheInstanceIsDeregisteredFirst() throws IOException, InterruptedException {
+        String script =
+                "trap 'echo reloading now' HUP; trap 'echo stopping now' TERM; trap 'exit 5' USR1; echo started now; while :; do sleep 0.05; done";
+        try (TestingNode node = TestingNode.start(folder.resolve("data"));
+                TestingProcess register = TestingProcess.start(
+                        folder,
+                        "register",
+                        "--registry",
+                        node.address(),
+                        "--name",
+                        "web",
+                        "--address",
+                        "127.0.0.1:8000",
+                        "--",
+                        "sh",
+                        "-c",
+                        script)) {
+            register.awaitLine("started ");
+            await().atMost(Duration.ofMinutes(1)).until(() -> register.err().contains("registered web"));
+            signal(register, "HUP");
+            register.awaitLine("reloading ");
+            assertThat(TestingRun.at(node, "discover", "web").exitCode()).isZero();
+
+            signal(register, "TERM");
+            register.awaitLine("stopping ");
+            assertThat(TestingRun.at(node, "discover", "web").exitCode()).isOne();
+
+            signal(register, "USR1");
+            assertThat(register.exitCode(Duration.ofMinutes(1))).isEqualTo(5);
+        }
+    }
+
+    private static void signal(TestingProcess process, String name) throws IOException, InterruptedException {
+        assertThat(new ProcessBuilder("sh", "-c", "kill -s " + name + " " + process.pid())
+                        .start()
+                        .waitFor())
+                .isZero();
+    }
+}

@@ -1,0 +1,82 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.client;
+
+import io.tagbahn.model.AdminState;
+import io.tagbahn.model.Page;
+import io.tagbahn.model.RegisterRequest;
+import io.tagbahn.model.RegistryFault;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+
+/**
+ * Exports and imports the state that the registry keeps on disk, apart from {@linkplain RegistryOntologies ontologies}.
+ * Obtain it from {@link RegistryClient#backup}. Thread-safe.
+ *
+ * <p>Methods block, make several calls of at most {@code call.writeTimeout} each, and throw a {@link RegistryException} on
+ * failure. A change that is made during an export may be missing from it.
+ */
+public final class RegistryBackup {
+
+    private final ClientRuntime runtime;
+
+    RegistryBackup(ClientRuntime runtime) {
+        this.runtime = runtime;
+    }
+
+    /**
+     * Returns all persistent registrations, sorted by id, as the requests that would create them again. Needs a majority
+     * of the nodes and an unrestricted token.
+     */
+    public List<RegisterRequest> persistentRegistrations() {
+        return pages(cursor -> (node, context) -> node.backup().listPersistent(cursor, context)).stream()
+                .flatMap(List::stream)
+                .sorted(Comparator.comparing(request -> request.instance().id()))
+                .toList();
+    }
+
+    /** Returns all tokens and status overrides. Needs an unrestricted token with every scope. */
+    public AdminState exportAdminState() {
+        List<AdminState> parts =
+                pages(cursor -> (node, context) -> node.backup().exportAdminState(cursor, context));
+        return new AdminState(
+                parts.stream().flatMap(part -> part.tokens().stream()).toList(),
+                parts.stream().flatMap(part -> part.overrides().stream()).toList());
+    }
+
+    /** Reads all pages, from one node as long as it responds. */
+    private <T> List<T> pages(Function<Optional<String>, RegistryCalls.NodeCall<Page<T>>> call) {
+        RegistryCalls.NodeAffinity affinity = new RegistryCalls.NodeAffinity();
+        List<T> pages = new ArrayList<>();
+        Optional<String> cursor = Optional.empty();
+        do {
+            Page<T> page = runtime.awaitWrite(
+                    runtime.calls().longPoll(runtime.config().call().writeTimeout(), affinity, call.apply(cursor)));
+            if (cursor.isPresent() && cursor.equals(page.nextCursor())) {
+                throw new RegistryFault("the registry returned the same page cursor twice");
+            }
+            pages.add(page.content());
+            cursor = page.nextCursor();
+        } while (cursor.isPresent());
+        return pages;
+    }
+
+    /**
+     * Adds tokens and sets status overrides. It removes nothing, and a revoked token stays revoked. Needs an unrestricted
+     * token with every scope, even if the state is empty.
+     */
+    public void importAdminState(AdminState state) {
+        int from = 0;
+        int step = AdminState.PART_SIZE_MAX / 2;
+        do {
+            AdminState part = new AdminState(
+                    state.tokens().stream().skip(from).limit(step).toList(),
+                    state.overrides().stream().skip(from).limit(step).toList());
+            runtime.awaitWrite(
+                    runtime.calls().write((node, context) -> node.backup().importAdminState(part, context)));
+            from += step;
+        } while (from < Math.max(state.tokens().size(), state.overrides().size()));
+    }
+}

@@ -1,0 +1,46 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.server.edge.thrift;
+
+import io.tagbahn.rpc.RpcService;
+import io.tagbahn.server.edge.ThriftMethods;
+import io.tagbahn.server.service.BackupService;
+import io.tagbahn.thrift.Discovery;
+import io.tagbahn.wire.WireBackup;
+import java.util.Optional;
+
+/** The Thrift methods for backups. */
+final class BackupEdge {
+
+    private BackupEdge() {}
+
+    static RpcService serviceOf(BackupService backup, ThriftAdmission admission) {
+        return new ThriftMethods()
+                .method(
+                        "listPersistent",
+                        Discovery.listPersistent_args::new,
+                        Discovery.listPersistent_result::new,
+                        Discovery.listPersistent_result::setSuccess,
+                        (arguments, call) -> backup.persistentRegistrations(
+                                        Optional.ofNullable(arguments.getQuery().getCursor()),
+                                        admission.admitted(arguments.getQuery().getContext(), call))
+                                .thenApply(WireBackup::listing))
+                .method(
+                        "exportAdminState",
+                        Discovery.exportAdminState_args::new,
+                        Discovery.exportAdminState_result::new,
+                        Discovery.exportAdminState_result::setSuccess,
+                        (arguments, call) -> backup.export(
+                                        Optional.ofNullable(arguments.getQuery().getCursor()),
+                                        admission.admittedWithAddress(
+                                                arguments.getQuery().getContext(), call))
+                                .thenApply(WireBackup::toWire))
+                .method(
+                        "importAdminState",
+                        Discovery.importAdminState_args::new,
+                        Discovery.importAdminState_result::new,
+                        (arguments, call) -> backup.restore(
+                                WireBackup.fromWire(arguments.getState()).content(),
+                                admission.admittedWithAddress(arguments.getContext(), call)))
+                .build();
+    }
+}

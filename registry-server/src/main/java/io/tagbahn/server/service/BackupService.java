@@ -1,0 +1,181 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.server.service;
+
+import io.tagbahn.model.AdminState;
+import io.tagbahn.model.CallContext;
+import io.tagbahn.model.InstanceId;
+import io.tagbahn.model.InstanceStatus;
+import io.tagbahn.model.InvalidArgument;
+import io.tagbahn.model.NotReady;
+import io.tagbahn.model.Page;
+import io.tagbahn.model.RegisterRequest;
+import io.tagbahn.model.Tag;
+import io.tagbahn.server.access.Permissions;
+import io.tagbahn.server.access.Token;
+import io.tagbahn.server.access.TokenLine;
+import io.tagbahn.server.access.cluster.TokenReplicator;
+import io.tagbahn.server.access.cluster.TokenTable;
+import io.tagbahn.server.cluster.Cluster;
+import io.tagbahn.server.cluster.replica.BroadcastResult;
+import io.tagbahn.server.protocol.Change;
+import io.tagbahn.server.protocol.OverrideCopy;
+import io.tagbahn.server.protocol.OverridePage;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+
+/** Exports the state that nobody would send again, and imports what has no write method of its own. */
+public final class BackupService {
+
+    private static final Duration DEADLINE = RequestGuard.WRITE_DEADLINE_DEFAULT;
+
+    // A cursor of the admin state is one of these prefixes and the last id.
+    private static final String TOKENS = "token:";
+    private static final String OVERRIDES = "override:";
+
+    private final RequestGuard guard;
+    private final Supplier<Cluster> cluster;
+    private final TokenTable tokens;
+    private final Supplier<TokenReplicator> replicator;
+
+    public BackupService(
+            RequestGuard guard, Supplier<Cluster> cluster, TokenTable tokens, Supplier<TokenReplicator> replicator) {
+        this.guard = guard;
+        this.cluster = cluster;
+        this.tokens = tokens;
+        this.replicator = replicator;
+    }
+
+    /** Returns a page of the persistent registrations, as the requests that would create them again. */
+    public CompletionStage<Page<List<RegisterRequest>>> persistentRegistrations(
+            Optional<String> cursor, CallContext context) {
+        return guard.admitted(
+                context,
+                Permissions.readAll("the list of persistent registrations"),
+                DEADLINE,
+                deadlineNanos -> cluster.get()
+                        .persistentRegistrations(cursor.map(BackupService::instanceId), deadlineNanos)
+                        .thenApply(page -> new Page<>(
+                                page.copies().stream()
+                                        .flatMap(copy -> copy.record().stream())
+                                        .map(BackupService::request)
+                                        .toList(),
+                                page.next().map(InstanceId::value))));
+    }
+
+    private static InstanceId instanceId(String cursor) {
+        try {
+            return new InstanceId(cursor);
+        } catch (InvalidArgument e) {
+            throw invalidCursor();
+        }
+    }
+
+    private static InvalidArgument invalidCursor() {
+        return new InvalidArgument("cursor", "must be the nextCursor of the previous page");
+    }
+
+    private static RegisterRequest request(Change.RecordCopy record) {
+        String name = record.instance().serviceName().value();
+        return RegisterRequest.persistent(
+                record.instance(),
+                record.entries().stream()
+                        .filter(entry -> !entry.equals(name))
+                        .map(Tag::parse)
+                        .toList());
+    }
+
+    /** Returns a page of this node's tokens or, after the last of them, of its status overrides. */
+    public CompletionStage<Page<AdminState>> export(Optional<String> cursor, CallContext context) {
+        CompletionStage<Page<AdminState>> page = administer(context, deadlineNanos -> {
+            String from = cursor.orElse(TOKENS);
+            if (from.startsWith(TOKENS)) {
+                return CompletableFuture.completedFuture(tokensAfter(from.substring(TOKENS.length())));
+            }
+            if (!from.startsWith(OVERRIDES)) {
+                throw invalidCursor();
+            }
+            Optional<InstanceId> after = Optional.of(from.substring(OVERRIDES.length()))
+                    .filter(id -> !id.isEmpty())
+                    .map(BackupService::instanceId);
+            return cluster.get()
+                    .self()
+                    .overrides(OptionalLong.empty(), after, deadlineNanos)
+                    .thenApply(BackupService::overrides);
+        });
+        return guard.audited("exportAdminState", Map.of(), context, page);
+    }
+
+    private Page<AdminState> tokensAfter(String id) {
+        List<Token> page = tokens.current().after(id, AdminState.PART_SIZE_MAX);
+        String next = page.size() < AdminState.PART_SIZE_MAX
+                ? OVERRIDES
+                : TOKENS + page.get(page.size() - 1).id();
+        return new Page<>(new AdminState(page.stream().map(TokenLine::of).toList(), List.of()), Optional.of(next));
+    }
+
+    private static Page<AdminState> overrides(OverridePage stored) {
+        List<OverrideCopy> page =
+                stored.copies().stream().limit(AdminState.PART_SIZE_MAX).toList();
+        List<AdminState.OverriddenStatus> active = page.stream()
+                .filter(copy -> copy.override().status() != InstanceStatus.UP)
+                .map(copy -> new AdminState.OverriddenStatus(
+                        copy.id(), copy.override().status(), copy.override().reason()))
+                .toList();
+        boolean more = stored.more() || page.size() < stored.copies().size();
+        return new Page<>(
+                new AdminState(List.of(), active),
+                more ? Optional.of(OVERRIDES + page.get(page.size() - 1).id()) : Optional.empty());
+    }
+
+    /**
+     * Adds tokens and sets status overrides, also of instances that are not registered. A revoked token stays revoked.
+     *
+     * @return fails with {@link InvalidArgument}, before anything has changed, if a token or reason is malformed
+     */
+    public CompletionStage<Void> restore(AdminState state, CallContext context) {
+        CompletionStage<Void> done = administer(context, deadlineNanos -> {
+            if (state.size() > AdminState.PART_SIZE_MAX) {
+                throw new InvalidArgument(
+                        "state",
+                        "must have at most " + AdminState.PART_SIZE_MAX + " tokens and overrides, got " + state.size()
+                                + "; split them across several calls");
+            }
+            List<Token> parsed = state.tokens().stream().map(TokenLine::read).toList();
+            state.overrides().forEach(override -> RegistryService.checkReason(override.reason()));
+            List<CompletableFuture<Void>> writes = new ArrayList<>();
+            if (!parsed.isEmpty()) {
+                writes.add(replicator
+                        .get()
+                        .replicate(parsed, deadlineNanos)
+                        .thenAccept(BroadcastResult::requireDurable)
+                        .toCompletableFuture());
+            }
+            for (AdminState.OverriddenStatus override : state.overrides()) {
+                writes.add(cluster.get()
+                        .coordinator()
+                        .restoreStatus(override.id(), override.status(), override.reason(), deadlineNanos)
+                        .toCompletableFuture());
+            }
+            return CompletableFuture.allOf(writes.toArray(CompletableFuture<?>[]::new));
+        });
+        return guard.audited("importAdminState", Map.of("state", state.toString()), context, done);
+    }
+
+    private <T> CompletionStage<T> administer(CallContext context, RequestGuard.Call<T> call) {
+        return guard.admitted(context, Permissions.ADMINISTER, DEADLINE, deadlineNanos -> {
+            if (!cluster.get().isReady()) {
+                throw new NotReady(
+                        "node is still loading the cluster's tokens and status overrides",
+                        Optional.of(RequestGuard.NOT_READY_RETRY));
+            }
+            return call.start(deadlineNanos);
+        });
+    }
+}

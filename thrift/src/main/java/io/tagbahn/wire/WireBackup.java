@@ -1,0 +1,59 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.wire;
+
+import io.tagbahn.model.AdminState;
+import io.tagbahn.model.CallContext;
+import io.tagbahn.model.InstanceId;
+import io.tagbahn.model.Page;
+import io.tagbahn.model.RegisterRequest;
+import io.tagbahn.thrift.PageQuery;
+import io.tagbahn.thrift.PersistentListing;
+import io.tagbahn.thrift.StatusQuery;
+import java.util.List;
+import java.util.Optional;
+
+/** Maps the pages of a backup to and from their Thrift types. */
+public final class WireBackup {
+
+    private WireBackup() {}
+
+    public static PageQuery query(Optional<String> cursor, CallContext context) {
+        PageQuery wire = new PageQuery().setContext(WireContext.toWire(context));
+        cursor.ifPresent(wire::setCursor);
+        return wire;
+    }
+
+    public static PersistentListing listing(Page<List<RegisterRequest>> page) {
+        PersistentListing wire = new PersistentListing(
+                page.content().stream().map(WireLease::toWire).toList());
+        page.nextCursor().ifPresent(wire::setNextCursor);
+        return wire;
+    }
+
+    public static Page<List<RegisterRequest>> fromWire(PersistentListing wire) {
+        return new Page<>(
+                wire.getRegistrations().stream().map(WireLease::fromWire).toList(),
+                Optional.ofNullable(wire.getNextCursor()));
+    }
+
+    public static io.tagbahn.thrift.AdminState toWire(Page<AdminState> page) {
+        List<StatusQuery> overrides = page.content().overrides().stream()
+                .map(override -> new StatusQuery(override.id().value(), WireInstance.toWire(override.status()))
+                        .setReason(override.reason()))
+                .toList();
+        var wire = new io.tagbahn.thrift.AdminState(page.content().tokens(), overrides);
+        page.nextCursor().ifPresent(wire::setNextCursor);
+        return wire;
+    }
+
+    /** @throws InvalidArgument if an instance id is invalid */
+    public static Page<AdminState> fromWire(io.tagbahn.thrift.AdminState wire) {
+        List<AdminState.OverriddenStatus> overrides = wire.getOverrides().stream()
+                .map(query -> new AdminState.OverriddenStatus(
+                        new InstanceId(query.getInstanceId()),
+                        WireInstance.fromWire(query.getStatus()),
+                        query.isSetReason() ? query.getReason() : ""))
+                .toList();
+        return new Page<>(new AdminState(wire.getTokens(), overrides), Optional.ofNullable(wire.getNextCursor()));
+    }
+}
