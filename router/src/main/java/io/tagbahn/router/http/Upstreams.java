@@ -51,7 +51,7 @@ final class Upstreams {
         return vertx.httpClientBuilder()
                 .with(options)
                 .with(new PoolOptions()
-                        .setHttp1MaxSize(ClientLimits.DEFAULTS.connectionsMax())
+                        .setHttp1MaxSize(RouterConfig.CONCURRENCY_MAX)
                         .setHttp2MaxSize(HTTP2_CONNECTIONS_MAX)
                         .setMaxWaitQueueSize(RouterConfig.CONCURRENCY_MAX))
                 .withConnectHandler(connection -> connection.exceptionHandler(ProxyLoop::connectionFailed))
