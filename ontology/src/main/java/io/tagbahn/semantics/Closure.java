@@ -234,6 +234,12 @@ public final class Closure {
         return of == at || terms.narrower(of).distance(at) >= 0;
     }
 
+    /** Returns whether any other term {@linkplain #isUnder is under} this one. */
+    public boolean coversOthers(Iri term) {
+        int node = node(term);
+        return node >= 0 && terms.coversOthers(node);
+    }
+
     /**
      * Returns whether a statement with this predicate also matches queries with subject and object swapped, through an
      * inverse or symmetric property.

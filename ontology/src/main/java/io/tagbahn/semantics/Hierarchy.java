@@ -103,6 +103,18 @@ final class Hierarchy {
         return classOf[node];
     }
 
+    /** Returns whether any other node is equivalent to this one, narrower than it, or an instance of it. */
+    boolean coversOthers(int node) {
+        int of = classOf[node];
+        for (int edge = broader.first(node); edge < broader.first(node + 1); edge++) {
+            if (broader.target(edge) != node && classOf[broader.target(edge)] == of) {
+                return true;
+            }
+        }
+        return narrowerClasses.first(of) < narrowerClasses.first(of + 1)
+                || instanceClasses.first(of) < instanceClasses.first(of + 1);
+    }
+
     /** Returns the edges from each class to the classes directly above it. */
     IntGraph broaderClasses() {
         return broaderClasses;

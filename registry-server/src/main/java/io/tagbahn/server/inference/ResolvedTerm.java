@@ -61,7 +61,9 @@ record ResolvedTerm(
             return new ResolvedTerm(field, text, Optional.empty(), List.of(pattern), named.or(() -> written));
         }
         // A word means both the plain name and the concept, so that loading an ontology never takes matches away.
-        List<TagPattern> patterns = Stream.concat(named.stream(), closure.plainNames().terms(text).stream())
+        List<TagPattern> patterns = Stream.concat(
+                        named.stream(),
+                        closure.plainNames().terms(text).stream().filter(closure::coversOthers))
                 .<TagPattern>map(TagPattern.Concept::new)
                 .toList();
         return new ResolvedTerm(field, text, Optional.of(text), patterns, named);

@@ -2,6 +2,7 @@
 package io.tagbahn.server.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.tagbahn.model.InstanceQuery;
@@ -201,6 +202,38 @@ final class QueryTest {
         assertThat(answer.json().path("field").asText() + ": "
                         + answer.json().path("detail").asText())
                 .contains(message);
+    }
+
+    @Test
+    void plainTagAlsoFindsTheTagsThatAnOntologyPlacesUnderIt() {
+        cluster.at("n1").putOntology("urn:places", """
+                <urn:tagbahn:tag:eu> <http://www.w3.org/2000/01/rdf-schema#subClassOf> <urn:tagbahn:tag:europe> .
+                <urn:tagbahn:tag:uk> <http://www.w3.org/2002/07/owl#sameAs> <urn:tagbahn:tag:britain> .
+                """);
+        assertThat(ids("/v1/query?all=card&not=europe", "")).containsExactly("b");
+        assertThat(ids("/v1/query?all=britain", "")).containsExactly("b");
+    }
+
+    @Test
+    void termMayExceedAMessageOnlyOnTheNodeThatJoins() {
+        try (TestingCluster pair = new TestingCluster(folder.resolve("small"), 1, Map.of("rpc.frame-bytes", "64KiB"))) {
+            pair.startAndSettle("n1", "n2");
+            String concept = "urn:x:wide";
+            String owner = pair.at("n1").owners(concept).get(0);
+            for (int i = 0; i < 12; i++) {
+                pair.at("n1")
+                        .register(
+                                TestingCaller.instance("i" + i, "s", "10.0.0.1", 80)
+                                        .setMetadata(Map.of("k", "v".repeat(8_000))),
+                                concept);
+            }
+            InstanceQuery.Builder query = InstanceQuery.builder().all(concept);
+
+            assertThatThrownBy(() -> pair.at(owner).query(query.build())).hasMessageStartingWith("limit: ");
+            assertThat(pair.at(owner).query(query.limit(1).build()).total()).isEqualTo(12);
+            assertThatThrownBy(() -> pair.at(owner.equals("n1") ? "n2" : "n1").query(query.build()))
+                    .hasMessageStartingWith("all[0]: urn:x:wide matches too much");
+        }
     }
 
     @Test
