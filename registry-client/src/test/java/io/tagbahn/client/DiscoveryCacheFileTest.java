@@ -5,13 +5,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tagbahn.client.DiscoveryCache.CachedResult;
+import io.tagbahn.model.DegradedReason;
 import io.tagbahn.model.Degree;
+import io.tagbahn.model.Freshness;
 import io.tagbahn.model.Instance;
+import io.tagbahn.model.InstanceQuery;
 import io.tagbahn.model.Locality;
 import io.tagbahn.model.MatchMode;
+import io.tagbahn.model.QueryResult;
+import io.tagbahn.model.RankedInstance;
 import io.tagbahn.model.ServiceName;
 import io.tagbahn.model.TagPattern;
 import io.tagbahn.model.TagPeers;
+import io.tagbahn.model.TermMatch;
 import io.tagbahn.semantics.MatchQuery;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -89,6 +95,23 @@ class DiscoveryCacheFileTest {
             assertThat(read.get(i).result()).isEqualTo(answers().get(i).result());
             assertThat(read.get(i).age()).isEqualTo(answers().get(i).age().plusSeconds(60));
         }
+    }
+
+    @Test
+    void rankedResultRoundTrips() throws Exception {
+        InstanceQuery query = InstanceQuery.builder()
+                .all("a")
+                .not("b")
+                .where("zone", "z")
+                .near(PLACE)
+                .build();
+        TermMatch match = new TermMatch("a", "c", Degree.OVERLAP, 2, List.of("<a> <b> <c>"), Optional.of("urn:up"));
+        List<RankedInstance> found = List.of(new RankedInstance(instance(1), List.of(match), 1));
+        QueryResult result = new QueryResult(found, 7, "v1", List.of("hint"), DegradedReason.NONE, Freshness.NOW);
+        List<CachedResult<?>> cached =
+                List.of(new CachedResult<>(new LookupQuery.Ranked(query), result, Duration.ZERO));
+        file.write(cached);
+        assertThat(file.read()).isEqualTo(cached);
     }
 
     @Test

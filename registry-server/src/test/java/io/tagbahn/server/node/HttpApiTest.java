@@ -511,6 +511,7 @@ final class HttpApiTest {
                 "/v1/openapi.json",
                 "/v1/watch?tag=s",
                 "/v1/sd",
+                "/v1/query?explain&all=Obra",
                 "/v1/owners?tag=s",
                 "/v1/lookups?tag=s",
                 "/v1/tokens",
@@ -529,6 +530,8 @@ final class HttpApiTest {
                 .header("content-type", "application/sparql-query")
                 .POST(TestingWeb.body("ASK {}")));
         check(factory, document, seen, "post", "/v1/sparql", asked);
+        check(factory, document, seen, "post", "/v1/query", web.post("/v1/query", "{'all':['s']}"));
+        check(factory, document, seen, "post", "/v1/watch", web.post("/v1/watch", "{'all':['s']}"));
         check(factory, document, seen, "post", "/v1/lookups", web.post("/v1/lookups", "{'tags':['s']}"));
         check(
                 factory,
