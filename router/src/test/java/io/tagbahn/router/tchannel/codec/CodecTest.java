@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
+import io.netty.buffer.UnpooledByteBufAllocator;
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
@@ -90,6 +91,7 @@ class CodecTest {
         for (int round = 0; round < rounds; round++) {
             byte[] stream = mutated(validStream());
             EmbeddedChannel channel = new EmbeddedChannel(new FrameDecoder());
+            channel.config().setAllocator(new UnpooledByteBufAllocator(false, true)); // leak tracking is too slow here
             try {
                 int cut = random.nextInt(stream.length + 1);
                 channel.writeInbound(Unpooled.copiedBuffer(stream, 0, cut));
