@@ -17,6 +17,7 @@ import static io.tagbahn.architecture.Packages.CLIENT;
 import static io.tagbahn.architecture.Packages.CLUSTER;
 import static io.tagbahn.architecture.Packages.CODEC;
 import static io.tagbahn.architecture.Packages.CONCURRENT;
+import static io.tagbahn.architecture.Packages.CONSUL_EDGE;
 import static io.tagbahn.architecture.Packages.DNS_EDGE;
 import static io.tagbahn.architecture.Packages.EDGE;
 import static io.tagbahn.architecture.Packages.FEATURE_REPLICATION;
@@ -379,7 +380,7 @@ final class DependencyDirectionTest {
             .should()
             .notDependOnEachOther()
             .ignoreDependency(
-                    resideInAnyPackage(REST_EDGE, SPARQL_EDGE, "io.tagbahn.server.edge.metrics.."),
+                    resideInAnyPackage(REST_EDGE, SPARQL_EDGE, CONSUL_EDGE, "io.tagbahn.server.edge.metrics.."),
                     resideInAnyPackage(HTTP_EDGE));
 
     @ArchTest

@@ -54,6 +54,7 @@ final class HttpPort implements AutoCloseable {
             NodeConfig config,
             int connectionsMax,
             Services services,
+            CompatApis compat,
             List<WebResource> resources,
             AdmissionController admission,
             CallMeters meters,
@@ -66,10 +67,10 @@ final class HttpPort implements AutoCloseable {
         }
         ListenAddress listen = http.listen().get();
         Router router = new Router(
-                routes(services),
+                routes(services, compat),
                 resources,
                 route -> tracing.map(tracer -> TracedRoutes.of(route, tracer)).orElse(route));
-        HttpLimits limits = http.limits().withConnectionsMax(connectionsMax);
+        HttpLimits limits = http.limits().withConnectionsMax(connectionsMax).withMoreHosts(compat.hosts());
         EventLoops loops =
                 EventLoops.start("http", http.loops(Runtime.getRuntime().availableProcessors()), sources.ticker());
         try {
@@ -101,9 +102,10 @@ final class HttpPort implements AutoCloseable {
     }
 
     /** The routes of all HTTP APIs, one line per API. */
-    private static List<Route> routes(Services services) {
+    private static List<Route> routes(Services services, CompatApis compat) {
         List<Route> routes = new ArrayList<>();
         routes.addAll(RestApi.routes(services));
+        routes.addAll(compat.routes());
         return routes;
     }
 

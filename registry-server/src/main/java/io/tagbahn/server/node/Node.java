@@ -121,6 +121,7 @@ public final class Node implements AutoCloseable {
     private final HostPort advertised;
     private final Optional<DnsServer> dns;
     private final Joined joined = new Joined();
+    private final CompatApis compat;
     private boolean closed;
 
     private Node(NodeConfig config, Sources sources, Optional<Joining> joining) {
@@ -177,6 +178,7 @@ public final class Node implements AutoCloseable {
                     () -> forked(sources.random()));
             this.tracing = config.tracing().map(settings -> opened.add(new Tracing(settings, id, version())));
             EventLoops loops = opened.add(config.rpc().startLoops(sources.ticker()));
+            this.compat = new CompatApis(config, services, joined, this::advertised, sources, opened);
             CallMeters meters = new CallMeters();
             this.metrics = new NodeMetrics(parts(store, inference, meters, directory.writer()));
             ThriftAdmission thriftAdmission = new ThriftAdmission(admission);
@@ -200,6 +202,7 @@ public final class Node implements AutoCloseable {
                     config,
                     connections.http(),
                     services,
+                    compat,
                     webResources(config, sources),
                     admission,
                     meters,
@@ -213,6 +216,7 @@ public final class Node implements AutoCloseable {
             Runnable evicted = () -> guard.phase(Phase.STOPPING);
             new ClusterStartup(resources, advertised, loops, tracing, connections.probes(), joined, evicted, opened)
                     .join(joining, store, changeLogs, inference);
+            compat.start();
             this.dns = config.dns()
                     .map(settings -> opened.add(dns(settings.withConnectionsMax(connections.dns()), sources)));
             access.start(id, audit);
@@ -285,6 +289,7 @@ public final class Node implements AutoCloseable {
                 joined::presentCluster,
                 joined::presentHealth,
                 joined::presentWatches,
+                compat::consulWaiting,
                 this::memberCounts,
                 () -> Optional.ofNullable(http).flatMap(opened -> opened.map(HttpPort::stats)),
                 () -> Optional.ofNullable(dns).flatMap(opened -> opened.map(DnsServer::stats)),
@@ -317,6 +322,7 @@ public final class Node implements AutoCloseable {
                 () -> DnsServer.start(
                         settings,
                         services,
+                        compat.consulDirectory(),
                         admission,
                         advertised.host(),
                         sources.ticker(),

@@ -56,6 +56,7 @@ import java.util.Optional;
  * @param sparql the limits of SPARQL queries; empty if SPARQL is disabled
  * @param tracing the export of traces; empty if tracing is off
  * @param health active health checks
+ * @param compat the APIs of other registries
  */
 public record NodeConfig(
         Optional<String> id,
@@ -78,11 +79,60 @@ public record NodeConfig(
         HttpConfig http,
         Optional<SparqlTerms> sparql,
         Optional<TraceTerms> tracing,
-        HealthConfig health) {
+        HealthConfig health,
+        CompatConfig compat) {
 
     /** @throws InvalidConfig if the id is not a valid node id */
     public NodeConfig {
         id.ifPresent(NodeSettings::checkId);
+    }
+
+    /** Creates settings in which the APIs of other registries are off. */
+    public NodeConfig(
+            Optional<String> id,
+            ListenAddress listen,
+            Optional<HostPort> advertise,
+            Path dataDirectory,
+            Locality locality,
+            Duration drain,
+            ClusterConfig cluster,
+            JoinConfig joining,
+            LeaseTerms lease,
+            OntologyTerms ontologies,
+            WatchTerms watches,
+            LimitsConfig limits,
+            RpcConfig rpc,
+            AdmissionTerms admission,
+            QuotaTerms quotas,
+            AccessConfig access,
+            Optional<DnsTerms> dns,
+            HttpConfig http,
+            Optional<SparqlTerms> sparql,
+            Optional<TraceTerms> tracing,
+            HealthConfig health) {
+        this(
+                id,
+                listen,
+                advertise,
+                dataDirectory,
+                locality,
+                drain,
+                cluster,
+                joining,
+                lease,
+                ontologies,
+                watches,
+                limits,
+                rpc,
+                admission,
+                quotas,
+                access,
+                dns,
+                http,
+                sparql,
+                tracing,
+                health,
+                CompatConfig.DEFAULTS);
     }
 
     /** Returns the default settings: a single open node on loopback. */
@@ -120,7 +170,8 @@ public record NodeConfig(
                 HttpConfig.of(settings),
                 SparqlSettings.read(settings),
                 TracingSettings.read(settings),
-                HealthConfig.of(settings));
+                HealthConfig.of(settings),
+                CompatConfig.of(settings));
     }
 
     /**
@@ -163,6 +214,7 @@ public record NodeConfig(
                 http,
                 sparql,
                 tracing,
-                health);
+                health,
+                compat);
     }
 }

@@ -34,6 +34,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 
@@ -57,6 +58,7 @@ final class NodeMetrics {
             Supplier<Optional<Cluster>> cluster,
             Supplier<Optional<HealthChecker>> health,
             Supplier<Optional<WatchHub>> watches,
+            IntSupplier blockingQueries,
             Supplier<CompletableFuture<Map<SwimCounter, Long>>> gossip,
             Supplier<Optional<HttpStats>> http,
             Supplier<Optional<DnsStats>> dns,
@@ -317,7 +319,7 @@ final class NodeMetrics {
         metrics.gauge(
                 "tagbahn_watch_readers",
                 "Long polls waiting for a change. A group of identical event streams counts once.",
-                () -> watches.readers());
+                () -> watches.readers() + parts.blockingQueries().getAsInt());
         metrics.gauge(
                 "tagbahn_watch_bytes", "Memory used by watched queries and their results.", () -> watches.bytes());
     }

@@ -15,12 +15,18 @@ import io.tagbahn.model.Host;
 import io.tagbahn.net.Addresses;
 import io.tagbahn.net.EventLoops;
 import io.tagbahn.server.edge.AdmissionController;
+import io.tagbahn.server.edge.ConsulDirectory;
 import io.tagbahn.server.service.Services;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
@@ -28,7 +34,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * An authoritative DNS server for one domain, which exposes the registry's services and concepts as names.
+ * An authoritative DNS server that exposes the registry's services and concepts as names.
  *
  * <p>The server has its own event loop, so a DNS flood does not delay the other APIs. Queries pass through admission
  * control like any other request.
@@ -56,6 +62,7 @@ public final class DnsServer implements AutoCloseable {
     private DnsServer(
             DnsTerms config,
             Services services,
+            Optional<ConsulDirectory> consul,
             AdmissionController admission,
             Host self,
             LongSupplier ticker,
@@ -64,26 +71,30 @@ public final class DnsServer implements AutoCloseable {
         this.loops = EventLoops.start("dns", 1, ticker);
         EventLoop loop = loops.group().next();
         this.names = new NamesFollower(services.watches(), loop, counts);
-        Zone zone = new Zone(DomainName.parse(config.domain()), config.queries());
-        DomainName server = zone.nameServer(self);
-        DomainName contact = zone.domain().prepend("hostmaster");
         long negativeSeconds = config.negativeTtl().toSeconds();
-        Supplier<RecordData> authority =
-                () -> RecordData.authority(server, contact, clock.instant().getEpochSecond(), negativeSeconds);
-        Resolver resolver = new Resolver(
-                zone,
-                config.ttl().toSeconds(),
-                self,
-                authority,
-                services.discovery(),
-                services.semantic(),
-                names::names,
-                random,
-                loop);
+        BiFunction<Zone, Duration, ServedDomain> served = (zone, ttl) -> {
+            DomainName server = zone.nameServer(self);
+            DomainName contact = zone.domain().prepend("hostmaster");
+            Supplier<RecordData> authority =
+                    () -> RecordData.authority(server, contact, clock.instant().getEpochSecond(), negativeSeconds);
+            Resolver resolver = new Resolver(
+                    zone,
+                    ttl.toSeconds(),
+                    self,
+                    authority,
+                    services.discovery(),
+                    services.semantic(),
+                    names::names,
+                    random,
+                    loop);
+            return new ServedDomain(zone, resolver, authority);
+        };
+        List<ServedDomain> domains = new ArrayList<>();
+        consul.ifPresent(directory -> domains.add(served.apply(new Zone(new ConsulNames(directory)), Duration.ZERO)));
+        domains.add(served.apply(new Zone(DomainName.parse(config.domain()), config.queries()), config.ttl()));
+        domains.sort(Comparator.comparingInt(domain -> -domain.zone().domain().length()));
         Responder responder = new Responder(
-                zone,
-                resolver,
-                authority,
+                domains,
                 negativeSeconds,
                 config.udpBytesMax(),
                 new DnsAdmission(admission, loops.times(loop)),
@@ -111,6 +122,7 @@ public final class DnsServer implements AutoCloseable {
     /**
      * Binds the port and starts serving queries.
      *
+     * @param consul serves the domain {@code consul} as well, if present
      * @param admission decides whether to serve or shed each query
      * @param self the advertised host of this node
      * @param random shuffles the answer records; used by one thread only
@@ -119,12 +131,13 @@ public final class DnsServer implements AutoCloseable {
     public static DnsServer start(
             DnsTerms config,
             Services services,
+            Optional<ConsulDirectory> consul,
             AdmissionController admission,
             Host self,
             LongSupplier ticker,
             InstantSource clock,
             RandomGenerator random) {
-        return new DnsServer(config, services, admission, self, ticker, clock, random);
+        return new DnsServer(config, services, consul, admission, self, ticker, clock, random);
     }
 
     private Bound bind(InetSocketAddress address, UdpPort udp) {

@@ -158,6 +158,9 @@ final class Resolver {
     }
 
     private CompletionStage<Collection<Instance>> of(Target.Source source) {
+        if (source instanceof Target.Listed listed) {
+            return listed.lookup().get();
+        }
         if (source instanceof Target.ShortName name) {
             return ofShortName(name.folded());
         }
@@ -269,6 +272,9 @@ final class Resolver {
         DnsRecordType type = question.type();
         if (instances.isEmpty()) {
             return noInstances(target);
+        }
+        if (type.equals(DnsRecordType.SRV) && target.source() instanceof Target.Listed listed && !listed.hasPorts()) {
+            return Resolution.NO_DATA;
         }
         if (target.form() == Target.Form.NAMED_PORT
                 && instances.stream().noneMatch(each -> port(each, target).isPresent())) {

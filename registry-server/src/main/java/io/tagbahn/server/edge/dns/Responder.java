@@ -7,6 +7,7 @@ import io.netty.handler.codec.dns.DnsRecordType;
 import io.netty.handler.codec.dns.DnsResponse;
 import io.netty.handler.codec.dns.DnsResponseCode;
 import java.net.SocketAddress;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
@@ -30,9 +31,7 @@ final class Responder {
     /** Zone transfers are refused. */
     private static final Set<DnsRecordType> TRANSFERS = Set.of(DnsRecordType.AXFR, DnsRecordType.IXFR);
 
-    private final Zone zone;
-    private final Resolver resolver;
-    private final Supplier<RecordData> authority;
+    private final List<ServedDomain> domains;
     private final long authoritySeconds;
     private final int udpBytesMax;
     private final DnsAdmission admission;
@@ -40,18 +39,15 @@ final class Responder {
     private final DnsCounts counts;
     private int waiting;
 
+    /** @param domains subdomains first */
     Responder(
-            Zone zone,
-            Resolver resolver,
-            Supplier<RecordData> authority,
+            List<ServedDomain> domains,
             long authoritySeconds,
             int udpBytesMax,
             DnsAdmission admission,
             LongSupplier ticker,
             DnsCounts counts) {
-        this.zone = zone;
-        this.resolver = resolver;
-        this.authority = authority;
+        this.domains = List.copyOf(domains);
         this.authoritySeconds = authoritySeconds;
         this.udpBytesMax = udpBytesMax;
         this.admission = admission;
@@ -94,7 +90,9 @@ final class Responder {
             return;
         }
         waiting++;
-        CompletionStage<Resolution> found = resolver.resolve(query.questions().get(0), bytesMax);
+        ServedDomain domain = domainOf(query.questions().get(0).domainName());
+        CompletionStage<Resolution> found =
+                domain.resolver().resolve(query.questions().get(0), bytesMax);
         boolean waits = !found.toCompletableFuture().isDone();
         if (waits) {
             admission.waitStarted();
@@ -109,9 +107,19 @@ final class Responder {
             }
             ready.accept(
                     error == null
-                            ? successResponse(query, resolution, bytesMax, response)
+                            ? successResponse(query, domain, resolution, bytesMax, response)
                             : errorResponse(query, DnsResponseCode.SERVFAIL, bytesMax, response));
         });
+    }
+
+    /** Returns the domain that contains a name. The last one refuses a name that is in none. */
+    private ServedDomain domainOf(DomainName name) {
+        int i = 0;
+        while (i < domains.size() - 1
+                && name.labelsBefore(domains.get(i).zone().domain()).isEmpty()) {
+            i++;
+        }
+        return domains.get(i);
     }
 
     static int tcpBytesMax() {
@@ -158,9 +166,11 @@ final class Responder {
         return message;
     }
 
-    private DnsResponse successResponse(Query query, Resolution found, int bytesMax, Supplier<DnsResponse> response) {
+    private DnsResponse successResponse(
+            Query query, ServedDomain domain, Resolution found, int bytesMax, Supplier<DnsResponse> response) {
         DnsResponse message = newResponse(query, response);
-        new Reply(message, bytesMax, udpBytesMax).write(query, found, zone, authority.get(), authoritySeconds);
+        new Reply(message, bytesMax, udpBytesMax)
+                .write(query, found, domain.zone(), domain.authority().get(), authoritySeconds);
         counts.countResponse(found.code());
         if (message.isTruncated()) {
             counts.truncated.increment();

@@ -1,8 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.edge.dns;
 
+import io.tagbahn.model.Instance;
 import io.tagbahn.semantics.MatchQuery;
 import java.net.InetAddress;
+import java.util.Collection;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 
 /** The object that a queried name refers to. */
 sealed interface Target {
@@ -52,6 +56,13 @@ sealed interface Target {
 
     /** The instances that offer the concept with this short name, in lower case, if exactly one concept has it. */
     record ShortName(String folded) implements Source {}
+
+    /**
+     * The instances that a lookup lists.
+     *
+     * @param hasPorts false if only their addresses have a meaning
+     */
+    record Listed(Supplier<CompletionStage<Collection<Instance>>> lookup, boolean hasPorts) implements Source {}
 
     /** The syntactic form of a name, which determines the records it has. */
     enum Form {

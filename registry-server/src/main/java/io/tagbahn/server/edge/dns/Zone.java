@@ -9,6 +9,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 
 /** The naming scheme of the domain: maps names to {@link Target}s and hosts to names. */
@@ -24,11 +25,20 @@ final class Zone {
 
     private final DomainName domain;
     private final Map<String, MatchQuery> concepts;
+    private final Function<List<String>, Target> scheme;
 
     /** @param concepts configured queries by lower-case label, which take precedence over short names */
     Zone(DomainName domain, Map<String, MatchQuery> concepts) {
         this.domain = domain;
         this.concepts = Map.copyOf(concepts);
+        this.scheme = this::locate;
+    }
+
+    /** Creates the domain {@code consul}. */
+    Zone(ConsulNames names) {
+        this.domain = ConsulNames.DOMAIN;
+        this.concepts = Map.of();
+        this.scheme = names::locate;
     }
 
     DomainName domain() {
@@ -44,9 +54,10 @@ final class Zone {
         if (labels.isEmpty()) {
             return new Target.Apex();
         }
-        if (labels.contains("")) {
-            return new Target.Nonexistent();
-        }
+        return labels.contains("") ? new Target.Nonexistent() : scheme.apply(labels);
+    }
+
+    private Target locate(List<String> labels) {
         String kind = DomainName.folded(labels.get(labels.size() - 1));
         List<String> rest = labels.subList(0, labels.size() - 1);
         return switch (kind) {
@@ -93,7 +104,7 @@ final class Zone {
                 concept == null ? new Target.ShortName(folded) : new Target.Concept(concept), form, port);
     }
 
-    private static Target address(List<String> labels) {
+    static Target address(List<String> labels) {
         String digits = DomainName.folded(labels.get(0));
         if (labels.size() > 1 || !HEX.matcher(digits).matches()) {
             return new Target.Nonexistent();

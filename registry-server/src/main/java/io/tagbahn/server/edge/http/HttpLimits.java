@@ -3,6 +3,7 @@ package io.tagbahn.server.edge.http;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * The limits and timeouts of the HTTP port.
@@ -40,6 +41,17 @@ public record HttpLimits(
     }
 
     public HttpLimits withConnectionsMax(int most) {
+        return with(most, allowedHosts);
+    }
+
+    /** Returns a copy that also accepts these names in the Host header. */
+    public HttpLimits withMoreHosts(List<String> more) {
+        return with(
+                connectionsMax,
+                Stream.concat(allowedHosts.stream(), more.stream()).toList());
+    }
+
+    private HttpLimits with(int most, List<String> hosts) {
         return new HttpLimits(
                 most,
                 headBytesMax,
@@ -50,6 +62,6 @@ public record HttpLimits(
                 stalledTimeout,
                 idleTimeout,
                 localNamesOnly,
-                allowedHosts);
+                hosts);
     }
 }

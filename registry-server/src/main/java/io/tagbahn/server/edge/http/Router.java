@@ -48,9 +48,9 @@ public final class Router {
     public Router(List<Route> routes, List<WebResource> resources, UnaryOperator<Route> decorator) {
         this.decorator = decorator;
         all = routes.stream().map(decorator).toList();
-        Set<String> seen = new HashSet<>();
+        Set<List<Object>> seen = new HashSet<>();
         for (Route route : all) {
-            if (!seen.add(route.method() + " " + route.template())) {
+            if (!seen.add(List.of(route.method(), route.template(), route.dialect()))) {
                 throw new IllegalArgumentException("duplicate route " + route.method() + " " + route.template());
             }
             List<String> segments = route.segments();
@@ -76,18 +76,19 @@ public final class Router {
         if (resource.isPresent()) {
             return new Found.At(decorator.apply(mounted(resource.get(), effectiveMethod)), List.of());
         }
-        Found found =
-                find(byLength.getOrDefault(target.segments().size(), List.of()), effectiveMethod, target.segments());
-        return found instanceof Found.NoSuchPath ? find(open, effectiveMethod, target.segments()) : found;
+        Found found = find(byLength.getOrDefault(target.segments().size(), List.of()), effectiveMethod, target);
+        return found instanceof Found.NoSuchPath ? find(open, effectiveMethod, target) : found;
     }
 
-    private static Found find(List<Entry> entries, String effectiveMethod, List<String> path) {
+    private static Found find(List<Entry> entries, String effectiveMethod, RequestTarget target) {
         Set<String> allowed = new TreeSet<>();
+        Found.At found = null;
         for (Entry entry : entries) {
-            Optional<List<String>> names = names(entry.segments(), path);
+            Optional<List<String>> names = names(entry.segments(), target.segments());
             if (names.isPresent()) {
-                if (entry.route().method().equals(effectiveMethod)) {
-                    return new Found.At(entry.route(), names.get());
+                if (entry.route().method().equals(effectiveMethod)
+                        && (found == null || yields(found.route(), entry.route(), target))) {
+                    found = new Found.At(entry.route(), names.get());
                 }
                 allowed.add(entry.route().method());
                 if (entry.route().method().equals("GET")) {
@@ -96,7 +97,16 @@ public final class Router {
             }
         }
 
+        if (found != null) {
+            return found;
+        }
         return allowed.isEmpty() ? new Found.NoSuchPath() : new Found.NoSuchMethod(allowed);
+    }
+
+    /** Two APIs may share a path. The later one gets the requests that have none of the earlier one's parameters. */
+    private static boolean yields(Route earlier, Route later, RequestTarget target) {
+        return earlier.template().equals(later.template())
+                && target.parameters().keySet().stream().noneMatch(earlier::accepts);
     }
 
     /** Says what to request instead of a target that matches no route. */

@@ -56,6 +56,12 @@ final class NamedCheckResults {
     private final Duration peerTimeout;
     private final LongSupplier ticker;
 
+    /**
+     * The number of nodes that were reachable when this node last lacked a majority, or 0 once it has reached more. A
+     * minority that has merely forgotten the other members must not deregister their instances.
+     */
+    private volatile int strandedWith;
+
     NamedCheckResults(
             LocalStore local,
             Ownership ownership,
@@ -188,12 +194,23 @@ final class NamedCheckResults {
 
     // ------------------------------------------------------------ timers
 
+    /** Exactly half may expire TTLs, or two nodes would not survive losing one. A deregistration cannot be undone. */
+    private boolean hasQuorum(ClusterView view, CheckTimers.Subject subject) {
+        int reachable = view.reachable().size();
+        return subject.deregisters()
+                ? 2 * reachable > view.voters() && reachable > strandedWith
+                : 2 * reachable >= view.voters();
+    }
+
     void watch(ClusterView view, List<CheckTimers.Subject> subjects) {
-        int sides = Integer.compare(2 * view.reachable().size(), view.voters());
-        // Exactly half may expire TTLs, or two nodes would not survive losing one. A deregistration cannot be undone.
-        List<CheckTimers.Subject> timed = subjects.stream()
-                .filter(subject -> sides > 0 || (sides == 0 && !subject.deregisters()))
-                .toList();
+        int reachable = view.reachable().size();
+        if (2 * reachable <= view.voters()) {
+            strandedWith = reachable;
+        } else if (reachable > strandedWith) {
+            strandedWith = 0;
+        }
+        List<CheckTimers.Subject> timed =
+                subjects.stream().filter(subject -> hasQuorum(view, subject)).toList();
         synchronized (timers) {
             timers.watch(timed, ticker.getAsLong());
         }
@@ -205,18 +222,21 @@ final class NamedCheckResults {
         synchronized (timers) {
             fired = timers.tick(ticker.getAsLong());
         }
+        ClusterView view = ownership.view();
         for (CheckTimers.Subject subject : fired) {
+            if (!hasQuorum(view, subject)) {
+                continue; // the view has changed since the timers were set
+            }
             if (subject.deregisters()) {
                 deregister(subject);
             } else {
-                expire(subject);
+                expire(view, subject);
             }
         }
     }
 
-    private void expire(CheckTimers.Subject subject) {
+    private void expire(ClusterView view, CheckTimers.Subject subject) {
         CheckKey key = subject.key();
-        ClusterView view = ownership.view();
         long deadlineNanos = ticker.getAsLong() + peerTimeout.toNanos();
         List<CompletableFuture<CheckResponse.Outcome>> asked = new ArrayList<>();
         for (String home : view.homes(key.instance())) {

@@ -30,6 +30,7 @@ public final class Settings {
                     RpcSettings.ALL,
                     HttpSettings.ALL,
                     DnsSettings.ALL,
+                    CompatSettings.ALL,
                     SparqlSettings.ALL,
                     TracingSettings.ALL,
                     DeprecatedSettings.ALL)

@@ -1,0 +1,27 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.server.edge;
+
+import io.tagbahn.model.Instance;
+import java.util.Collection;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+
+/** The lookups behind the DNS domain {@code consul}. Names and tags match in any case. */
+public interface ConsulDirectory {
+
+    String datacenter();
+
+    /**
+     * Returns the instances of a service or concept that are not critical, with Consul's weights.
+     *
+     * @return fails with {@link io.tagbahn.model.NotFound} if no instance has the name, whatever its health
+     */
+    CompletionStage<Collection<Instance>> service(String name, Optional<String> tag);
+
+    /**
+     * Returns an instance whose host is the node's address.
+     *
+     * @return fails with {@link io.tagbahn.model.NotFound} if there is no such node
+     */
+    CompletionStage<Collection<Instance>> node(String name);
+}

@@ -1,0 +1,69 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.server.edge.consul;
+
+import io.tagbahn.concurrent.Scheduler;
+import io.tagbahn.model.HostPort;
+import io.tagbahn.server.edge.ConsulDirectory;
+import io.tagbahn.server.edge.http.Route;
+import io.tagbahn.server.service.CheckService;
+import io.tagbahn.server.service.RegistryMirror;
+import io.tagbahn.server.service.Services;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+
+/** Consul's service discovery API. Writes go to the same services as those of any other API. */
+public final class ConsulApi implements AutoCloseable {
+
+    private final BlockingQueries queries;
+    private final List<Route> routes = new ArrayList<>();
+    private final ConsulDirectory directory;
+
+    /**
+     * Builds the API on a mirror that has not started yet.
+     *
+     * @param advertised this node's address; not called before the node is ready
+     * @param thread computes results that are not cached
+     */
+    public ConsulApi(
+            ConsulConfig config,
+            Services services,
+            CheckService checks,
+            RegistryMirror mirror,
+            Supplier<HostPort> advertised,
+            Scheduler thread,
+            LongSupplier ticker,
+            InstantSource clock) {
+        ConsulIndex index = new ConsulIndex();
+        Documents documents = new Documents(config.datacenter());
+        this.queries = new BlockingQueries(mirror, index, config, thread, ticker, clock);
+        this.directory = new ConsulLookups(config.datacenter(), mirror, index);
+        mirror.follow((updated, removed) -> queries.changed(index.apply(updated, removed)));
+        routes.addAll(new CatalogRoutes(index, queries, documents).routes());
+        routes.addAll(new AgentRoutes(services, mirror, index, queries, documents, config, advertised).routes());
+        routes.addAll(new WriteRoutes(services, checks, mirror, index, config).routes());
+        routes.addAll(new UnsupportedRoutes(queries).routes());
+    }
+
+    public List<Route> routes() {
+        return List.copyOf(routes);
+    }
+
+    /** Returns the lookups for the DNS server. */
+    public ConsulDirectory directory() {
+        return directory;
+    }
+
+    /** Returns the number of requests that wait for a change or for their result. */
+    public int waiting() {
+        return queries.waiting();
+    }
+
+    /** Answers the waiting requests. */
+    @Override
+    public void close() {
+        queries.close();
+    }
+}

@@ -1,0 +1,216 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.server.edge.consul;
+
+import io.tagbahn.model.HealthCheck;
+import io.tagbahn.model.Instance;
+import io.tagbahn.model.InstanceStatus;
+import io.tagbahn.server.protocol.CheckResult;
+import io.tagbahn.server.protocol.CheckStatus;
+import io.tagbahn.server.protocol.HealthVerdict;
+import io.tagbahn.server.protocol.NamedCheck;
+import io.tagbahn.server.protocol.NamedChecks;
+import io.tagbahn.server.service.MirroredInstance;
+import io.tagbahn.server.service.RegistrationView;
+import io.tagbahn.server.service.RegistryMirror;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/** An instance as Consul's clients see it, through whichever API it registered. Immutable. */
+final class ConsulInstance {
+
+    /** Starts the reason of an override that was set as maintenance. Such an override ends with the registration. */
+    static final String MAINTENANCE = "maintenance: ";
+
+    private static final Pattern WEIGHTS = Pattern.compile("(\\d{1,5}),(\\d{1,5})");
+
+    private final MirroredInstance mirrored;
+    private final List<String> tags;
+    private final CheckStatus status;
+    private volatile @Nullable Instance forDns;
+
+    /** @param type Consul's name for the kind of check; empty if nothing is run */
+    record Check(String id, String name, CheckStatus status, String notes, String output, String type) {}
+
+    ConsulInstance(MirroredInstance mirrored) {
+        this.mirrored = mirrored;
+        RegistrationView view = mirrored.registration();
+        this.tags = metadata(ConsulRegistration.TAGS)
+                .map(text -> ConsulTags.restore(text, view))
+                .orElse(view.tags());
+        this.status = checks().stream().map(Check::status).reduce(CheckStatus.PASSING, CheckStatus::worse);
+    }
+
+    /** Returns this instance as a reader may see it. */
+    Optional<ConsulInstance> visibleTo(RegistryMirror.Viewer viewer) {
+        return viewer.limitedToken().isEmpty()
+                ? Optional.of(this)
+                : viewer.visible(registration())
+                        .map(view -> new ConsulInstance(new MirroredInstance(view, concepts())));
+    }
+
+    RegistrationView registration() {
+        return mirrored.registration();
+    }
+
+    Instance instance() {
+        return registration().instance();
+    }
+
+    List<String> concepts() {
+        return mirrored.concepts();
+    }
+
+    private Optional<String> metadata(String key) {
+        return Optional.ofNullable(instance().metadata().get(key));
+    }
+
+    /** Returns true if the instance registered through Consul's API. */
+    boolean isConsuls() {
+        return metadata(ConsulRegistration.ID).isPresent();
+    }
+
+    String id() {
+        return metadata(ConsulRegistration.ID).orElse(instance().id().value());
+    }
+
+    String service() {
+        return instance().serviceName().value();
+    }
+
+    int port() {
+        return metadata(ConsulRegistration.NO_PORT).isPresent() ? 0 : instance().port();
+    }
+
+    List<String> tags() {
+        return tags;
+    }
+
+    boolean hasTag(String wanted) {
+        return tags.stream().anyMatch(wanted::equalsIgnoreCase);
+    }
+
+    /** Returns the worst status of the checks. */
+    CheckStatus status() {
+        return status;
+    }
+
+    SortedMap<String, String> meta() {
+        SortedMap<String, String> meta = new TreeMap<>(instance().metadata());
+        meta.keySet().removeIf(ConsulRegistration::isReserved);
+        return meta;
+    }
+
+    /** Returns the weight while the instance is passing, or while it has a warning. */
+    int weight(CheckStatus when) {
+        Optional<Matcher> given =
+                metadata(ConsulRegistration.WEIGHTS).map(WEIGHTS::matcher).filter(Matcher::matches);
+        if (given.isPresent()) {
+            return Math.min(
+                    Instance.WEIGHT_MAX, Integer.parseInt(given.get().group(when == CheckStatus.PASSING ? 1 : 2)));
+        }
+        int scale = ConsulRegistration.WEIGHT_SCALE;
+        return when == CheckStatus.PASSING ? (instance().weight() + scale - 1) / scale : 1;
+    }
+
+    String nodeName() {
+        return instance()
+                .locality()
+                .node()
+                .orElseGet(() -> ConsulNode.at(instance().host()).name());
+    }
+
+    String nodeAddress() {
+        return metadata(ConsulRegistration.NODE_ADDRESS)
+                .orElse(instance().host().toString());
+    }
+
+    SortedMap<String, String> nodeMeta() {
+        SortedMap<String, String> meta = new TreeMap<>();
+        instance().locality().zone().ifPresent(zone -> meta.put("zone", zone));
+        instance().locality().region().ifPresent(region -> meta.put("region", region));
+        instance().metadata().forEach((key, value) -> {
+            if (key.startsWith(ConsulRegistration.NODE_META)) {
+                meta.put(key.substring(ConsulRegistration.NODE_META.length()), value);
+            }
+        });
+        return meta;
+    }
+
+    /** Returns the address with the weight that applies now. */
+    Instance forDns() {
+        Instance known = forDns;
+        if (known == null) {
+            known = Instance.of(instance().serviceName(), instance().address()).withWeight(weight(status));
+            forDns = known;
+        }
+        return known;
+    }
+
+    /** Returns the instance's checks, and one for each other reason that keeps it out of service. */
+    List<Check> checks() {
+        RegistrationView view = registration();
+        List<Check> checks = new ArrayList<>();
+        view.operatorStatus().ifPresent(overridden -> {
+            String reason = view.operatorReason().orElse("An operator set the status " + overridden);
+            String notes = reason.startsWith(MAINTENANCE) ? reason.substring(MAINTENANCE.length()) : reason;
+            checks.add(new Check(
+                    "_service_maintenance:" + id(),
+                    "Service Maintenance Mode",
+                    CheckStatus.CRITICAL,
+                    notes,
+                    "",
+                    "maintenance"));
+        });
+        for (NamedCheck check : NamedChecks.of(instance()).all()) {
+            CheckResult result = NamedChecks.result(check, view.health());
+            String output = result.output().equals(HealthVerdict.NOT_CHECKED_YET) ? "" : result.output();
+            checks.add(new Check(check.id(), check.name(), result.status(), check.notes(), output, type(check.kind())));
+        }
+        instance()
+                .check()
+                .ifPresent(check -> checks.add(new Check(
+                        "service:" + id(),
+                        "Service '" + service() + "' check",
+                        view.health().failing() ? CheckStatus.CRITICAL : CheckStatus.PASSING,
+                        "",
+                        view.failing().orElse(""),
+                        type(check))));
+        if (instance().status() != InstanceStatus.UP) {
+            checks.add(registrationCheck(CheckStatus.CRITICAL));
+        }
+        return checks;
+    }
+
+    /** Like {@link #checks}, and never empty: Fabio and Traefik overlook an instance without a check. */
+    List<Check> listedChecks() {
+        List<Check> checks = checks();
+        return checks.isEmpty() ? List.of(registrationCheck(CheckStatus.PASSING)) : checks;
+    }
+
+    private Check registrationCheck(CheckStatus of) {
+        return new Check(
+                "_registration:" + id(),
+                "Registration",
+                of,
+                "",
+                "Registered as " + instance().status(),
+                "");
+    }
+
+    private static String type(NamedCheck.Kind kind) {
+        if (kind instanceof NamedCheck.Probed probed) {
+            return type(probed.check());
+        }
+        return kind instanceof NamedCheck.Ttl ? "ttl" : "";
+    }
+
+    private static String type(HealthCheck check) {
+        return check.probe().text().split("=", 2)[0];
+    }
+}

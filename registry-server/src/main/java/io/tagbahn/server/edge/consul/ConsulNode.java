@@ -1,0 +1,51 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.server.edge.consul;
+
+import io.tagbahn.model.Host;
+import io.tagbahn.model.InstanceId;
+import io.tagbahn.model.InvalidArgument;
+import io.tagbahn.server.edge.http.HttpCall;
+import java.net.InetAddress;
+import java.util.Map;
+import java.util.function.Predicate;
+
+/**
+ * A machine as Consul's clients see it. There are no agents, so the address of a caller stands for its agent.
+ *
+ * @param name scopes the ids of services and checks
+ */
+public record ConsulNode(String name, Host address, Map<String, String> meta) {
+
+    public ConsulNode {
+        meta = Map.copyOf(meta);
+    }
+
+    /** Returns the node that is named after its address, as one DNS label. */
+    public static ConsulNode at(Host address) {
+        return new ConsulNode(address.toString().replace('.', '-').replace(':', '-'), address, Map.of());
+    }
+
+    /** Returns the caller's node: that of the last address in the chain of proxies that is not trusted. */
+    static ConsulNode of(HttpCall call, Predicate<InetAddress> trusted) {
+        Host caller = Host.ofAddress(call.peer().getAddress());
+        String[] chain = call.request()
+                .header("x-forwarded-for")
+                .map(text -> text.split(",", -1))
+                .orElse(new String[0]);
+        for (int i = chain.length - 1;
+                i >= 0 && caller.address().filter(trusted).isPresent();
+                i--) {
+            try {
+                caller = Host.parse(chain[i].strip());
+            } catch (InvalidArgument e) {
+                throw e.at("X-Forwarded-For");
+            }
+        }
+        return at(caller);
+    }
+
+    /** Returns the id of the instance that registers a service id at this node. */
+    InstanceId instanceId(String serviceId) {
+        return new InstanceId(serviceId + "@" + name);
+    }
+}

@@ -1,0 +1,58 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.server.edge.consul;
+
+import io.tagbahn.server.edge.http.HttpCall;
+import io.tagbahn.server.service.RegistryMirror;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/** Applies a request's token and its parameters {@code tag}, {@code node-meta} and {@code filter} to the index. */
+record Selection(ConsulIndex index, HttpCall call, RegistryMirror.Viewer viewer) {
+
+    /** Returns the selected instances of the first topic that has any instances. */
+    Stream<ConsulInstance> instances(List<Topic> topics) {
+        return index.first(topics).stream()
+                .map(instance -> instance.visibleTo(viewer))
+                .filter(Optional::isPresent)
+                .map(Optional::get)
+                .filter(instance ->
+                        call.parameters("tag").stream().allMatch(tag -> tag.isEmpty() || instance.hasTag(tag)))
+                .filter(instance ->
+                        call.parameters("node-meta").stream().allMatch(pair -> hasNodeMeta(instance, pair)));
+    }
+
+    private static boolean hasNodeMeta(ConsulInstance instance, String pair) {
+        String[] parts = pair.split(":", 2);
+        return (parts.length == 2 ? parts[1] : "").equals(instance.nodeMeta().get(parts[0]));
+    }
+
+    /** Returns one instance of each node, sorted by node. */
+    Stream<ConsulInstance> nodes(List<Topic> topics) {
+        Map<String, ConsulInstance> byName = new TreeMap<>();
+        instances(topics).forEach(instance -> byName.putIfAbsent(instance.nodeName(), instance));
+        return byName.values().stream();
+    }
+
+    /** Returns the filter for the documents that a function builds. */
+    Predicate<Object> filter(Function<ConsulInstance, Object> document) {
+        return FilterParser.parse(ConsulDialect.parameter(call, "filter"), document.apply(Documents.SAMPLE));
+    }
+
+    /** Returns the instances' documents that pass the filter. */
+    Stream<Map<String, Object>> documents(
+            Stream<ConsulInstance> instances, Function<ConsulInstance, Map<String, Object>> document) {
+        return instances.map(document).filter(filter(document::apply));
+    }
+
+    /** Returns documents as one object, keyed by one of their fields. */
+    static Map<Object, Object> keyed(Stream<Map<String, Object>> documents, String field) {
+        Map<Object, Object> keyed = new TreeMap<>();
+        documents.forEach(document -> keyed.put(document.get(field), document));
+        return keyed;
+    }
+}

@@ -1,0 +1,42 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.server.edge.consul;
+
+import java.util.List;
+import java.util.Locale;
+
+/** A set of instances that a query reads. The index groups instances by topic, and a change wakes only its topics. */
+record Topic(Kind kind, String name) {
+
+    static final Topic ALL = new Topic(Kind.ALL, "");
+
+    enum Kind {
+        ALL,
+        SERVICE,
+        CONCEPT,
+        NODE,
+        SERVICE_ID,
+        CHECK_ID
+    }
+
+    /** Names match in any case, and ids exactly. */
+    Topic {
+        name = kind == Kind.SERVICE_ID || kind == Kind.CHECK_ID ? name : name.toLowerCase(Locale.ROOT);
+    }
+
+    static Topic node(String name) {
+        return new Topic(Kind.NODE, name);
+    }
+
+    static Topic serviceId(String id) {
+        return new Topic(Kind.SERVICE_ID, id);
+    }
+
+    static Topic checkId(String id) {
+        return new Topic(Kind.CHECK_ID, id);
+    }
+
+    /** Returns the topics that a service name can stand for, in order of precedence. */
+    static List<Topic> named(String name) {
+        return List.of(new Topic(Kind.SERVICE, name), new Topic(Kind.CONCEPT, name));
+    }
+}

@@ -1,0 +1,89 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.server.node;
+
+import io.tagbahn.concurrent.Scheduler;
+import io.tagbahn.concurrent.ThreadScheduler;
+import io.tagbahn.model.HostPort;
+import io.tagbahn.server.edge.ConsulDirectory;
+import io.tagbahn.server.edge.consul.ConsulApi;
+import io.tagbahn.server.edge.consul.ConsulConfig;
+import io.tagbahn.server.edge.http.Route;
+import io.tagbahn.server.service.CheckService;
+import io.tagbahn.server.service.RegistryMirror;
+import io.tagbahn.server.service.Services;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/** Wires the APIs of other registries, and the mirror that they share. Those that are off cost nothing. */
+final class CompatApis {
+
+    /** The names under which clients know Consul. Nobody can register them in public DNS, so they allow no rebinding. */
+    private static final List<String> CONSUL_HOSTS = List.of("consul", "consul.service.consul");
+
+    private final Joined joined;
+    private final CloseStack opened;
+    private final Optional<RegistryMirror> mirror;
+    private final Optional<ConsulApi> consul;
+
+    /** Call before the ports open, so that the threads outlast the requests. */
+    CompatApis(
+            NodeConfig config,
+            Services services,
+            Joined joined,
+            Supplier<HostPort> advertised,
+            Node.Sources sources,
+            CloseStack opened) {
+        this.joined = joined;
+        this.opened = opened;
+        CompatConfig compat = config.compat();
+        this.mirror = compat.consul()
+                ? Optional.of(new RegistryMirror(
+                        services.guard(), () -> joined.inference().closure(), thread("mirror")))
+                : Optional.empty();
+        this.consul = mirror.filter(any -> compat.consul())
+                .map(shared -> new ConsulApi(
+                        new ConsulConfig(
+                                compat.consulDatacenter(),
+                                compat::isTrustedProxy,
+                                config.watches().readersMax(),
+                                config.watches().targetsMax()),
+                        services,
+                        new CheckService(
+                                services.guard(),
+                                joined::cluster,
+                                () -> joined.parts().health()),
+                        shared,
+                        advertised,
+                        thread("consul-queries"),
+                        sources.ticker(),
+                        sources.clock()));
+    }
+
+    private Scheduler thread(String name) {
+        return opened.add(new ThreadScheduler(name, ThreadScheduler.OnClose.DISCARD));
+    }
+
+    /** Call once the node has joined. At shutdown, waiting requests are then answered before the ports drain. */
+    void start() {
+        mirror.ifPresent(shared -> opened.add(shared).start(joined.cluster(), joined.ontologies()::isReady));
+        consul.ifPresent(opened::add);
+    }
+
+    List<Route> routes() {
+        return consul.map(ConsulApi::routes).orElse(List.of());
+    }
+
+    /** Returns further names to accept in the Host header. */
+    List<String> hosts() {
+        return consul.isPresent() ? CONSUL_HOSTS : List.of();
+    }
+
+    Optional<ConsulDirectory> consulDirectory() {
+        return consul.map(ConsulApi::directory);
+    }
+
+    int consulWaiting() {
+        return consul.map(ConsulApi::waiting).orElse(0);
+    }
+}
