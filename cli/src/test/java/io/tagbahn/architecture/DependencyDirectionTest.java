@@ -37,6 +37,7 @@ import static io.tagbahn.architecture.Packages.REPLICATION;
 import static io.tagbahn.architecture.Packages.RESILIENCE;
 import static io.tagbahn.architecture.Packages.REST_EDGE;
 import static io.tagbahn.architecture.Packages.RING;
+import static io.tagbahn.architecture.Packages.ROUTER;
 import static io.tagbahn.architecture.Packages.RPC;
 import static io.tagbahn.architecture.Packages.SECURITY;
 import static io.tagbahn.architecture.Packages.SEMANTICS;
@@ -45,10 +46,12 @@ import static io.tagbahn.architecture.Packages.SERVICE;
 import static io.tagbahn.architecture.Packages.SPARQL_EDGE;
 import static io.tagbahn.architecture.Packages.STORE;
 import static io.tagbahn.architecture.Packages.SWIM;
+import static io.tagbahn.architecture.Packages.TCHANNEL;
 import static io.tagbahn.architecture.Packages.TEXT;
 import static io.tagbahn.architecture.Packages.THRIFT;
 import static io.tagbahn.architecture.Packages.THRIFT_EDGE;
 import static io.tagbahn.architecture.Packages.WIRE;
+import static io.tagbahn.architecture.Packages.YAML;
 
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
@@ -83,9 +86,19 @@ final class DependencyDirectionTest {
     static final ArchRule textDependsOnTheJdkOnly = classes()
             .that()
             .resideInAPackage(TEXT)
+            .and()
+            .resideOutsideOfPackage(YAML)
             .should()
             .onlyDependOnClassesThat()
             .resideInAnyPackage(TEXT, "java..", "org.jspecify..");
+
+    @ArchTest
+    static final ArchRule yamlReaderDependsOnSnakeYamlOnly = classes()
+            .that()
+            .resideInAPackage(YAML)
+            .should()
+            .onlyDependOnClassesThat()
+            .resideInAnyPackage(TEXT, "org.yaml.snakeyaml..", "java..", "org.jspecify..");
 
     @ArchTest
     static final ArchRule semanticsDependsOnTheModelOnly = noClasses()
@@ -107,7 +120,7 @@ final class DependencyDirectionTest {
     @ArchTest
     static final ArchRule nettyStaysWhereProtocolsAre = noClasses()
             .that()
-            .resideOutsideOfPackages(RPC, NET, GOSSIP, DNS_EDGE, HTTP_EDGE, PROBE, BENCH)
+            .resideOutsideOfPackages(RPC, NET, GOSSIP, DNS_EDGE, HTTP_EDGE, PROBE, ROUTER, BENCH)
             .should()
             .dependOnClassesThat()
             .resideInAPackage("io.netty..");
@@ -115,7 +128,7 @@ final class DependencyDirectionTest {
     @ArchTest
     static final ArchRule generatedTypesStayAtTheWire = noClasses()
             .that()
-            .resideOutsideOfPackages(THRIFT, WIRE, THRIFT_EDGE, PEER_EDGE, BENCH)
+            .resideOutsideOfPackages(THRIFT, WIRE, THRIFT_EDGE, PEER_EDGE, TCHANNEL, BENCH)
             .and()
             .haveNameNotMatching(CLIENT_WIRE)
             .should()
@@ -125,7 +138,7 @@ final class DependencyDirectionTest {
     @ArchTest
     static final ArchRule thriftLibraryStaysAtTheWire = noClasses()
             .that()
-            .resideOutsideOfPackages(THRIFT, WIRE, RPC, EDGE, BENCH)
+            .resideOutsideOfPackages(THRIFT, WIRE, RPC, EDGE, TCHANNEL, BENCH)
             .and()
             .haveNameNotMatching(CLIENT_WIRE)
             .should()

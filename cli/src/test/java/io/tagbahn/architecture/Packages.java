@@ -7,6 +7,7 @@ final class Packages {
     static final String MODEL = "io.tagbahn.model..";
     static final String SEMANTICS = "io.tagbahn.semantics..";
     static final String TEXT = "io.tagbahn.text..";
+    static final String YAML = "io.tagbahn.text.yaml..";
     static final String THRIFT = "io.tagbahn.thrift..";
     static final String WIRE = "io.tagbahn.wire..";
     static final String RPC = "io.tagbahn.rpc..";
@@ -47,6 +48,8 @@ final class Packages {
     static final String CLIENT = "io.tagbahn.client..";
     static final String RESILIENCE = "io.tagbahn.client.resilience..";
     static final String CALLS = "io.tagbahn.client.calls..";
+    static final String ROUTER = "io.tagbahn.router..";
+    static final String TCHANNEL = "io.tagbahn.router.tchannel..";
     static final String BENCH = "io.tagbahn.bench..";
     static final String LAB = "io.tagbahn.lab..";
     static final String CLI = "io.tagbahn.cli..";
