@@ -20,6 +20,7 @@ import static io.tagbahn.architecture.Packages.CONCURRENT;
 import static io.tagbahn.architecture.Packages.CONSUL_EDGE;
 import static io.tagbahn.architecture.Packages.DNS_EDGE;
 import static io.tagbahn.architecture.Packages.EDGE;
+import static io.tagbahn.architecture.Packages.EUREKA_EDGE;
 import static io.tagbahn.architecture.Packages.FEATURE_REPLICATION;
 import static io.tagbahn.architecture.Packages.GOSSIP;
 import static io.tagbahn.architecture.Packages.HEALTH;
@@ -393,7 +394,8 @@ final class DependencyDirectionTest {
             .should()
             .notDependOnEachOther()
             .ignoreDependency(
-                    resideInAnyPackage(REST_EDGE, SPARQL_EDGE, CONSUL_EDGE, "io.tagbahn.server.edge.metrics.."),
+                    resideInAnyPackage(
+                            REST_EDGE, SPARQL_EDGE, CONSUL_EDGE, EUREKA_EDGE, "io.tagbahn.server.edge.metrics.."),
                     resideInAnyPackage(HTTP_EDGE));
 
     @ArchTest

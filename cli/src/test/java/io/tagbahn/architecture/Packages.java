@@ -42,6 +42,7 @@ final class Packages {
     static final String REST_EDGE = "io.tagbahn.server.edge.rest..";
     static final String PEER_EDGE = "io.tagbahn.server.edge.peer..";
     static final String CONSUL_EDGE = "io.tagbahn.server.edge.consul..";
+    static final String EUREKA_EDGE = "io.tagbahn.server.edge.eureka..";
     static final String DNS_EDGE = "io.tagbahn.server.edge.dns..";
     static final String SPARQL_EDGE = "io.tagbahn.server.edge.sparql..";
     static final String NODE = "io.tagbahn.server.node..";

@@ -7,13 +7,16 @@ import io.tagbahn.model.HostPort;
 import io.tagbahn.server.edge.ConsulDirectory;
 import io.tagbahn.server.edge.consul.ConsulApi;
 import io.tagbahn.server.edge.consul.ConsulConfig;
+import io.tagbahn.server.edge.eureka.EurekaApi;
 import io.tagbahn.server.edge.http.Route;
+import io.tagbahn.server.node.disk.DataDirectory;
 import io.tagbahn.server.service.CheckService;
 import io.tagbahn.server.service.RegistryMirror;
 import io.tagbahn.server.service.Services;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** Wires the APIs of other registries, and the mirror that they share. Those that are off cost nothing. */
 final class CompatApis {
@@ -25,6 +28,7 @@ final class CompatApis {
     private final CloseStack opened;
     private final Optional<RegistryMirror> mirror;
     private final Optional<ConsulApi> consul;
+    private final Optional<EurekaApi> eureka;
 
     /** Call before the ports open, so that the threads outlast the requests. */
     CompatApis(
@@ -32,12 +36,13 @@ final class CompatApis {
             Services services,
             Joined joined,
             Supplier<HostPort> advertised,
+            DataDirectory directory,
             Node.Sources sources,
             CloseStack opened) {
         this.joined = joined;
         this.opened = opened;
         CompatConfig compat = config.compat();
-        this.mirror = compat.consul()
+        this.mirror = compat.consul() || compat.eureka()
                 ? Optional.of(new RegistryMirror(
                         services.guard(), () -> joined.inference().closure(), thread("mirror")))
                 : Optional.empty();
@@ -58,6 +63,15 @@ final class CompatApis {
                         thread("consul-queries"),
                         sources.ticker(),
                         sources.clock()));
+        this.eureka = mirror.filter(any -> compat.eureka())
+                .map(shared -> new EurekaApi(
+                        services,
+                        shared,
+                        directory.wasUsedBefore(),
+                        compat.eurekaWarmUp(),
+                        thread("eureka-fetches"),
+                        sources.ticker(),
+                        sources.clock()));
     }
 
     private Scheduler thread(String name) {
@@ -66,12 +80,16 @@ final class CompatApis {
 
     /** Call once the node has joined. At shutdown, waiting requests are then answered before the ports drain. */
     void start() {
+        eureka.ifPresent(EurekaApi::start);
         mirror.ifPresent(shared -> opened.add(shared).start(joined.cluster(), joined.ontologies()::isReady));
         consul.ifPresent(opened::add);
     }
 
     List<Route> routes() {
-        return consul.map(ConsulApi::routes).orElse(List.of());
+        return Stream.of(consul.map(ConsulApi::routes), eureka.map(EurekaApi::routes))
+                .flatMap(Optional::stream)
+                .flatMap(List::stream)
+                .toList();
     }
 
     /** Returns further names to accept in the Host header. */

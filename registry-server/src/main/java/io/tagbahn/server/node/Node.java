@@ -178,7 +178,7 @@ public final class Node implements AutoCloseable {
                     () -> forked(sources.random()));
             this.tracing = config.tracing().map(settings -> opened.add(new Tracing(settings, id, version())));
             EventLoops loops = opened.add(config.rpc().startLoops(sources.ticker()));
-            this.compat = new CompatApis(config, services, joined, this::advertised, sources, opened);
+            this.compat = new CompatApis(config, services, joined, this::advertised, directory, sources, opened);
             CallMeters meters = new CallMeters();
             this.metrics = new NodeMetrics(parts(store, inference, meters, directory.writer()));
             ThriftAdmission thriftAdmission = new ThriftAdmission(admission);

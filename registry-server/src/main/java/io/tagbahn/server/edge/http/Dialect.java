@@ -26,6 +26,11 @@ public interface Dialect {
         return route.operation();
     }
 
+    /** Returns the path under which metrics count a route. Several spellings of one path share it. */
+    default String meteredPath(Route route) {
+        return route.template();
+    }
+
     /**
      * Renders an error.
      *

@@ -17,7 +17,9 @@ final class HttpMeters {
     HttpMeters(CallMeters meters, Router routes) {
         this.meters = meters;
         for (Route route : routes.all()) {
-            byRoute.put(route, meters.of(PROTOCOL, route.method() + " " + route.template()));
+            byRoute.put(
+                    route,
+                    meters.of(PROTOCOL, route.method() + " " + route.dialect().meteredPath(route)));
         }
     }
 

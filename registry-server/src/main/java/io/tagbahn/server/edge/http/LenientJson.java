@@ -93,6 +93,10 @@ public final class LenientJson {
         return value == null;
     }
 
+    public boolean isObject() {
+        return value instanceof Fields;
+    }
+
     /** Returns a field of this object. It is absent if this value is. */
     public LenientJson get(String name) {
         String wanted = name.replace("_", "");

@@ -3,6 +3,7 @@ package io.tagbahn.server.node.config;
 
 import io.tagbahn.model.AddressRange;
 import io.tagbahn.model.InvalidArgument;
+import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 
@@ -30,7 +31,17 @@ public final class CompatSettings {
             AddressRange::parse,
             "Up to 256 CIDR ranges of load balancers whose `X-Forwarded-For` names the caller.");
 
-    static final List<Setting<?>> ALL = List.of(CONSUL, CONSUL_DATACENTER, TRUSTED_PROXIES);
+    public static final Setting<Boolean> EUREKA =
+            Setting.flag("compat.eureka", false, "Serves Eureka's API at `/eureka/` on the HTTP port.");
+
+    public static final Setting<Duration> EUREKA_WARM_UP = Setting.duration(
+            "compat.eureka-warm-up",
+            "35s",
+            Duration.ZERO,
+            Duration.ofHours(1),
+            "Time without Eureka listings after a restart that lost all leases. Keep it above the heartbeat interval.");
+
+    static final List<Setting<?>> ALL = List.of(CONSUL, CONSUL_DATACENTER, TRUSTED_PROXIES, EUREKA, EUREKA_WARM_UP);
 
     private CompatSettings() {}
 

@@ -32,12 +32,14 @@ public final class DataDirectory implements AutoCloseable {
     private final Path path;
     private final FileChannel lockFile;
     private final FileLock lock;
+    private final boolean usedBefore;
     private final DiskWriter writer = new DiskWriter();
 
     private DataDirectory(Path path, FileChannel lockFile, FileLock lock) {
         this.path = path;
         this.lockFile = lockFile;
         this.lock = lock;
+        this.usedBefore = Files.exists(path.resolve(NODE_ID));
     }
 
     /**
@@ -73,6 +75,11 @@ public final class DataDirectory implements AutoCloseable {
         } catch (OverlappingFileLockException e) {
             return null; // locked by another node in this JVM
         }
+    }
+
+    /** Returns true if a node has run in this directory before. */
+    public boolean wasUsedBefore() {
+        return usedBefore;
     }
 
     public DiskWriter writer() {

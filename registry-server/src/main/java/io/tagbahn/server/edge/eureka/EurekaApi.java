@@ -1,0 +1,63 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.server.edge.eureka;
+
+import io.tagbahn.server.edge.http.Route;
+import io.tagbahn.server.service.RegistryMirror;
+import io.tagbahn.server.service.Services;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.concurrent.Executor;
+import java.util.function.LongSupplier;
+import java.util.stream.Stream;
+
+/** Eureka's API. Reads come from the mirror; writes go to the same services as those of any other API. */
+public final class EurekaApi {
+
+    private final List<Route> routes;
+    private final WarmUp warmUp;
+
+    /**
+     * Builds the API on a mirror that has not started yet.
+     *
+     * @param restarted whether the node has run before, so that clients may hold a registry that it no longer knows
+     * @param warmUpTime how long a restarted node withholds listings if the leases were lost
+     * @param thread renders responses that are not cached
+     */
+    public EurekaApi(
+            Services services,
+            RegistryMirror mirror,
+            boolean restarted,
+            Duration warmUpTime,
+            Executor thread,
+            LongSupplier ticker,
+            InstantSource clock) {
+        EurekaIndex index = new EurekaIndex(ticker);
+        this.warmUp = new WarmUp(restarted ? warmUpTime : Duration.ZERO, ticker, clock.millis());
+        if (restarted) {
+            index.markGap();
+        }
+        mirror.follow((updated, removed) -> {
+            // The mirror is loading what happened while it did not follow the cluster.
+            if (!mirror.isComplete() && !(updated.isEmpty() && removed.isEmpty())) {
+                index.markGap();
+                warmUp.loaded(updated);
+            }
+            index.apply(updated, removed);
+        });
+        this.routes = Stream.concat(
+                        new ReadRoutes(mirror, index, warmUp, new ResponseCache(thread)).routes().stream(),
+                        new WriteRoutes(services, mirror, index).routes().stream())
+                .flatMap(EurekaDialect::atEveryPath)
+                .toList();
+    }
+
+    /** Call once the node has joined its cluster. */
+    public void start() {
+        warmUp.begin();
+    }
+
+    public List<Route> routes() {
+        return routes;
+    }
+}

@@ -1,0 +1,180 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.server.edge.eureka;
+
+import io.tagbahn.model.InstanceId;
+import io.tagbahn.model.InvalidArgument;
+import io.tagbahn.server.edge.eureka.EurekaInstance.Action;
+import io.tagbahn.server.service.MirroredInstance;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.LongSupplier;
+
+/**
+ * The registry's instances, and the log of recent changes from which deltas are served. Thread-safe.
+ *
+ * <p>A delta has no cursor: it is the latest change of each instance within {@link #WINDOW}. A client that applies an
+ * incomplete one may not notice, so there is none until the log covers a whole window.
+ */
+final class EurekaIndex {
+
+    static final Duration WINDOW = Duration.ofMinutes(3);
+    static final int CHANGES_MAX = 50_000;
+
+    record Change(EurekaInstance instance, Action action, long atNanos) {}
+
+    /**
+     * The instances and the changes that led to them, at one moment.
+     *
+     * @param changes empty if the log does not cover a whole window
+     */
+    record Snapshot(List<EurekaInstance> instances, Optional<List<Change>> changes) {}
+
+    /** An instance's identity for Eureka's clients. */
+    private record Key(String app, String id) {
+        static Key of(EurekaInstance instance) {
+            return new Key(instance.app(), instance.id());
+        }
+    }
+
+    private final LongSupplier ticker;
+
+    /** Heartbeats read this map without the lock. */
+    private final Map<InstanceId, EurekaInstance> instances = new ConcurrentHashMap<>();
+
+    private final Map<String, Integer> appSizes = new HashMap<>();
+
+    /** Oldest first. */
+    private final Map<Key, Change> log = new LinkedHashMap<>();
+
+    private long version;
+    private long expiredChanges;
+    private long logCompleteAtNanos;
+
+    EurekaIndex(LongSupplier ticker) {
+        this.ticker = ticker;
+        this.logCompleteAtNanos = ticker.getAsLong();
+    }
+
+    /** Notes that changes up to now may be missing from the log. */
+    synchronized void markGap() {
+        log.clear();
+        logCompleteAtNanos = ticker.getAsLong() + WINDOW.toNanos();
+    }
+
+    synchronized void apply(List<MirroredInstance> updated, List<InstanceId> removed) {
+        long nowNanos = ticker.getAsLong();
+        expire(nowNanos);
+        Set<String> addedOrGoneApps = new HashSet<>();
+        for (MirroredInstance each : updated) {
+            resize(EurekaInstance.appOf(each), 1, addedOrGoneApps);
+            get(each.registration().instance().id()).ifPresent(old -> resize(old.app(), -1, addedOrGoneApps));
+        }
+        for (InstanceId id : removed) {
+            EurekaInstance old = instances.remove(id);
+            if (old != null) {
+                resize(old.app(), -1, addedOrGoneApps);
+                record(old, Action.DELETED, nowNanos);
+            }
+        }
+        updated.forEach(each -> put(each, nowNanos));
+        if (!addedOrGoneApps.isEmpty()) {
+            // An application's name hides the concept of that name.
+            instances.values().stream()
+                    .map(EurekaInstance::mirrored)
+                    .filter(each -> each.concepts().stream()
+                            .anyMatch(name -> addedOrGoneApps.contains(EurekaRegistration.upperCase(name))))
+                    .toList()
+                    .forEach(each -> put(each, nowNanos));
+        }
+        version++;
+    }
+
+    private void resize(String app, int by, Set<String> addedOrGoneApps) {
+        int before = appSizes.getOrDefault(app, 0);
+        appSizes.put(app, before + by);
+        if (appSizes.remove(app, 0) || before == 0) {
+            addedOrGoneApps.add(app);
+        }
+    }
+
+    private void put(MirroredInstance mirrored, long nowNanos) {
+        EurekaInstance instance = EurekaInstance.of(mirrored, appSizes::containsKey);
+        EurekaInstance old = instances.put(instance.instance().id(), instance);
+        if (old == null) {
+            record(instance, Action.ADDED, nowNanos);
+        } else if (!Key.of(old).equals(Key.of(instance))) {
+            record(old, Action.DELETED, nowNanos);
+            record(instance, Action.ADDED, nowNanos);
+        } else if (!old.equals(instance)) {
+            record(instance, Action.MODIFIED, nowNanos);
+        }
+    }
+
+    private void record(EurekaInstance instance, Action action, long nowNanos) {
+        Key key = Key.of(instance);
+        Change earlier = log.remove(key);
+        // A client that missed the deletion still has the old instance, and eureka-js-client would keep it on ADDED.
+        boolean returns = earlier != null && action == Action.ADDED;
+        log.put(key, new Change(instance, returns ? Action.MODIFIED : action, nowNanos));
+        if (log.size() > CHANGES_MAX) {
+            markGap();
+        }
+    }
+
+    private void expire(long nowNanos) {
+        Iterator<Change> oldest = log.values().iterator();
+        while (oldest.hasNext() && nowNanos - oldest.next().atNanos() > WINDOW.toNanos()) {
+            oldest.remove();
+            expiredChanges++;
+        }
+    }
+
+    synchronized boolean isLogComplete() {
+        return ticker.getAsLong() - logCompleteAtNanos >= 0;
+    }
+
+    /** Returns a number that rises with every change of the instances. */
+    synchronized long version() {
+        return version;
+    }
+
+    /** Returns a number that also rises when a change leaves the log. */
+    synchronized long deltaVersion() {
+        expire(ticker.getAsLong());
+        return version + expiredChanges;
+    }
+
+    synchronized Snapshot snapshot() {
+        expire(ticker.getAsLong());
+        return new Snapshot(
+                new ArrayList<>(instances.values()),
+                isLogComplete() ? Optional.of(new ArrayList<>(log.values())) : Optional.empty());
+    }
+
+    Optional<EurekaInstance> get(InstanceId id) {
+        return Optional.ofNullable(instances.get(id));
+    }
+
+    /** Finds an instance by the names that Eureka's clients know it by. */
+    Optional<EurekaInstance> find(String app, String id) {
+        return find(EurekaRegistration.lowerCase(app) + "/" + id, app, id).or(() -> find(id, app, id));
+    }
+
+    private Optional<EurekaInstance> find(String nativeId, String app, String id) {
+        try {
+            return get(new InstanceId(nativeId))
+                    .filter(found -> Key.of(found).equals(new Key(EurekaRegistration.upperCase(app), id)));
+        } catch (InvalidArgument e) {
+            return Optional.empty();
+        }
+    }
+}

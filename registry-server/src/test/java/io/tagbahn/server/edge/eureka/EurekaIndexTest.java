@@ -1,0 +1,120 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.server.edge.eureka;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.tagbahn.model.HostPort;
+import io.tagbahn.model.Instance;
+import io.tagbahn.model.InstanceId;
+import io.tagbahn.model.NotReady;
+import io.tagbahn.model.ServiceName;
+import io.tagbahn.server.edge.eureka.ResponseCache.Representation;
+import io.tagbahn.server.protocol.HealthVerdict;
+import io.tagbahn.server.service.MirroredInstance;
+import io.tagbahn.server.service.RegistrationView;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/** The log of changes, the warm-up and the cache, in virtual time. */
+final class EurekaIndexTest {
+
+    private static final HostPort ADDRESS = HostPort.parse("10.0.0.1:80");
+
+    private final AtomicLong nanos = new AtomicLong();
+    private final EurekaIndex index = new EurekaIndex(nanos::get);
+
+    static MirroredInstance mirrored(Instance instance, List<String> tags) {
+        Duration lease = Duration.ofSeconds(90);
+        return new MirroredInstance(
+                new RegistrationView(
+                        instance, tags, 1_000, lease, lease, Optional.empty(), Optional.empty(), HealthVerdict.NONE),
+                List.of());
+    }
+
+    private static MirroredInstance instance(String service, String id) {
+        return mirrored(Instance.of(new ServiceName(service), ADDRESS).withId(new InstanceId(id)), List.of());
+    }
+
+    private void put(String service, String id) {
+        index.apply(List.of(instance(service, id)), List.of());
+    }
+
+    private List<String> delta() {
+        return index.snapshot().changes().orElseThrow().stream()
+                .map(change -> change.action() + " " + change.instance().app() + " "
+                        + change.instance().id())
+                .toList();
+    }
+
+    @Test
+    void theLogHasTheLatestChangeOfEachInstanceForThreeMinutes() {
+        put("web", "old");
+        put("web", "moved");
+        nanos.addAndGet(EurekaIndex.WINDOW.toNanos());
+        put("web", "old");
+        put("api", "moved");
+        assertThat(delta()).containsExactly("ADDED WEB old", "DELETED WEB moved", "ADDED API moved");
+
+        long version = index.version();
+        long deltaVersion = index.deltaVersion();
+        nanos.incrementAndGet();
+        assertThat(index.deltaVersion()).isGreaterThan(deltaVersion);
+        assertThat(index.version()).isEqualTo(version);
+        assertThat(delta()).containsExactly("DELETED WEB moved", "ADDED API moved");
+    }
+
+    @Test
+    void aLogThatOverflowsServesNoDeltaForAWholeWindow() {
+        index.apply(
+                IntStream.rangeClosed(0, EurekaIndex.CHANGES_MAX)
+                        .mapToObj(i -> instance("web", "i" + i))
+                        .toList(),
+                List.of());
+        nanos.addAndGet(EurekaIndex.WINDOW.toNanos() - 1);
+        put("web", "late");
+        assertThat(index.snapshot().changes()).isEmpty();
+        nanos.incrementAndGet();
+        assertThat(delta()).containsExactly("ADDED WEB late");
+    }
+
+    @Test
+    void theWarmUpEndsWithTimeOrWithALeaseFromBeforeTheStart() {
+        WarmUp alone = new WarmUp(Duration.ofSeconds(35), nanos::get, 999);
+        WarmUp rejoined = new WarmUp(Duration.ofSeconds(35), nanos::get, 1_001);
+        List.of(alone, rejoined).forEach(each -> each.loaded(List.of(instance("web", "a"))));
+
+        rejoined.check();
+        assertThatThrownBy(alone::check).isInstanceOf(NotReady.class);
+        nanos.addAndGet(Duration.ofSeconds(35).toNanos());
+        alone.check();
+    }
+
+    @Test
+    void requestsThatQueueShareOneRenderingHoweverFastTheRegistryChanges() {
+        List<Runnable> queue = new ArrayList<>();
+        ResponseCache cache = new ResponseCache(queue::add);
+        ResponseCache.Key key =
+                new ResponseCache.Key(List.of("apps"), new Representation(true, true), Optional.empty());
+        AtomicInteger renderings = new AtomicInteger();
+        Runnable fetch = () -> cache.get(
+                key, index::version, form -> form.render(new Element().put("count", renderings.incrementAndGet())));
+        for (int round = 1; round <= 2; round++) {
+            for (int i = 0; i < 10; i++) {
+                put("web", round + "-" + i);
+                fetch.run();
+            }
+            queue.forEach(Runnable::run);
+            queue.clear();
+            fetch.run();
+            assertThat(queue).isEmpty();
+            assertThat(renderings).hasValue(round);
+        }
+    }
+}
