@@ -92,6 +92,8 @@ public final class CheckTimers {
                 next.put(subject.key(), timer);
             }
         }
+        // A TTL may be years, so the report of a deregistered instance must not wait for it.
+        timers.keySet().stream().filter(key -> !next.containsKey(key)).forEach(reports::remove);
         timers = next;
     }
 

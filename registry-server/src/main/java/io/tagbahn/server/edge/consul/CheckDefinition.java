@@ -21,6 +21,7 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** Maps Consul's check definitions to named checks. What cannot be run as defined is refused, not approximated. */
 final class CheckDefinition {
@@ -46,9 +47,21 @@ final class CheckDefinition {
     /** Returns the elements of {@code Check} and {@code Checks}. Some clients send an empty {@code Check}. */
     static List<LenientJson> listedIn(LenientJson body) {
         LenientJson single = body.get("Check");
-        List<LenientJson> all = new ArrayList<>(single.fields().isEmpty() ? List.of() : List.of(single));
+        List<LenientJson> all = new ArrayList<>(isBlank(single) ? List.of() : List.of(single));
         all.addAll(body.get("Checks").items());
         return all;
+    }
+
+    private static boolean isBlank(LenientJson check) {
+        return Stream.of(KINDS, OTHER_KINDS, List.of("Interval", "Name", "CheckID", "ID"))
+                        .flatMap(List::stream)
+                        .allMatch(field -> check.get(field).text().isEmpty())
+                && !hasArguments(check);
+    }
+
+    private static boolean hasArguments(LenientJson check) {
+        return !check.get("Args").items().isEmpty()
+                || !check.get("ScriptArgs").items().isEmpty();
     }
 
     /** Reads the checks of a service definition, and numbers them as Consul does. */
@@ -99,10 +112,7 @@ final class CheckDefinition {
 
     private NamedCheck.Kind kind() {
         List<String> kinds = KINDS.stream().filter(this::has).toList();
-        if (kinds.size() != 1
-                || OTHER_KINDS.stream().anyMatch(this::has)
-                || !json.get("Args").items().isEmpty()
-                || !json.get("ScriptArgs").items().isEmpty()) {
+        if (kinds.size() != 1 || OTHER_KINDS.stream().anyMatch(this::has) || hasArguments(json)) {
             throw new InvalidArgument(
                     json.path(),
                     "must have exactly one of TTL, HTTP, TCP, GRPC; scripts and other checks are not supported");

@@ -91,9 +91,11 @@ public record ConsulRegistration(Instance instance, List<Tag> tags, NamedChecks 
         ServiceName name = new ServiceName(required(nameField));
         String id = CheckDefinition.or(json.get("ID").text(), name.value());
         Host host = json.get("Address").text().isEmpty() ? node.address() : host(json.get("Address"));
-        int port = number(json.get("Port"), 0, 0);
-        int passing = number(json.get("Weights").get("Passing"), 1, 1);
-        int warning = number(json.get("Weights").get("Warning"), 1, 0);
+        int port = number(json.get("Port"), 0);
+        // Go's client sends zeros to the catalog if no weights are set.
+        int given = number(json.get("Weights").get("Passing"), 1);
+        int passing = Math.max(1, given);
+        int warning = given == 0 ? 1 : number(json.get("Weights").get("Warning"), 1);
         List<String> tags =
                 json.get("Tags").items().stream().map(LenientJson::text).toList();
 
@@ -157,10 +159,10 @@ public record ConsulRegistration(Instance instance, List<Tag> tags, NamedChecks 
         }
     }
 
-    private static int number(LenientJson field, int ifAbsent, int min) {
+    private static int number(LenientJson field, int ifAbsent) {
         int number = field.integer(ifAbsent);
-        if (number < min || number > 65_535) {
-            throw new InvalidArgument(field.path(), "must be between " + min + " and 65535, got " + number);
+        if (number < 0 || number > 65_535) {
+            throw new InvalidArgument(field.path(), "must be between 0 and 65535, got " + number);
         }
         return number;
     }

@@ -89,6 +89,14 @@ final class ConsulRegistrationTest {
     }
 
     @Test
+    void unsetStructsOfGoClientsMeanTheDefaults() {
+        assertThat(
+                        parse(
+                                "{'Name':'web','Weights':{'Passing':0,'Warning':0},'Check':{'TTL':'','Header':{},'Args':null}}"))
+                .isEqualTo(parse("{'Name':'web'}"));
+    }
+
+    @Test
     void aHealthEntryMapsBackToTheSameInstance() {
         Object entry = new Documents("dc1").healthEntry(instance(FULL));
         ConsulRegistration imported =
