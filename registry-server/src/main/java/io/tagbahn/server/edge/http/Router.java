@@ -139,18 +139,20 @@ public final class Router {
         if (path.size() < template.size()) {
             return Optional.empty();
         }
-        List<String> names = new ArrayList<>(1);
+        // Most templates do not match, so compare the literal segments before allocating anything.
         for (int i = 0; i < template.size(); i++) {
             String expected = template.get(i);
-            if (expected.endsWith("*}")) {
-                names.add(String.join("/", path.subList(i, path.size())));
-            } else if (expected.startsWith("{")) {
-                if (path.get(i).isEmpty()) {
-                    return Optional.empty();
-                }
-                names.add(path.get(i));
-            } else if (!expected.equals(path.get(i))) {
+            if (expected.startsWith("{")
+                    ? (path.get(i).isEmpty() && !expected.endsWith("*}"))
+                    : !expected.equals(path.get(i))) {
                 return Optional.empty();
+            }
+        }
+        List<String> names = new ArrayList<>(1);
+        for (int i = 0; i < template.size(); i++) {
+            if (template.get(i).startsWith("{")) {
+                names.add(
+                        template.get(i).endsWith("*}") ? String.join("/", path.subList(i, path.size())) : path.get(i));
             }
         }
         return Optional.of(names);
