@@ -249,15 +249,15 @@ public final class Cluster implements AutoCloseable {
     }
 
     /**
-     * Returns a page of the persistent registrations and their tombstones. The listing has every write that was acknowledged
-     * before its first page.
+     * Returns a page of the persistent registrations and their tombstones. Each page has every write that was
+     * acknowledged before it, so a listing may continue on another node.
      *
-     * @return the first page fails with {@link io.tagbahn.model.NotReady} without a majority
+     * @return fails with {@link io.tagbahn.model.NotReady} without a majority
      */
     public CompletionStage<PersistentPage> persistentRegistrations(Optional<InstanceId> after, long deadlineNanos) {
-        CompletionStage<Void> current =
-                after.isEmpty() ? persistent.pullFromMajority() : CompletableFuture.completedFuture(null);
-        return current.thenCompose(done -> self().persistent().page(Buckets.ALL, after, deadlineNanos));
+        return persistent
+                .pullFromMajority()
+                .thenCompose(done -> self().persistent().page(Buckets.ALL, after, deadlineNanos));
     }
 
     /** Returns a reader of the additions and removals of entries in the whole cluster. */

@@ -16,6 +16,7 @@ import io.tagbahn.server.cluster.SimulatedCluster.SimulatedNode;
 import io.tagbahn.server.cluster.read.LookupResult;
 import io.tagbahn.server.cluster.write.WriteCoordinator;
 import io.tagbahn.server.protocol.PersistentCopy;
+import io.tagbahn.server.protocol.PersistentPage;
 import io.tagbahn.server.protocol.RegisterCommand;
 import io.tagbahn.server.sim.SwimCluster;
 import io.tagbahn.server.store.LeaseTerms;
@@ -34,6 +35,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -236,6 +238,41 @@ class PersistentSimulationTest {
         cluster.fullDisks.clear();
         finished(remove(at("n0"), ID)).join();
         cluster.logs.values().forEach(log -> assertThat(log.values()).hasSize(1).noneMatch(PersistentCopy::isLive));
+    }
+
+    /** A client continues a listing on another node if the first one fails. */
+    @Test
+    void laterPageOfAListingHasTheWritesThatItsNodeMissed() {
+        start(1, 3);
+        cluster.newMethodFaults.put("n0", new RegistryFault("internal error"));
+        IDS.forEach(id -> finished(persist(at("n1"), id)).join());
+        List<PersistentCopy> all = cluster.node("n1").store.persistent().all();
+        assertThat(cluster.node("n0").store.persistent().all()).hasSizeLessThan(all.size() - 1);
+        Supplier<CompletableFuture<PersistentPage>> rest = () -> cluster.node("n0")
+                .cluster
+                .persistentRegistrations(Optional.of(all.get(0).id()), cluster.deadline())
+                .toCompletableFuture();
+
+        CompletableFuture<PersistentPage> page = rest.get();
+        finished(page).join();
+        assertThat(page.join().copies()).isEqualTo(all.subList(1, all.size()));
+
+        List.of("n1", "n2").forEach(node -> cluster.newMethodFaults.put(node, new RegistryFault("internal error")));
+        assertThatThrownBy(finished(rest.get())::join).hasMessageContaining("only 1 of 3 nodes responded");
+    }
+
+    @Test
+    void wipedNodeListsNothingUntilItHasJoined() {
+        start(1, 3);
+        finished(persist(at("n0"), ID)).join();
+        cluster.crash("n2");
+        settle(2);
+        cluster.logs.remove("n2");
+        cluster.start(2);
+        cluster.runUntil(() -> cluster.nodes.containsKey("n2"), Duration.ofSeconds(10));
+        Cluster wiped = cluster.node("n2").cluster;
+        assertThatThrownBy(finished(wiped.persistentRegistrations(Optional.empty(), cluster.deadline()))::join)
+                .hasMessageContaining("still joining");
     }
 
     @Test

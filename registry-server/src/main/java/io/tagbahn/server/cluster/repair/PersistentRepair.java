@@ -37,6 +37,7 @@ public final class PersistentRepair {
     private static final Duration TICK = Duration.ofMillis(250);
     private static final int TICKS_PER_TURN = 4;
     private static final Duration CALL_DEADLINE = Duration.ofSeconds(5);
+    private static final Duration RETRY_AFTER = Duration.ofSeconds(1);
 
     private static final Logger log = LoggerFactory.getLogger(PersistentRepair.class);
 
@@ -116,10 +117,16 @@ public final class PersistentRepair {
     /**
      * Pulls from all other nodes, so that this one has every write that was acknowledged before.
      *
-     * @return fails with {@link NotReady} unless a majority responded
+     * @return fails with {@link NotReady} unless a majority responded and this node has joined
      */
     public CompletionStage<Void> pullFromMajority() {
         ClusterView view = ownership.view();
+        if (view.voters() > 1 && view.isJoining(view.self())) {
+            // It may not know all members yet, and its own disk may be empty.
+            return CompletableFuture.failedFuture(new NotReady(
+                    "this node is still joining its cluster, so persistent registrations may be missing",
+                    Optional.of(RETRY_AFTER)));
+        }
         AtomicInteger responded = new AtomicInteger(1);
         return Futures.all(others(view).stream()
                         .map(node -> pull(node).thenRun(responded::incrementAndGet))
@@ -129,7 +136,7 @@ public final class PersistentRepair {
                         throw new NotReady(
                                 "only " + responded + " of " + view.voters()
                                         + " nodes responded, so persistent registrations may be missing",
-                                Optional.of(Duration.ofSeconds(1)));
+                                Optional.of(RETRY_AFTER));
                     }
                 });
     }
