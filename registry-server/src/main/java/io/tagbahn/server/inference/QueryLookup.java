@@ -105,15 +105,23 @@ final class QueryLookup {
     // ------------------------------------------------------------ substitutes
 
     private CompletionStage<List<QueryJoin.Row>> afterNoMatch() {
+        checkNothingIsHidden();
+        return compute(size(), this::missingClauses).thenCompose(missing -> {
+            missing.forEach(clause -> unmet.add(describe(clause)));
+            if (!plan.query().substitutes()) {
+                return CompletableFuture.completedFuture(new ArrayList<>());
+            }
+            // A deep hierarchy takes too long for an event loop.
+            return engine.submit(deadlineNanos, () -> ancestors(missing.isEmpty() ? plan.clauses() : missing))
+                    .thenCompose(ancestors -> widen(ancestors, 1));
+        });
+    }
+
+    /** Call this if no instance matches, because missing data may be the reason. */
+    private void checkNothingIsHidden() {
         if (reads.degradedReason() == DegradedReason.INCOMPLETE) {
             throw reads.incomplete("cannot tell whether any instance matches");
         }
-        return compute(size(), this::missingClauses).thenCompose(missing -> {
-            missing.forEach(clause -> unmet.add(describe(clause)));
-            return plan.query().substitutes()
-                    ? widen(ancestors(missing.isEmpty() ? plan.clauses() : missing), 1)
-                    : CompletableFuture.completedFuture(new ArrayList<>());
-        });
     }
 
     /** Returns the clauses that no instance meets even on their own. */
@@ -166,7 +174,10 @@ final class QueryLookup {
     // ------------------------------------------------------------ the result
 
     private QueryLookupResult result(List<QueryJoin.Row> rows) {
-        if (!rows.isEmpty() && exclusionReads.degradedReason() == DegradedReason.INCOMPLETE) {
+        if (rows.isEmpty()) {
+            checkNothingIsHidden();
+        }
+        if (exclusionReads.degradedReason() == DegradedReason.INCOMPLETE) {
             throw exclusionReads.incomplete("cannot tell which instances the not terms exclude");
         }
         int total = rows.size();

@@ -5,6 +5,7 @@ import io.tagbahn.model.Degree;
 import io.tagbahn.model.InstanceQuery;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Iri;
+import io.tagbahn.model.Match;
 import io.tagbahn.model.MatchMode;
 import io.tagbahn.model.Tag;
 import io.tagbahn.model.TagPattern;
@@ -14,6 +15,7 @@ import io.tagbahn.semantics.TagIndex;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -84,13 +86,18 @@ record ResolvedTerm(
                         && !term.startsWith("<http://www.w3.org/2000/01/rdf-schema#"))
                 .map(Tag::parse)
                 .toList();
-        MatchQuery upwards = MatchQuery.of(new TagPattern.Concept(concept.get()))
-                .inMode(MatchMode.COVER)
-                .explained();
-        return TagIndex.of(closure, above).match(upwards).matches().stream()
+        MatchQuery upwards =
+                MatchQuery.of(new TagPattern.Concept(concept.get())).inMode(MatchMode.COVER);
+        List<Match> nearest = TagIndex.of(closure, above).match(upwards).matches().stream()
                 .filter(match -> match.degree() == Degree.GENERALISES)
                 .limit(ANCESTORS_MAX)
-                .map(match -> new Ancestor(new Iri(match.tag()), match.distance(), match.explanation()))
+                .toList();
+        // Explaining all ancestors would take quadratic time and memory.
+        Explainer explainer =
+                new Explainer(closure, nearest.stream().map(Match::tag).collect(Collectors.toSet()));
+        return nearest.stream()
+                .map(match ->
+                        new Ancestor(new Iri(match.tag()), match.distance(), explainer.explain(upwards, match.tag())))
                 .toList();
     }
 }

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -243,6 +244,14 @@ final class QueryTest {
         assertThat(send(most + "&not=x", "").response().body()).contains("at most 32 terms");
     }
 
+    private static String conceptOwnedBy(TestingCaller caller, String node) {
+        return IntStream.range(0, 1_000)
+                .mapToObj(i -> "urn:x:c" + i)
+                .filter(concept -> caller.owners(concept).equals(List.of(node)))
+                .findFirst()
+                .orElseThrow();
+    }
+
     @Test
     void incompleteNotTermFailsTheQuery() {
         try (TestingCluster pair = new TestingCluster(folder.resolve("pair"), 1, Map.of())) {
@@ -251,11 +260,20 @@ final class QueryTest {
             String near = IncompleteResultsTest.nameOwnedBy(caller, "n1");
             String far = IncompleteResultsTest.nameOwnedBy(caller, "n2");
             caller.register(TestingCaller.instance("i", near, "10.0.0.1", 80), far);
+            String child = conceptOwnedBy(caller, "n1");
+            caller.putOntology(
+                    "urn:x",
+                    "<" + child + "> <http://www.w3.org/2000/01/rdf-schema#subClassOf> <" + conceptOwnedBy(caller, "n2")
+                            + "> .");
             pair.silence("n2");
             TestingWeb partial = new TestingWeb(pair.node("n1").httpAddress().orElseThrow());
             String query = "/v1/query?all=" + near;
 
             assertThat(partial.get(query + "&not=" + far).problem()).isEqualTo("not-ready");
+            assertThat(partial.get(query + "&not=" + far + "&zone=none").problem())
+                    .isEqualTo("not-ready");
+            assertThat(partial.get("/v1/query?substitutes&all=" + child).problem())
+                    .isEqualTo("not-ready");
             assertThat(partial.get(query + "&all=" + far).problem()).isEqualTo("not-ready");
             assertThat(partial.get(query + "&prefer=" + far)
                             .json()
