@@ -650,7 +650,7 @@ struct ConceptSummary {
   5: required list<string> children
   6: required i32 childCount
   7: optional string label
-  /** Available instances under the concept. Absent if not counted, or if the token may not query the concept. */
+  /** Available instances under the concept. Absent if not counted, or if the token may not see all of them. */
   8: optional i32 instances
 }
 

@@ -12,7 +12,7 @@ import java.util.OptionalInt;
  * @param parents the nearest broader concepts; at most {@link #RELATIVES_MAX}
  * @param children the nearest narrower concepts; at most {@link #RELATIVES_MAX} of {@code childCount}
  * @param instances the available instances that offer it or a narrower concept; empty if they were not counted, or the
- *     token may not query the concept
+ *     token may not see all of them
  */
 public record ConceptInfo(
         Iri iri,

@@ -4,6 +4,7 @@ package io.tagbahn.server.access;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InstanceQuery;
+import io.tagbahn.model.Iri;
 import io.tagbahn.model.Scope;
 import io.tagbahn.model.ServiceName;
 import io.tagbahn.model.Tag;
@@ -283,6 +284,12 @@ public final class Permissions {
         return reach.reads(Tag.parse(entry))
                 || current.plainNames().terms(entry, instance.serviceName().value()).stream()
                         .anyMatch(reach::covers);
+    }
+
+    /** Returns true if the caller may see every instance under a concept. A tag prefix does not cover narrower tags. */
+    public static boolean mayCount(Principal caller, Iri concept, Closure closure) {
+        return caller.isUnlimited()
+                || caller.limits().concepts().stream().anyMatch(limit -> closure.isUnder(concept, limit));
     }
 
     /** Describes the limits as a phrase that follows the word "limited" in a message. */

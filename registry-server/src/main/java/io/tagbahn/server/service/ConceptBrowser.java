@@ -84,7 +84,7 @@ final class ConceptBrowser {
         return counted.thenCompose(counts -> CompletableFuture.supplyAsync(
                         () -> {
                             Function<Iri, OptionalInt> instances = iri -> counts.isPresent()
-                                            && Permissions.mayRead(caller, iri.value(), () -> closure)
+                                            && Permissions.mayCount(caller, iri, closure)
                                     ? OptionalInt.of(counts.get().byConcept().getOrDefault(iri, 0))
                                     : OptionalInt.empty();
                             List<Hit> hits = hits(concepts, among, query, instances);

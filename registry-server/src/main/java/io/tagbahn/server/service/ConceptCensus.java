@@ -24,17 +24,18 @@ import org.jspecify.annotations.Nullable;
  * Counts the available instances of all concepts in one scan of the cluster's registrations. Thread-safe.
  *
  * <p>A small registry is scanned for each request. The counts of a large one are cached and refreshed in the background
- * (stale-while-revalidate), so that scanning takes at most a twentieth of the time, however many consoles are open.
+ * (stale-while-revalidate), so that scanning takes at most a fifth of the time, however many consoles are open. If a
+ * scan takes a second, counts are at most ten seconds old.
  */
 final class ConceptCensus {
 
     static final int UNCACHED_INSTANCES_MAX = 2_000;
 
-    private static final int IDLE_PER_SCAN = 20;
+    private static final int IDLE_PER_SCAN = 4;
     private static final Duration FRESH_MIN = Duration.ofSeconds(2);
 
     /** Once counts have been due for this long, a request waits for new ones. */
-    private static final Duration STALE_MAX = Duration.ofSeconds(60);
+    private static final Duration STALE_MAX = Duration.ofSeconds(5);
 
     private static final Duration SCAN_TIMEOUT = Duration.ofSeconds(30);
 

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.xbill.DNS.Rcode;
 import org.xbill.DNS.Type;
@@ -66,6 +67,8 @@ final class ConceptNamesTest {
         register("tagged", "paypal", 2, "'wallet'");
         register("namesake", "monitor", 3, "'stripe'");
         register("parcels", "parcels", 4, "");
+        String body = "{'service':'db','host':'10.0.0.1','port':7,'persistent':true}";
+        assertThat(send("PUT", "/v1/instances/db", body, operator).status()).isEqualTo(200);
         assertThat(put("https://shop.example/ns", SHOP, "&dryRun")
                         .json()
                         .at("/effect/tagsGaining")
@@ -151,6 +154,48 @@ final class ConceptNamesTest {
         for (String bad : List.of("parent=nope", "limit=10001", "search=" + "x".repeat(256))) {
             assertThat(web.get("/v1/concepts?" + bad).status()).as(bad).isEqualTo(400);
         }
+    }
+
+    @Test
+    void countsOmitWhatATagPrefixCannotFind() {
+        String prefix = tokenLimitedTo("{'tagPrefixes':['https://shop.example/ns#']}");
+        assertThat(ids(send("GET", "/v1/matches?concept=payment", "", prefix))).isEmpty();
+        assertThat(concepts("concept=payment", prefix)).containsExactly("payment ?");
+    }
+
+    @Test
+    void substitutesStayWithinATokensLimits() {
+        put("urn:gift", "concepts: {voucher: {is-a: 'shop:payment'}}", "");
+        try {
+            String query = "/v1/query?all=voucher&substitutes";
+            assertThat(web.get(query).json().findValuesAsText("id")).containsExactly("both", "tagged");
+            Answer limited = send("GET", query, "", tokenLimitedTo("{'concepts':['urn:gift#voucher']}"));
+            assertThat(limited.json().path("total").asInt(-1)).isZero();
+        } finally {
+            remove("urn:gift");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"card-payment, both", "shop:payment, both tagged", "shipping, parcels"})
+    void sparqlFindsTagsAndServicesByConceptName(String concept, String ids) {
+        assertThat(sparql("?x tb:satisfies '" + concept + "' . ?i tb:tag|tb:service ?x"))
+                .containsExactly(ids.split(" "));
+    }
+
+    @Test
+    void sparqlGivesAPersistentInstanceNoLease() {
+        assertThat(sparql("?i a tb:Instance FILTER NOT EXISTS { ?i tb:leaseEnds|tb:leaseSeconds ?any }"))
+                .containsExactly("db");
+    }
+
+    /** Returns the ids of the instances that a graph pattern binds to {@code ?i}. */
+    private static List<String> sparql(String pattern) {
+        Answer answer = web.get("/v1/sparql?query="
+                + TestingWeb.encoded("PREFIX tb: <https://tagbahn.io/ns#> SELECT DISTINCT ?id { " + pattern
+                        + " . ?i tb:id ?id } ORDER BY ?id"));
+        assertThat(answer.status()).as(answer.response().body()).isEqualTo(200);
+        return answer.json().findValuesAsText("value");
     }
 
     @Test

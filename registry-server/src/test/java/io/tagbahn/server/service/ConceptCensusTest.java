@@ -35,6 +35,7 @@ final class ConceptCensusTest {
     private final ConceptCensus census = new ConceptCensus((from, deadlineNanos) -> page(from), () -> this.nowNanos);
     private long nowNanos;
     private int scans;
+    private Duration scanTime = Duration.ZERO;
 
     private static Concepts concepts() {
         byte[] yaml = "ontology: urn:shop\nconcepts: {payment: {services: cards}}".getBytes(StandardCharsets.UTF_8);
@@ -45,6 +46,7 @@ final class ConceptCensusTest {
     private CompletionStage<RecordList> page(ScanCursor from) {
         boolean isFirst = from.equals(ScanCursor.START);
         scans += isFirst ? 1 : 0;
+        nowNanos += isFirst ? scanTime.toNanos() : 0;
         return CompletableFuture.completedFuture(new RecordList(
                 isFirst ? records.subList(0, 1) : records.subList(1, records.size()),
                 isFirst ? Optional.of(new ScanCursor(1, Optional.empty())) : Optional.empty(),
@@ -80,6 +82,17 @@ final class ConceptCensusTest {
     }
 
     @Test
+    void countsThatTakeASecondAreAtMostTenSecondsOld() {
+        scanTime = Duration.ofSeconds(1);
+        int many = ConceptCensus.UNCACHED_INSTANCES_MAX + 1;
+        register(many, InstanceStatus.UP);
+        assertThat(count(concepts)).isEqualTo(many);
+        register(1, InstanceStatus.UP);
+        nowNanos = Duration.ofSeconds(10).toNanos();
+        assertThat(count(concepts)).isEqualTo(many + 1);
+    }
+
+    @Test
     void largeRegistryIsServedFromTheCacheWhileItIsCountedAgain() {
         int many = ConceptCensus.UNCACHED_INSTANCES_MAX + 1;
         register(many, InstanceStatus.UP);
@@ -94,8 +107,8 @@ final class ConceptCensusTest {
         assertThat(count(concepts)).isEqualTo(many + 1);
 
         register(1, InstanceStatus.UP);
-        nowNanos += Duration.ofMinutes(2).toNanos();
-        assertThat(count(concepts)).as("after a long pause").isEqualTo(many + 2);
+        nowNanos += Duration.ofSeconds(10).toNanos();
+        assertThat(count(concepts)).as("after a pause").isEqualTo(many + 2);
 
         register(1, InstanceStatus.UP);
         assertThat(count(concepts())).as("under other ontologies").isEqualTo(many + 3);

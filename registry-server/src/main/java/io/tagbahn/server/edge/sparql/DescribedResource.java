@@ -112,8 +112,10 @@ sealed interface DescribedResource {
                     .ifPresent(reason ->
                             sink.accept(node, RegistryVocabulary.HEALTH_REASON, RegistryVocabulary.text(reason)));
             sink.accept(node, RegistryVocabulary.GENERATION, RegistryVocabulary.integer(registration.generation()));
-            sink.accept(node, RegistryVocabulary.LEASE_SECONDS, seconds(registration.lease()));
-            sink.accept(node, RegistryVocabulary.LEASE_ENDS, time(readAt.plus(registration.remaining())));
+            if (!registration.persistent()) {
+                sink.accept(node, RegistryVocabulary.LEASE_SECONDS, seconds(registration.lease()));
+                sink.accept(node, RegistryVocabulary.LEASE_ENDS, time(readAt.plus(registration.remaining())));
+            }
             for (String tag : registration.tags()) {
                 sink.accept(node, RegistryVocabulary.TAG, RegistryVocabulary.tag(tag));
             }

@@ -7,6 +7,8 @@ import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.MatchMode;
 import io.tagbahn.model.NoPeersAvailable;
 import io.tagbahn.model.RegistryException;
+import io.tagbahn.model.ServiceName;
+import io.tagbahn.model.Tag;
 import io.tagbahn.semantics.MatchQuery;
 import io.tagbahn.server.service.SemanticDiscoverResult;
 import io.tagbahn.server.service.SemanticService;
@@ -16,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.apache.jena.graph.Node;
 
 /**
@@ -74,6 +77,18 @@ final class InferredMatches {
         return predicate.equals(RegistryVocabulary.RELATES_TO) ? MatchMode.ANY : MatchMode.SPECIALISE;
     }
 
+    /** A plain name that a taxonomy places under a concept may have matched as a service, as a tag, or as both. */
+    private static Stream<Node> resources(SemanticDiscoverResult.Found found) {
+        String name = found.match().tag();
+        if (!(Tag.parse(name) instanceof ServiceName)) {
+            return Stream.of(RegistryVocabulary.tag(name));
+        }
+        return found.peers().stream()
+                .map(peer -> peer.instance().serviceName().value().equals(name))
+                .distinct()
+                .map(isService -> isService ? RegistryVocabulary.service(name) : RegistryVocabulary.tag(name));
+    }
+
     private List<Node> lookUp(MatchMode mode, String pattern, Budget budget) {
         try {
             MatchQuery query = MatchQuery.parse(pattern).inMode(mode).limitedTo(MatchQuery.LIMIT_MAX);
@@ -81,9 +96,7 @@ final class InferredMatches {
             SemanticDiscoverResult result = BlockingCalls.await(
                     semantic.semanticDiscover(query, Optional.empty(), context.withDeadline(left)), left);
             degradedReason = degradedReason.worst(result.degradedReason());
-            return result.found().stream()
-                    .map(found -> RegistryVocabulary.tag(found.match().tag()))
-                    .toList();
+            return result.found().stream().flatMap(InferredMatches::resources).toList();
         } catch (NoPeersAvailable e) {
             return List.of();
         } catch (InvalidArgument e) {
