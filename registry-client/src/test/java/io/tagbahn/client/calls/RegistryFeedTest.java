@@ -130,6 +130,24 @@ final class RegistryFeedTest {
     }
 
     @Test
+    void shortNameFollowsTheTaxonomy() {
+        registry.register("stripe", "10.0.0.5:8080");
+        registry.register("adyen", "10.0.0.6:8080");
+        placeUnderPayment("stripe");
+        try (Caller payment = Caller.of(registry, CallTarget.concept("payment"), PATIENT)) {
+            assertThat(address(payment)).isEqualTo("10.0.0.5:8080");
+            placeUnderPayment("stripe, adyen");
+            await().atMost(PATIENCE)
+                    .untilAsserted(() -> assertThat(known(payment)).containsExactly("10.0.0.5:8080", "10.0.0.6:8080"));
+        }
+    }
+
+    private void placeUnderPayment(String services) {
+        byte[] yaml = ("concepts: {payment: {services: [" + services + "]}}").getBytes(StandardCharsets.UTF_8);
+        registry.ontologies().put(OntologyFile.of(new Iri("urn:shop"), "application/yaml", yaml));
+    }
+
+    @Test
     void queryPrefersHostsFallsBackOnTheOthersAndNeverCallsExcludedOnes() {
         registry.register("books", "10.0.0.5:8080");
         registry.register("books", "10.0.0.6:8080", "pci");

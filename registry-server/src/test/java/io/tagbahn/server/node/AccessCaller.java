@@ -11,6 +11,7 @@ import io.tagbahn.thrift.DeregisterQuery;
 import io.tagbahn.thrift.Discovery;
 import io.tagbahn.thrift.DiscoveryQuery;
 import io.tagbahn.thrift.HeartbeatQuery;
+import io.tagbahn.thrift.InstanceQuery;
 import io.tagbahn.thrift.InstanceStatus;
 import io.tagbahn.thrift.LeaseGrant;
 import io.tagbahn.thrift.LeaseRef;
@@ -156,6 +157,15 @@ final class AccessCaller implements AutoCloseable {
                 new Discovery.semanticDiscover_args(new SemanticQuery(pattern).setContext(context())),
                 Discovery.semanticDiscover_result::new,
                 result -> result.getSuccess().getMatchesSize());
+    }
+
+    int query(String... all) {
+        return calls.call(
+                "query",
+                new Discovery.query_args(
+                        new InstanceQuery().setAllOf(List.of(all)).setContext(context())),
+                Discovery.query_result::new,
+                result -> result.getSuccess().getInstancesSize());
     }
 
     void catalog() {

@@ -146,6 +146,7 @@ class AccessTest {
         all.put("listInstances", AccessCaller::listInstances);
         all.put("serviceNames", AccessCaller::names);
         all.put("semanticDiscover", caller -> caller.semantic(NS + "Book"));
+        all.put("query", caller -> caller.query("svc"));
         all.put("catalog", AccessCaller::catalog);
         all.put("watch", caller -> caller.watch(null, 0, "svc"));
         all.put("putOntology", AccessCaller::putOntology);
@@ -285,6 +286,7 @@ class AccessTest {
                         "listPersistent",
                         "serviceNames",
                         "semanticDiscover",
+                        "query",
                         "catalog",
                         "watch",
                         "getOntology",
@@ -345,6 +347,9 @@ class AccessTest {
         assertThat(books.listServices().getTotal()).isEqualTo(1);
         assertThat(books.listServices().getCounts().getUp()).isEqualTo(1);
         assertThat(books.listInstances()).isEqualTo(1);
+        assertThat(books.query(NS + "Book")).isEqualTo(1);
+        assertDenied(Unauthorized.Reason.NOT_ALLOWED, () -> books.query(NS + "Book", "shop"));
+        assertDenied(Unauthorized.Reason.NOT_ALLOWED, books::listPersistent);
         assertThat(operator.listServices().getCounts().getUp()).isEqualTo(3);
     }
 
