@@ -183,13 +183,16 @@ final class ConsulApiTest {
     @Test
     void checksThatAreRegisteredAtOnceAreAllKept() {
         consul.register("{'Name':'many'}");
-        IntStream.range(0, 4)
-                .parallel()
-                .forEach(i ->
-                        consul.put("agent/check/register", "{'Name':'many" + i + "','ServiceID':'many','TTL':'1h'}"));
+        List<CompletableFuture<Void>> writes = IntStream.range(0, 12)
+                .mapToObj(i -> CompletableFuture.runAsync(
+                        () -> consul.put(
+                                "agent/check/register", "{'Name':'many" + i + "','ServiceID':'many','TTL':'1h'}"),
+                        task -> new Thread(task).start()))
+                .toList();
+        writes.forEach(CompletableFuture::join);
         consul.register("{'Name':'many'}");
         assertThat(consul.json("health/checks/many").findValuesAsText("CheckID"))
-                .hasSize(4);
+                .hasSize(12);
 
         consul.put("agent/service/register?replace-existing-checks", "{'Name':'many'}");
         assertThat(consul.ids("many?passing")).containsExactly("many");

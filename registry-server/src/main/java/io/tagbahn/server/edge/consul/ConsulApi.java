@@ -43,7 +43,7 @@ public final class ConsulApi implements AutoCloseable {
         mirror.follow((updated, removed) -> queries.changed(index.apply(updated, removed)));
         routes.addAll(new CatalogRoutes(index, queries, documents).routes());
         routes.addAll(new AgentRoutes(services, mirror, index, queries, documents, config, advertised).routes());
-        routes.addAll(new WriteRoutes(services, checks, mirror, index, config).routes());
+        routes.addAll(new WriteRoutes(services, checks, mirror, index, config, new InstanceWrites()).routes());
         routes.addAll(new UnsupportedRoutes(queries).routes());
     }
 

@@ -38,7 +38,12 @@ import java.util.function.Predicate;
 
 /** The writes of {@code agent} and {@code catalog}. All are PUT, which a web page cannot send to another origin unasked. */
 record WriteRoutes(
-        Services services, CheckService checks, RegistryMirror mirror, ConsulIndex index, ConsulConfig config) {
+        Services services,
+        CheckService checks,
+        RegistryMirror mirror,
+        ConsulIndex index,
+        ConsulConfig config,
+        InstanceWrites writes) {
 
     private static final int BODY_BYTES_MAX = 512 << 10;
 
@@ -51,12 +56,12 @@ record WriteRoutes(
 
     List<Route> routes() {
         return List.of(
-                write("agent/service/register", Operation.REGISTER, this::register),
+                put("agent/service/register", Operation.REGISTER, this::register),
                 write("agent/service/deregister/{id*}", Operation.DEREGISTER, this::deregister),
                 write("agent/service/maintenance/{id*}", Operation.SET_STATUS, this::maintain),
-                write("agent/check/register", Operation.REGISTER, this::registerCheck),
-                write("agent/check/deregister/{id*}", Operation.REGISTER, this::deregisterCheck),
-                write("catalog/register", Operation.REGISTER, this::registerInCatalog),
+                put("agent/check/register", Operation.REGISTER, this::registerCheck),
+                put("agent/check/deregister/{id*}", Operation.REGISTER, this::deregisterCheck),
+                put("catalog/register", Operation.REGISTER, this::registerInCatalog),
                 write("catalog/deregister", Operation.DEREGISTER, this::deregisterFromCatalog),
                 heartbeat("pass", CheckStatus.PASSING),
                 heartbeat("warn", CheckStatus.WARNING),
@@ -83,10 +88,11 @@ record WriteRoutes(
         return put(
                 path,
                 operation,
-                call -> handler.run(call)
-                        .thenCompose(reply -> mirror.isComplete()
-                                ? mirror.catchUp().handle((caughtUp, error) -> reply)
-                                : done(reply)));
+                call -> handler.run(call).thenCompose(reply -> caughtUp().thenApply(done -> reply)));
+    }
+
+    private CompletionStage<Boolean> caughtUp() {
+        return mirror.isComplete() ? mirror.catchUp().handle((caughtUp, error) -> error == null) : done(false);
     }
 
     private static <T> CompletionStage<T> done(T value) {
@@ -133,6 +139,14 @@ record WriteRoutes(
 
     /** Like Consul, keeps the earlier checks that the registration does not mention. */
     private CompletionStage<LeaseGrant> register(
+            ConsulRegistration registration, Predicate<NamedCheck> kept, HttpCall call) {
+        return writes.inTurn(
+                registration.instance().id(),
+                () -> registerMerged(registration, kept, call)
+                        .thenCompose(grant -> caughtUp().thenApply(done -> grant)));
+    }
+
+    private CompletionStage<LeaseGrant> registerMerged(
             ConsulRegistration registration, Predicate<NamedCheck> kept, HttpCall call) {
         List<NamedCheck> earlier = index.get(registration.instance().id()).stream()
                 .flatMap(known -> NamedChecks.of(known.instance()).all().stream())
@@ -240,15 +254,23 @@ record WriteRoutes(
     }
 
     private CompletionStage<Void> addChecks(ConsulInstance service, NamedChecks added, HttpCall call) {
-        return rewrite(service.instance().id(), known -> ConsulRegistration.merged(known, added), call, RETRIES_MAX);
+        return rewrite(service.instance().id(), known -> ConsulRegistration.merged(known, added), call);
     }
 
     private CompletionStage<Void> removeCheck(Optional<ConsulInstance> service, String id, HttpCall call) {
         Function<List<NamedCheck>, NamedChecks> without = known -> new NamedChecks(
                 known.stream().filter(check -> !check.id().equals(id)).toList());
         return service.filter(ConsulInstance::isConsuls)
-                .map(found -> rewrite(found.instance().id(), without, call, RETRIES_MAX))
+                .map(found -> rewrite(found.instance().id(), without, call))
                 .orElseGet(() -> CompletableFuture.completedFuture(null));
+    }
+
+    private CompletionStage<Void> rewrite(
+            InstanceId id, Function<List<NamedCheck>, NamedChecks> change, HttpCall call) {
+        return writes.inTurn(
+                id,
+                () -> rewrite(id, change, call, RETRIES_MAX)
+                        .thenCompose(written -> caughtUp().thenAccept(done -> {})));
     }
 
     /** Registers an instance again with other checks. The generation detects a write that came in between. */
