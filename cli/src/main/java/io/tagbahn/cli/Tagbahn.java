@@ -12,6 +12,8 @@ import io.tagbahn.cli.command.DiscoverCommand;
 import io.tagbahn.cli.command.DiscoverCommand.Inference;
 import io.tagbahn.cli.command.DiscoverCommand.Mode;
 import io.tagbahn.cli.command.ExportCommand;
+import io.tagbahn.cli.command.ImportCommand;
+import io.tagbahn.cli.command.ImportCommand.Product;
 import io.tagbahn.cli.command.InstancesCommand;
 import io.tagbahn.cli.command.KeysCommand;
 import io.tagbahn.cli.command.KeysCommand.Action;
@@ -147,6 +149,7 @@ final class Tagbahn {
         commands.put("set-status", () -> new SetStatusCommand(environment));
         commands.put("apply", () -> new ApplyCommand(environment));
         commands.put("export", () -> new ExportCommand(environment));
+        commands.put("import", () -> new ImportCommand(environment));
         commands.put(
                 "snapshot",
                 () -> new CommandLine(new SnapshotCommand())
@@ -201,6 +204,7 @@ final class Tagbahn {
         command.registerConverter(Status.class, text -> Converters.constant(Status.class, text));
         command.registerConverter(Policy.class, text -> Converters.constant(Policy.class, text));
         command.registerConverter(Balance.class, text -> Converters.constant(Balance.class, text));
+        command.registerConverter(Product.class, text -> Converters.constant(Product.class, text));
         command.setExpandAtFiles(false);
         HelpLayout.apply(command);
         command.setColorScheme(CommandLine.Help.defaultColorScheme(Ansi.OFF));

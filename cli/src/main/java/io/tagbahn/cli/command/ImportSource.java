@@ -1,0 +1,111 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.cli.command;
+
+import io.tagbahn.cli.console.UsageError;
+import io.tagbahn.model.InstanceId;
+import io.tagbahn.model.InvalidArgument;
+import io.tagbahn.model.InvalidServiceName;
+import io.tagbahn.model.RegisterRequest;
+import io.tagbahn.server.edge.consul.ConsulRegistration;
+import io.tagbahn.server.edge.eureka.EurekaRegistration;
+import io.tagbahn.server.edge.http.LenientJson;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+
+/**
+ * One reading of a Consul or Eureka registry, as persistent registrations. They are mapped as those APIs map them, so a
+ * service that later registers here gets the id of its copy.
+ */
+final class ImportSource {
+
+    static final int ENTRIES_MAX = 100_000;
+
+    /** The service under which Consul lists its own servers. */
+    private static final String CONSUL_SERVERS = "consul";
+
+    private final SortedMap<InstanceId, RegisterRequest> instances = new TreeMap<>();
+    private final List<String> skipped = new ArrayList<>();
+
+    private ImportSource() {}
+
+    /** Reads all instances, whatever their health. Fails as a whole if any request fails. */
+    static ImportSource read(SourceClient client) {
+        ImportSource source = new ImportSource();
+        try {
+            switch (client.kind()) {
+                case CONSUL -> source.readConsul(client);
+                case EUREKA -> source.readEureka(client);
+            }
+        } catch (InvalidArgument e) {
+            throw client.unexpected("sent an unexpected response (" + e.getMessage() + ")");
+        }
+        return source;
+    }
+
+    Map<InstanceId, RegisterRequest> instances() {
+        return instances;
+    }
+
+    /** Returns a description of each entry that could not be mapped. */
+    List<String> skipped() {
+        return skipped;
+    }
+
+    private void readConsul(SourceClient client) {
+        Map<String, LenientJson> services = client.get("/v1/catalog/services").fields();
+        // Each value is a list of tags. Other JSON must not pass for a catalog.
+        services.values().forEach(LenientJson::items);
+        for (String service : services.keySet()) {
+            if (service.equals(CONSUL_SERVERS)) {
+                continue;
+            }
+            String segment = URLEncoder.encode(service, StandardCharsets.UTF_8).replace("+", "%20");
+            for (LenientJson entry : client.get("/v1/health/service/" + segment).items()) {
+                String id = entry.get("Service").get("ID").text();
+                add(
+                        service + " '" + id + "' on "
+                                + entry.get("Node").get("Node").text(),
+                        () -> ConsulRegistration.ofHealthEntry(entry).request());
+            }
+        }
+    }
+
+    private void readEureka(SourceClient client) {
+        LenientJson applications = client.get("/apps").get("applications");
+        if (applications.isAbsent()) {
+            throw new InvalidArgument(applications.path(), "missing");
+        }
+        for (LenientJson application : applications.get("application").items()) {
+            for (LenientJson entry : application.get("instance").items()) {
+                String id = entry.get("instanceId").text();
+                add(application.get("name").text() + " '" + id + "'", () -> {
+                    EurekaRegistration mapped = EurekaRegistration.of(entry);
+                    return RegisterRequest.persistent(mapped.instance(), mapped.tags());
+                });
+            }
+        }
+    }
+
+    private void add(String entry, Supplier<RegisterRequest> mapping) {
+        if (instances.size() + skipped.size() >= ENTRIES_MAX) {
+            throw new UsageError("the source has more than " + ENTRIES_MAX + " instances");
+        }
+        try {
+            RegisterRequest request = mapping.get();
+            InstanceId id = request.instance().id();
+            RegisterRequest first = instances.putIfAbsent(id, request);
+            // Consul ignores case, so it lists the same instance under names that differ only in case.
+            if (first != null && !first.equals(request)) {
+                skipped.add(entry + ": another instance also gets the id " + id);
+            }
+        } catch (InvalidArgument | InvalidServiceName e) {
+            skipped.add(entry + ": " + e.getMessage());
+        }
+    }
+}

@@ -1,0 +1,388 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.cli;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpServer;
+import com.sun.net.httpserver.HttpsConfigurator;
+import com.sun.net.httpserver.HttpsServer;
+import io.tagbahn.cli.TestingRun.Outcome;
+import io.tagbahn.cli.console.Environment;
+import io.tagbahn.cli.console.Output;
+import io.tagbahn.cli.console.StopSignal;
+import io.tagbahn.net.Pem;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.PrintStream;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import javax.net.ssl.SSLContext;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** {@code import} into a real node, from a scripted source. {@code integrations/clients/spring} imports the real ones. */
+final class ImportCommandTest {
+
+    private static final String CATALOG = "/v1/catalog/services";
+    private static final String WEB = "/v1/health/service/web";
+    private static final String APPS = "/eureka/apps";
+
+    private static TestingNode node;
+
+    /** The body for each path, or a status code. */
+    private final Map<String, String> responses = new ConcurrentHashMap<>();
+
+    /** The credentials of each request. */
+    private final List<String> requests = new CopyOnWriteArrayList<>();
+
+    private HttpServer source;
+
+    @BeforeAll
+    static void startNode(@TempDir Path data) {
+        node = TestingNode.start(
+                data, Map.of("http.listen", "127.0.0.1:0", "compat.consul", "true", "compat.eureka", "true"));
+    }
+
+    @AfterAll
+    static void stopNode() {
+        node.close();
+    }
+
+    @BeforeEach
+    void startSource() throws IOException {
+        serve(HttpServer.create());
+    }
+
+    private void serve(HttpServer server) throws IOException {
+        source = server;
+        source.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        source.createContext("/", this::respond);
+        source.start();
+    }
+
+    @AfterEach
+    void removeAll() {
+        source.stop(0);
+        new TestingRun().input("instances: []").run("apply", "-f", "-", "--prune", "--registry", node.address());
+    }
+
+    private void respond(HttpExchange exchange) throws IOException {
+        try (exchange) {
+            String response = responses.getOrDefault(exchange.getRequestURI().getRawPath(), "404");
+            String credentials = exchange.getRequestHeaders().getFirst("X-Consul-Token") + " "
+                    + exchange.getRequestHeaders().getFirst("Authorization");
+            requests.add(credentials);
+            boolean isStatus = response.matches("\\d{3}");
+            exchange.getResponseHeaders().add("Location", url() + "/elsewhere");
+            exchange.getResponseHeaders().add("Connection", "close");
+            exchange.sendResponseHeaders(isStatus ? Integer.parseInt(response) : 200, 0);
+            while (response.equals("endless")) {
+                exchange.getResponseBody().write(new byte[1 << 20]);
+            }
+            exchange.getResponseBody().write((isStatus ? credentials : response).getBytes(UTF_8));
+        }
+    }
+
+    private String url() {
+        return (source instanceof HttpsServer ? "https" : "http") + "://127.0.0.1:"
+                + source.getAddress().getPort();
+    }
+
+    private static String entry(String id, int port, String status) {
+        return """
+                {"Node": {"Node": "vm", "Address": "10.0.0.1"},
+                 "Service": {"ID": "%s", "Service": "web", "Port": %d, "Tags": ["v2", "web", "a b"]},
+                 "Checks": [{"CheckID": "ping", "ServiceID": "%1$s", "Status": "%s"}]}""".formatted(id, port, status);
+    }
+
+    private void consulHas(String... entries) {
+        responses.put(WEB, "[" + String.join(",", entries) + "]");
+        responses.put(CATALOG, "{\"consul\": [], \"web\": []}");
+    }
+
+    private void eurekaHas(String... idsAndStatuses) {
+        String instances = Stream.of(idsAndStatuses)
+                .map(each -> """
+                        {"app": "SHOP", "instanceId": "%s", "status": "%s", "hostName": "10.0.0.2", "ipAddr": "10.0.0.2",
+                         "port": {"$": 80, "@enabled": "true"}, "dataCenterInfo": {"name": "MyOwn"}}""".formatted((Object[]) each.split(" ")))
+                .collect(Collectors.joining(","));
+        responses.put(
+                APPS,
+                "{\"applications\": {\"application\": [{\"name\": \"SHOP\", \"instance\": [" + instances + "]}]}}");
+    }
+
+    private String[] arguments(String from, String... options) {
+        return Stream.concat(
+                        Stream.of("import", "--from", from, url(), "--registry", node.address()), Stream.of(options))
+                .toArray(String[]::new);
+    }
+
+    private Outcome importFrom(String from, String... options) {
+        return TestingRun.of(arguments(from, options));
+    }
+
+    private static String discover(String service) {
+        return TestingRun.at(node, "discover", service).out();
+    }
+
+    private static void registerDirectly(String service, String id, String kind) {
+        Outcome outcome =
+                TestingRun.at(node, "register", "--name", service, "--address", "10.0.0.9:9", "--id", id, kind);
+        assertThat(outcome.exitCode()).as(outcome.err()).isZero();
+    }
+
+    private static void eventually(Callable<Boolean> condition) {
+        await().pollInterval(Duration.ofMillis(10))
+                .atMost(Duration.ofMinutes(1))
+                .until(condition);
+    }
+
+    @Test
+    void copiesFollowTheSourcesInstancesAndTheirHealth() {
+        consulHas(entry("a", 81, "passing"), entry("b", 82, "critical"));
+        assertThat(importFrom("consul", "--dry-run").out())
+                .isEqualTo("created a@10-0-0-1 (dry run)\ncreated b@10-0-0-1 (dry run)\n");
+        assertThat(discover("web")).isEmpty();
+        assertThat(importFrom("consul").exitCode()).isZero();
+        assertThat(discover("v2")).contains("10.0.0.1:81").doesNotContain("10.0.0.1:82");
+        assertThat(importFrom("consul").err()).contains("0 created, 0 updated, 0 deleted, 2 unchanged");
+
+        consulHas(entry("b", 82, "passing"));
+        assertThat(importFrom("consul").out()).isEqualTo("updated b@10-0-0-1\ndeleted a@10-0-0-1\n");
+        assertThat(discover("web")).contains("10.0.0.1:82").doesNotContain("10.0.0.1:81");
+
+        consulHas(entry("a", 81, "warning"), entry("b", 82, "critical"));
+        assertThat(importFrom("consul").out()).isEqualTo("created a@10-0-0-1\nupdated b@10-0-0-1\n");
+        assertThat(discover("web")).contains("10.0.0.1:81").doesNotContain("10.0.0.1:82");
+    }
+
+    @Test
+    void otherRegistrationsAreNeitherOverwrittenNorDeleted() {
+        eurekaHas("leased UP", "persistent UP", "down DOWN");
+        importFrom("eureka");
+        assertThat(TestingRun.at(node, "instances", "--status", "out-of-service")
+                        .out())
+                .contains("shop/down")
+                .doesNotContain("shop/leased");
+        registerDirectly("shop", "shop/leased", "--once");
+        registerDirectly("shop", "shop/persistent", "--persistent");
+        assertThat(importFrom("eureka").err()).contains("0 updated, 0 deleted, 1 unchanged, 2 registered directly");
+        assertThat(importFrom("eureka", "--name", "second").err())
+                .contains("skipped shop/down: another import has copied it; to take over, pass --name " + url());
+
+        eurekaHas();
+        assertThat(importFrom("eureka", "--name", "second", "--allow-empty").out())
+                .isEmpty();
+        Outcome empty = importFrom("eureka");
+        assertThat(empty.err()).contains("pass --allow-empty", "0 deleted", "1 kept");
+        assertThat(empty.exitCode()).isEqualTo(2);
+        assertThat(importFrom("eureka", "--allow-empty").out()).isEqualTo("deleted shop/down\n");
+        assertThat(TestingRun.at(node, "instances").out()).contains("shop/leased", "shop/persistent");
+        TestingRun.at(node, "deregister", "shop/leased");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"created, --once", "updated, --persistent", "deleted, --once", "deleted, --persistent"})
+    void instanceThatRegistersBetweenTheReadAndTheWriteStays(String change, String kind) {
+        // More than are written at once, so that the last write starts after the first is printed.
+        String prefix = change + kind;
+        String[] ids = IntStream.range(10, 45).mapToObj(n -> prefix + n).toArray(String[]::new);
+        String last = "shop/" + prefix + 44;
+        if (!change.equals("created")) {
+            eurekaHas(Stream.of(ids).map(id -> id + " DOWN").toArray(String[]::new));
+            importFrom("eureka");
+        }
+        eurekaHas(Stream.of(ids)
+                .filter(id -> !change.equals("deleted"))
+                .map(id -> id + " UP")
+                .toArray(String[]::new));
+        ByteArrayOutputStream out = new ByteArrayOutputStream() {
+            @Override
+            public synchronized void write(byte[] bytes, int offset, int length) {
+                if (size() == 0) {
+                    registerDirectly("moved", last, kind);
+                }
+                super.write(bytes, offset, length);
+            }
+        };
+        PrintStream err = new PrintStream(new ByteArrayOutputStream(), true, UTF_8);
+
+        new Tagbahn(new Environment(
+                        InputStream.nullInputStream(),
+                        new Output(out),
+                        err,
+                        Map.of(),
+                        System::nanoTime,
+                        new StopSignal()))
+                .run(arguments("eureka", "--allow-empty"));
+
+        assertThat(out.toString(UTF_8).lines()).hasSize(34).allMatch(line -> line.startsWith(change));
+        assertThat(discover("moved")).contains(last);
+        TestingRun.at(node, "deregister", last);
+    }
+
+    @Test
+    void badEntriesAreReportedAndTheRestIsCopied() {
+        consulHas(entry("bad", 70_000, "passing"), entry("good", 81, "passing"), entry("good", 82, "passing"));
+        responses.put(CATALOG, "{\"web\": [], \"a/b c\": []}");
+        responses.put("/v1/health/service/a%2Fb%20c", "[]");
+
+        Outcome outcome = importFrom("consul");
+
+        assertThat(outcome.out()).isEqualTo("created good@10-0-0-1\n");
+        assertThat(outcome.err()).contains("skipped web 'bad' on vm", "Port", "also gets the id good@", "2 skipped");
+        assertThat(outcome.exitCode()).isEqualTo(2);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0s, 1 deleted", "1h, 1 kept"})
+    void followKeepsTheCopiesWhileTheSourceFails(String grace, String afterwards) {
+        responses.put(APPS, "503");
+        TestingRun run = new TestingRun();
+        CompletableFuture<Outcome> outcome = CompletableFuture.supplyAsync(
+                () -> run.run(arguments("eureka", "--follow", "--interval", "10ms", "--grace", grace)));
+        try {
+            eventually(() -> requests.size() > 2);
+            assertThat(run.err()).containsOnlyOnce("status 503");
+            eurekaHas("one UP", "two UP");
+            eventually(() -> run.err().contains("2 created"));
+            Map.of(
+                            "401",
+                            "status 401",
+                            "{\"applications\": {",
+                            "malformed JSON",
+                            "{\"applications\": {}}",
+                            "no instance")
+                    .forEach((response, warning) -> {
+                        responses.put(APPS, response);
+                        eventually(() -> run.err().contains(warning));
+                        assertThat(discover("shop")).contains("shop/one", "shop/two");
+                    });
+            eurekaHas("two UP", "three UP");
+            eventually(() -> run.err().contains(afterwards));
+        } finally {
+            run.stop().raise();
+        }
+        assertThat(outcome.join().exitCode()).isZero();
+    }
+
+    @Test
+    void oneFailedRequestChangesNothing() {
+        consulHas(entry("a", 81, "passing"));
+        importFrom("consul");
+        consulHas(entry("b", 82, "passing"));
+        responses.put(CATALOG, "{\"web\": [], \"db\": []}");
+        responses.put("/v1/health/service/db", "500");
+        assertThat(importFrom("consul").exitCode()).isEqualTo(3);
+
+        source.stop(0);
+        assertThat(importFrom("consul").err()).contains("cannot connect to " + url());
+        assertThat(discover("web")).contains("a@10-0-0-1").doesNotContain("b@10-0-0-1");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            consul | 404             | with status 404; check --from and the URL, which should look like http://HOST:8500
+            consul | 302             | with status 302
+            consul | <html>          | malformed JSON
+            consul | ''              | an empty document
+            consul | {"status":"UP"} | status: must be an array
+            eureka | {"status":"UP"} | applications: missing
+            eureka | endless         | more than 64 MiB
+            """)
+    void wrongSourceEndsEvenAFollower(String from, String response, String message) {
+        responses.putAll(Map.of(CATALOG, response, APPS, response));
+
+        Outcome outcome = importFrom(from, "--follow");
+
+        assertThat(outcome.err()).contains(message);
+        assertThat(outcome.exitCode()).isEqualTo(2);
+        assertThat(requests).hasSize(1);
+    }
+
+    @Test
+    void credentialsAreSentAndNeverShown(@TempDir Path folder) throws IOException {
+        responses.putAll(Map.of(CATALOG, "403", APPS, "401"));
+        String file = Files.writeString(folder.resolve("token"), "s3cret\r\n").toString();
+        String withPassword = url().replace("//", "//me:s3cret@") + "/eureka/";
+
+        List<Outcome> outcomes = List.of(
+                importFrom("consul", "--credentials-file", file, "-vv"),
+                new TestingRun().with("TAGBAHN_IMPORT_CREDENTIALS", "me:s3cret").run(arguments("eureka", "-v")),
+                TestingRun.at(node, "import", "--from", "eureka", withPassword, "-v"),
+                new TestingRun().with("TAGBAHN_IMPORT_CREDENTIALS", "s3cret\nx").run(arguments("consul", "-v")),
+                importFrom("eureka", "--credentials-file", file, "-v"),
+                TestingRun.at(node, "import", "--from", "consul", url() + "?token=s3cret", "-v"),
+                TestingRun.at(node, "import", "--from", "eureka", withPassword + " x", "-v"));
+
+        assertThat(requests).containsExactly("s3cret null", "null Basic bWU6czNjcmV0", "null Basic bWU6czNjcmV0");
+        assertThat(outcomes).allSatisfy(outcome -> {
+            assertThat(outcome.exitCode()).isEqualTo(2);
+            assertThat(outcome.err()).doesNotContain("s3cret", "bWU6czNjcmV0");
+        });
+        eurekaHas("one UP");
+        TestingRun.at(node, "import", "--from", "eureka", withPassword);
+        assertThat(TestingRun.at(node, "export").out())
+                .contains(url() + "/eureka")
+                .doesNotContain("s3cret");
+    }
+
+    @Test
+    void httpsSourceNeedsItsCertificateAuthority(@TempDir Path folder) throws Exception {
+        TestingCertificates files = new TestingCertificates(folder);
+        files.issue("source", "ip:127.0.0.1");
+        List<X509Certificate> chain = Pem.chain(files.certificate(), "");
+        SSLContext context = SSLContext.getInstance("TLS");
+        context.init(
+                Pem.keyManagers(
+                        Pem.privateKey(files.key(), chain.get(0).getPublicKey(), files.certificate(), ""), chain),
+                null,
+                null);
+        HttpsServer secure = HttpsServer.create();
+        secure.setHttpsConfigurator(new HttpsConfigurator(context));
+        source.stop(0);
+        serve(secure);
+        eurekaHas("one UP");
+
+        assertThat(importFrom("eureka").err()).contains("TLS with https://", "--source-ca FILE");
+        assertThat(importFrom("eureka", "--source-ca", files.authority().toString())
+                        .out())
+                .isEqualTo("created shop/one\n");
+    }
+
+    /** This happens when the source's host name is pointed at Tagbahn while an import still follows it. */
+    @ParameterizedTest
+    @CsvSource({"consul", "eureka"})
+    void registryIsNotImportedIntoItself(String from) {
+        consulHas(entry("a", 81, "passing"));
+        eurekaHas("one UP");
+        importFrom(from, "--name", "old");
+        String[] itself = {"import", "--from", from, "http://127.0.0.1:" + node.httpPort(), "--name", "old", "--dry-run"
+        };
+
+        eventually(() -> TestingRun.at(node, itself).err().contains("its URL leads to this registry"));
+    }
+}
