@@ -119,8 +119,9 @@ export async function consulServer() {
 }
 
 /** Starts a node, or starts it again, and waits until it serves Consul's API. */
-export async function tagbahnNode(name, ports, seeds = []) {
+export async function tagbahnNode(name, ports, seeds = [], moreSettings = []) {
   const settings = [
+    ...moreSettings,
     'compat.consul=true',
     `compat.trusted-proxies=${HOST}`,
     `http.listen=${HOST}:${ports.http}`,
