@@ -6,8 +6,8 @@ package io.tagbahn.client.calls;
  * normal. It shrinks if the host rejects calls, or if latency exceeds twice the baseline or 1.5 times that of more
  * distant hosts.
  *
- * <p>Uses additive increase and multiplicative decrease (AIMD), like TCP. The limit grows by 1 per response until the
- * first decrease, then by 0.02, or by 0.1 if the last decrease was long ago. The first decrease is 50% and later ones
+ * <p>Uses additive increase and multiplicative decrease (AIMD), like TCP. The limit grows by 1 per fast response until
+ * the first decrease, then by 0.02, or by 0.1 if the last decrease was long ago. The first decrease is 50% and later ones
  * are 20%; calls sent before a decrease cannot cause another. A limit below 1 is a probability: at 0.2 the host takes
  * every fifth call, so that many callers with few calls each cannot overload it together.
  *
@@ -49,6 +49,7 @@ final class HostConcurrencyLimit {
     private double baselineNanos = Double.MAX_VALUE;
     private double previousBaselineNanos = Double.MAX_VALUE;
     private long baselineFromNanos;
+    private double fastestNanos = Double.MAX_VALUE;
 
     HostConcurrencyLimit(int most, long nowNanos) {
         this.limitMax = most;
@@ -74,10 +75,15 @@ final class HostConcurrencyLimit {
      * @param fartherNanos latency of more distant hosts
      */
     void recordResponse(int pending, double fartherNanos, long sentNanos, long nowNanos) {
-        note(nowNanos - sentNanos, fartherNanos, sentNanos, nowNanos);
+        long latencyNanos = nowNanos - sentNanos;
+        fastestNanos = Math.min(fastestNanos, (double) latencyNanos);
+        note(latencyNanos, fartherNanos, sentNanos, nowNanos);
         double now = limit;
         if (slow || pending * 2 < now) {
             return; // an unused limit is no evidence of more capacity
+        }
+        if (growsFast && latencyNanos > slowNanos(fastestNanos, fartherNanos)) {
+            return; // it may have queued, and the limit could double before the window shows that
         }
         double growth = nowNanos - shrunkAtNanos < CALM_NANOS ? GROWTH : GROWTH_CALM;
         limit = Math.min(limitMax, now + (growsFast ? 1 : growth * Math.min(1, now)));
@@ -96,13 +102,14 @@ final class HostConcurrencyLimit {
     private void note(long latencyNanos, double fartherNanos, long sentNanos, long nowNanos) {
         windowCalls++;
         windowSumNanos += latencyNanos;
-        if (windowCalls < WINDOW_CALLS_MIN || nowNanos - windowFromNanos < WINDOW_NANOS_MIN) {
+        double slowNanos = slowNanos(Double.POSITIVE_INFINITY, fartherNanos);
+        // A slow host takes long to fill a window, so it ends once the missing responses could not change the result.
+        boolean decided = windowCalls >= WINDOW_CALLS_MIN || windowSumNanos > WINDOW_CALLS_MIN * slowNanos;
+        if (!decided || nowNanos - windowFromNanos < WINDOW_NANOS_MIN) {
             return;
         }
         double mean = windowSumNanos / windowCalls;
-        double most = Math.min(
-                SLOW_TIMES * Math.min(baselineNanos, previousBaselineNanos), SLOWER_THAN_FARTHER * fartherNanos);
-        slow = mean > most + SLACK_NANOS;
+        slow = mean > slowNanos;
         if (slow) {
             shrink((int) Math.ceil(limit), sentNanos, nowNanos);
         }
@@ -116,6 +123,17 @@ final class HostConcurrencyLimit {
         windowFromNanos = nowNanos;
         windowCalls = 0;
         windowSumNanos = 0;
+    }
+
+    /**
+     * Returns the latency above which the host is slow.
+     *
+     * @param assumedNanos stands in for the baseline until the first window has ended
+     */
+    private double slowNanos(double assumedNanos, double fartherNanos) {
+        double baseline = Math.min(baselineNanos, previousBaselineNanos);
+        double usual = baseline == Double.MAX_VALUE ? assumedNanos : baseline;
+        return Math.min(SLOW_TIMES * usual, SLOWER_THAN_FARTHER * fartherNanos) + SLACK_NANOS;
     }
 
     private void shrink(int pending, long sentNanos, long nowNanos) {

@@ -19,6 +19,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Simulates load distribution with real callers, stub hosts and virtual time. */
 final class LoadDistributionTest {
@@ -283,35 +285,58 @@ final class LoadDistributionTest {
         IntStream.range(1, 6).forEach(i -> hosts.add(TestingHosts.host(i, "b")));
         List<Caller> callers = callers(2, CallerConfig.defaults().near(TestingHosts.zone("a")));
         list.list(hosts);
-        // One at a time, 10 ms each: 100 a second.
+        // The local host serves 100 a second, and is offered 333.
+        List<Long> nanos = queueAt(local, callers, Duration.ofMillis(10), 3_000, Duration.ofMillis(3));
+        long localShare = callers.stream()
+                .mapToLong(caller -> caller.counters().attemptsByDistance().get(1))
+                .sum();
+        double mean =
+                nanos.stream().skip(1_000).mapToLong(Long::longValue).average().orElseThrow();
+        assertThat(localShare).isBetween(300L, 1_000L);
+        assertThat(mean).as("nanos").isLessThan(30e6);
+    }
+
+    /** The local host serves 20 calls a second and is offered 60, with and without earlier calls to compare with. */
+    @ParameterizedTest
+    @ValueSource(ints = {0, 100})
+    void suddenOverloadSpillsOverBeforeTheQueueIsLong(int earlierCalls) {
+        Instance local = TestingHosts.host(0, "a");
+        List<Caller> callers = callers(1, CallerConfig.defaults().near(TestingHosts.zone("a")));
+        list.list(List.of(local, TestingHosts.host(1, "b")));
+        queueAt(local, callers, Duration.ofMillis(10), earlierCalls, Duration.ofMillis(20));
+
+        LongSummaryStatistics nanos =
+                queueAt(local, callers, Duration.ofMillis(50), 240, Duration.ofNanos(16_666_667)).stream()
+                        .mapToLong(Long::longValue)
+                        .summaryStatistics();
+
+        assertThat(nanos.getMax())
+                .as("little more than the initial limit of 8 calls")
+                .isLessThan(500_000_000L);
+        assertThat(nanos.getAverage()).isLessThan(60e6);
+    }
+
+    /** Returns the latencies of calls to a local host that serves one at a time, and to others that take 12 ms. */
+    private List<Long> queueAt(Instance local, List<Caller> callers, Duration work, int calls, Duration interval) {
         List<CompletableFuture<Long>> answers = new ArrayList<>();
         long[] freeAtNanos = {0};
-        for (int i = 0; i < 3_000; i++) {
+        for (int i = 0; i < calls; i++) {
             long sentNanos = time.getAsLong();
-            answers.add(callers.get(i % 2)
+            answers.add(callers.get(i % callers.size())
                     .<Long>callAsync(Idempotency.IDEMPOTENT, host -> {
                         CompletableFuture<Long> answer = new CompletableFuture<>();
                         Duration takes = Duration.ofMillis(12);
                         if (host.instance().id().equals(local.id())) {
-                            freeAtNanos[0] = Math.max(freeAtNanos[0], time.getAsLong()) + 10_000_000;
+                            freeAtNanos[0] = Math.max(freeAtNanos[0], time.getAsLong()) + work.toNanos();
                             takes = Duration.ofNanos(freeAtNanos[0] - time.getAsLong());
                         }
                         time.after(takes, () -> answer.complete(time.getAsLong() - sentNanos));
                         return answer;
                     })
                     .toCompletableFuture());
-            time.pass(Duration.ofMillis(3)); // 333 a second
+            time.pass(interval);
         }
         time.pass(Duration.ofSeconds(2));
-        long localShare = callers.stream()
-                .mapToLong(caller -> caller.counters().attemptsByDistance().get(1))
-                .sum();
-        double mean = answers.stream()
-                .skip(1_000)
-                .mapToLong(CompletableFuture::join)
-                .average()
-                .orElseThrow();
-        assertThat(localShare).isBetween(300L, 1_000L);
-        assertThat(mean).as("nanos").isLessThan(30e6);
+        return answers.stream().map(CompletableFuture::join).toList();
     }
 }
