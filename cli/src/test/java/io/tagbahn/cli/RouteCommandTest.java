@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.sun.net.httpserver.HttpsConfigurator;
+import com.sun.net.httpserver.HttpsParameters;
 import com.sun.net.httpserver.HttpsServer;
 import io.tagbahn.cli.TestingRun.Outcome;
 import io.tagbahn.client.RegistryClient;
@@ -28,6 +29,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLParameters;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -39,15 +41,24 @@ final class RouteCommandTest {
     private Path folder;
 
     @Test
-    void routesWithVerifiedTlsOnBothSidesUntilItIsStopped() throws Exception {
+    void routesFromHttpsToMutualTlsUntilItIsStopped() throws Exception {
         TestingCertificates files = new TestingCertificates(folder.resolve("tls"));
         files.issue("local", "ip:127.0.0.1");
         SSLContext tls = context(files);
         HttpsServer backend = HttpsServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-        backend.setHttpsConfigurator(new HttpsConfigurator(tls));
+        backend.setHttpsConfigurator(new HttpsConfigurator(tls) {
+            @Override
+            public void configure(HttpsParameters parameters) {
+                SSLParameters mutual = tls.getDefaultSSLParameters();
+                mutual.setNeedClientAuth(true);
+                parameters.setSSLParameters(mutual);
+            }
+        });
         backend.createContext("/", exchange -> {
             exchange.getResponseHeaders()
                     .add("Seen", exchange.getRequestHeaders().getFirst("X-Forwarded-Proto"));
+            exchange.getResponseHeaders()
+                    .add("Seen", exchange.getRequestHeaders().getFirst("X-Forwarded-For"));
             exchange.sendResponseHeaders(204, -1);
             exchange.close();
         });
@@ -72,12 +83,16 @@ final class RouteCommandTest {
                             "--access-log=-",
                             "--listen-cert=" + files.certificate(),
                             "--listen-key=" + files.key(),
+                            "--trust-forwarded",
+                            "--upstream-cert=" + files.certificate(),
+                            "--upstream-key=" + files.key(),
                             "--upstream-ca=" + files.authority()),
                     task -> new Thread(task).start());
             await().atMost(PATIENCE).until(() -> run.out().endsWith("\n") || outcome.isDone());
             assertThat(run.out()).as(run.err()).matches("ready http=127.0.0.1:[0-9]+\n");
             HttpClient client = HttpClient.newBuilder().sslContext(tls).build();
-            var request = HttpRequest.newBuilder(URI.create(run.out().strip().replace("ready http=", "https://")));
+            var request = HttpRequest.newBuilder(URI.create(run.out().strip().replace("ready http=", "https://")))
+                    .header("X-Forwarded-For", "192.0.2.1");
 
             var verified = client.send(request.build(), HttpResponse.BodyHandlers.ofString());
             var misnamed = client.send(
@@ -85,7 +100,7 @@ final class RouteCommandTest {
             run.stop().raise();
 
             assertThat(verified.version()).isEqualTo(HttpClient.Version.HTTP_2);
-            assertThat(verified.headers().firstValue("Seen")).contains("https");
+            assertThat(verified.headers().allValues("Seen")).containsExactly("https", "192.0.2.1, 127.0.0.1");
             assertThat(misnamed.statusCode()).isEqualTo(503);
             assertThat(outcome.get(PATIENCE.toSeconds(), TimeUnit.SECONDS).exitCode())
                     .isZero();

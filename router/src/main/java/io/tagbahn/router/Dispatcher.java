@@ -8,12 +8,9 @@ import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.tagbahn.client.RegistryClient;
 import io.tagbahn.client.calls.CallTarget;
 import io.tagbahn.concurrent.ThreadScheduler;
-import io.tagbahn.model.InvalidArgument;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongSupplier;
@@ -78,24 +75,6 @@ public final class Dispatcher {
         active.increment();
         return new RoutedCall(
                 this, protocol, caller, method, path, spans == null ? null : spans.start(method, traceParent));
-    }
-
-    /**
-     * Tells whether a target has instances. The stage is already complete unless the target is new.
-     *
-     * @return a stage that fails with {@link TooManyTargets} or {@link InvalidArgument}
-     */
-    public CompletionStage<Boolean> hasInstances(Protocol protocol, CallTarget target) {
-        try {
-            TargetCache.Entry entry = targets.get(protocol, target);
-            entry.retain();
-            return entry.relay.firstResponse().thenApply(done -> {
-                entry.release(nanos().getAsLong());
-                return entry.relay.hostCount() > 0;
-            });
-        } catch (TooManyTargets | InvalidArgument e) {
-            return CompletableFuture.failedStage(e);
-        }
     }
 
     /** Watches these targets even while they are idle, instead of those that were pinned for the protocol before. */

@@ -32,6 +32,7 @@ final class TargetMeters implements AutoCloseable {
     private final Timer duration;
     private final Map<String, Counter> byStatus = new ConcurrentHashMap<>();
     private final List<Meter> all = new CopyOnWriteArrayList<>();
+    private boolean closed; // guarded by this
 
     TargetMeters(MeterRegistry registry, Protocol protocol, String target) {
         this.registry = registry;
@@ -73,8 +74,19 @@ final class TargetMeters implements AutoCloseable {
 
     void record(String status, long nanos) {
         Counter counter = byStatus.get(status);
-        (counter != null ? counter : byStatus.computeIfAbsent(status, this::requests)).increment();
+        if (counter != null) {
+            counter.increment();
+        } else {
+            recordFirst(status);
+        }
         duration.record(nanos, TimeUnit.NANOSECONDS);
+    }
+
+    /** A call may end after its target was dropped, and nothing would remove a series that it added then. */
+    private synchronized void recordFirst(String status) {
+        if (!closed) {
+            byStatus.computeIfAbsent(status, this::requests).increment();
+        }
     }
 
     private Counter requests(String status) {
@@ -87,7 +99,8 @@ final class TargetMeters implements AutoCloseable {
     }
 
     @Override
-    public void close() {
+    public synchronized void close() {
+        closed = true;
         all.forEach(registry::remove);
     }
 }

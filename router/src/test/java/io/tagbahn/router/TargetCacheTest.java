@@ -29,12 +29,14 @@ final class TargetCacheTest {
             for (int i = 0; i < TargetCache.UNPINNED_MAX; i++) {
                 cache.get(ANY, Targets.service("invented-" + i));
             }
+            TargetMeters dropped = cache.get(ANY, Targets.service("invented-1")).meters;
             cache.pin(ANY, List.of(Targets.service("routed")));
             cache.get(ANY, Targets.service("invented-0")).retain();
             assertThatThrownBy(() -> cache.get(ANY, Targets.service("new"))).isInstanceOf(TooManyTargets.class);
 
             nanos.addAndGet(TargetCache.EMPTY_IDLE_MAX.toNanos());
             cache.sweep();
+            dropped.record("503", 1); // a call that ends after its target
             cache.get(ANY, Targets.service("new"));
 
             assertThat(meters.getMeters().stream()

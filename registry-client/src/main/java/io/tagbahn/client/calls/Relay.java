@@ -13,7 +13,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
 
 /**
@@ -71,11 +70,6 @@ public final class Relay implements AutoCloseable {
         return caller.context().roster().hosts().all().size();
     }
 
-    /** Returns a stage that completes when the first request to the registry has succeeded or failed. */
-    public CompletionStage<Void> firstResponse() {
-        return feed.firstResponse.minimalCompletionStage();
-    }
-
     /** Returns whether the registry has returned a host list. */
     public boolean isListed() {
         return feed.listed;
@@ -95,16 +89,15 @@ public final class Relay implements AutoCloseable {
     @Override
     public void close() {
         caller.close();
-        feed.firstResponse.complete(null);
     }
 
     private static final class Feed implements HostFeed {
         private final RegistryClient registry;
         private final CallTarget target;
         private final Predicate<Instance> usable;
-        private final CompletableFuture<Void> firstResponse = new CompletableFuture<>();
         private volatile Map<InstanceId, Integer> preferred = Map.of();
         private volatile boolean listed;
+        private volatile boolean started;
         private volatile Optional<RegistryException> error = Optional.empty();
         private volatile Optional<InstanceWatch> watch = Optional.empty();
 
@@ -134,7 +127,7 @@ public final class Relay implements AutoCloseable {
                                     .toList(),
                             true);
                     listed = true;
-                    firstResponse.complete(null);
+                    started = true;
                 }
 
                 @Override
@@ -145,9 +138,9 @@ public final class Relay implements AutoCloseable {
                 @Override
                 public void failed(RegistryException why) {
                     error = Optional.of(why);
-                    if (!firstResponse.isDone()) {
+                    if (!started) {
+                        started = true;
                         sink.listed(List.of(), true);
-                        firstResponse.complete(null);
                     }
                 }
             }));

@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.router.http;
 
+import io.netty.handler.codec.http2.Http2Exception;
 import io.tagbahn.client.calls.CalledHost;
+import io.tagbahn.client.calls.FailureKind;
 import io.tagbahn.client.calls.HostRejected;
 import io.tagbahn.client.calls.NotSent;
 import io.tagbahn.concurrent.Scheduler;
@@ -15,6 +17,7 @@ import io.vertx.core.http.HttpVersion;
 import io.vertx.core.http.StreamResetException;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -41,6 +44,7 @@ final class Attempt {
     private @Nullable HttpClientResponse response;
     private @Nullable Buffer firstChunk;
     private Scheduler.Scheduled headTimer = () -> {};
+    private Optional<FailureKind> excusedFailure = Optional.empty();
     private boolean requestEnded;
     private boolean responseEnded;
     private boolean overloaded;
@@ -62,7 +66,20 @@ final class Attempt {
 
     private void unreachable(Throwable cause) {
         loop.failures.warn("cannot connect to " + host.instance().id() + ": " + Causes.describe(cause));
-        result.completeExceptionally(new NotSent("cannot connect to " + host.address(), cause));
+        result.completeExceptionally(reported(new NotSent("cannot connect to " + host.address(), cause), cause));
+    }
+
+    /** Returns a failure for the relay. What a client can provoke must not open the instance's breaker for the others. */
+    private Exception reported(Exception failure, Throwable cause) {
+        if (cause instanceof Http2Exception.HeaderListSizeException tooLarge && !tooLarge.duringDecode()) {
+            return new IllegalArgumentException(new Refusal(431, "the headers exceed the instance's limit"));
+        }
+        if (Upstreams.isUnannounced(host.instance(), exchange.head())
+                && FailureKind.of(cause) != FailureKind.NOT_SENT) {
+            excusedFailure = Optional.of(FailureKind.of(failure));
+            return new HostRejected("the instance may not speak the request's protocol");
+        }
+        return failure;
     }
 
     private void opened(HttpClientRequest opened) {
@@ -82,6 +99,7 @@ final class Attempt {
 
     private void responded(HttpClientResponse received) {
         received.exceptionHandler(this::failed);
+        Upstreams.shortenKeepAlive(received.headers());
         int status = received.statusCode();
         if (closed) {
             return;
@@ -142,7 +160,8 @@ final class Attempt {
         loop.failures.warn("no valid response from " + host.instance().id() + ": " + Causes.describe(cause));
         close();
         boolean refused = cause instanceof StreamResetException reset && reset.getCode() == HTTP2_REFUSED_STREAM;
-        if (!result.completeExceptionally(refused ? new NotSent("stream refused", cause) : new IOException(cause))) {
+        Exception failure = refused ? new NotSent("stream refused", cause) : new IOException(cause);
+        if (!result.completeExceptionally(reported(failure, cause))) {
             exchange.failed(this);
         }
     }
@@ -166,10 +185,15 @@ final class Attempt {
             return;
         }
         exchange.stopSendingTo(request);
+        boolean reusable = !dedicated && !broken && requestEnded && (responseEnded || isDrainable());
         if (response != null && !responseEnded) {
+            if (reusable) {
+                Scheduler.Scheduled limit = loop.after(loop.limits.stallTimeout(), request::cancel);
+                response.end().onComplete(done -> limit.cancel());
+            }
             response.handler(null).endHandler(null).resume();
         }
-        if (dedicated || broken || !requestEnded || !(responseEnded || isDrainable())) {
+        if (!reusable) {
             abort(request);
         }
     }
@@ -216,6 +240,11 @@ final class Attempt {
     /** Returns whether the response asks to try elsewhere, and is not just an error. */
     boolean isOverloaded() {
         return overloaded;
+    }
+
+    /** Returns the true kind of a failure that the relay knows as a rejection. */
+    Optional<FailureKind> excusedFailure() {
+        return excusedFailure;
     }
 
     boolean isDone() {

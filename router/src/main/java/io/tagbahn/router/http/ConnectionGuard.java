@@ -3,8 +3,10 @@ package io.tagbahn.router.http;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ChannelOption;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.util.AttributeKey;
@@ -159,6 +161,14 @@ final class ConnectionGuard extends ChannelInboundHandlerAdapter {
     /** Ignores all further requests, because the start of the next one is in doubt. */
     void condemn() {
         condemned = true;
+    }
+
+    /** Sets whether closing the socket, for whatever reason, sends a TCP reset instead of a normal end. */
+    void resetOnClose(boolean reset) {
+        Channel channel = Objects.requireNonNull(context).channel();
+        if (channel.isActive()) {
+            channel.config().setOption(ChannelOption.SO_LINGER, reset ? 0 : -1);
+        }
     }
 
     /** Closes the socket once everything that was written has been sent. */

@@ -118,9 +118,12 @@ final class Exchange implements RelayedCall<Attempt>, RequestBody.Observer {
     }
 
     private void route(RequestHead head) {
-        Route route = loop.routes.find(head, request.headers());
-        boolean expectsContinue = request.headers().contains(HttpHeaders.EXPECT, HttpHeaders.CONTINUE, true)
+        boolean expectsContinue = head.length() != 0
+                && request.headers().contains(HttpHeaders.EXPECT, HttpHeaders.CONTINUE, true)
                 && request.version() != HttpVersion.HTTP_1_0;
+        // After a refusal, the client may send the body or its next request, and they cannot be told apart.
+        closeAfterResponse = expectsContinue && request.version() != HttpVersion.HTTP_2;
+        Route route = loop.routes.find(head, request.headers());
         loop.headers.forward(request, head, route, guard.peer());
         String traceParent = call.traceParent();
         if (traceParent != null) {
@@ -138,6 +141,7 @@ final class Exchange implements RelayedCall<Attempt>, RequestBody.Observer {
         timer = loop.after(Duration.ZERO, () -> {
             relay();
             if (expectsContinue && !finished) {
+                closeAfterResponse = false;
                 request.response().writeContinue();
             }
         });
@@ -213,7 +217,8 @@ final class Exchange implements RelayedCall<Attempt>, RequestBody.Observer {
     }
 
     @Override
-    public boolean mayRetry(FailureKind kind) {
+    public boolean mayRetry(FailureKind reported) {
+        FailureKind kind = Objects.requireNonNull(current).excusedFailure().orElse(reported);
         boolean safe = kind == FailureKind.NOT_SENT
                 || head().isIdempotent()
                 || routed().route().idempotent();

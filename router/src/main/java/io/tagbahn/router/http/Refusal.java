@@ -47,6 +47,9 @@ final class Refusal extends RuntimeException {
         if (failure instanceof Refusal refusal) {
             return refusal;
         }
+        if (failure.getCause() instanceof Refusal refusal) {
+            return refusal;
+        }
         if (failure instanceof RateLimited limited) {
             return new Refusal(429, message, limited.retryAfter().minusNanos(1).toSeconds() + 1);
         }
@@ -97,7 +100,7 @@ final class Refusal extends RuntimeException {
 
     private String grpcStatus() {
         return switch (status) {
-            case 400 -> "3"; // INVALID_ARGUMENT
+            case 400, 431 -> "3"; // INVALID_ARGUMENT
             case 404 -> "12"; // UNIMPLEMENTED
             case 429 -> "8"; // RESOURCE_EXHAUSTED
             case 504 -> "4"; // DEADLINE_EXCEEDED

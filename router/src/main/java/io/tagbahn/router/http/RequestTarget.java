@@ -19,6 +19,9 @@ record RequestTarget(@Nullable HostAndPort authority, String path, String query)
     /** Includes the spellings that some servers decode to a dot segment. */
     private static final Pattern DOT_SEGMENT = Pattern.compile("(?i)(/|\\\\|%2f|%5c)\\.\\.?($|/|\\\\|;|%2f|%5c)");
 
+    private static final Pattern PARAMETERS = Pattern.compile(";[^/]*");
+    private static final Pattern SEPARATORS = Pattern.compile("(?i)(?:/|\\\\|%2f|%5c)++");
+
     private static final HexFormat HEX = HexFormat.of().withUpperCase();
 
     /** @throws Refusal if the target is malformed or has a dot segment, which could escape a route's prefix */
@@ -33,6 +36,15 @@ record RequestTarget(@Nullable HostAndPort authority, String path, String query)
         }
         String rest = absolute.group(2);
         return of(authority, rest.startsWith("/") ? rest : "/" + rest);
+    }
+
+    /** Returns the path as a lenient server reads it: without parameters, and with single, plain slashes. */
+    String lenientPath() {
+        boolean plain =
+                !path.contains("//") && path.indexOf('%') < 0 && path.indexOf(';') < 0 && path.indexOf('\\') < 0;
+        return plain
+                ? path
+                : SEPARATORS.matcher(PARAMETERS.matcher(path).replaceAll("")).replaceAll("/");
     }
 
     /** Parses {@code HOST[:PORT]}, or returns null if the text is something else. */

@@ -37,6 +37,9 @@ final class ResponseRelay {
     }
 
     void start() {
+        if (isCloseDelimited()) {
+            ConnectionGuard.of(request).resetOnClose(true); // or a part would look like the whole
+        }
         if (attempt.isResponseEnded()) {
             if (remaining < 0 && !from.trailers().isEmpty()) {
                 to.setChunked(true);
@@ -86,9 +89,16 @@ final class ResponseRelay {
         if (!trailers.isEmpty()) {
             to.trailers().addAll(trailers);
         }
-        // Only the end of the connection can tell an HTTP/1.0 client where such a body ends.
-        exchange.finish(from.statusCode(), remaining < 0 && request.version() == HttpVersion.HTTP_1_0);
+        if (isCloseDelimited()) {
+            ConnectionGuard.of(request).resetOnClose(false);
+        }
+        exchange.finish(from.statusCode(), isCloseDelimited());
         exchange.afterResponse(lastChunk == null ? to.end() : to.end(lastChunk));
+    }
+
+    /** Only the end of the connection can tell an HTTP/1.0 client where a body of unknown length ends. */
+    private boolean isCloseDelimited() {
+        return remaining < 0 && request.version() == HttpVersion.HTTP_1_0;
     }
 
     void stop() {

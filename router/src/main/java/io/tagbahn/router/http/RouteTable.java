@@ -38,12 +38,18 @@ final class RouteTable {
         rules = newRules;
     }
 
-    /** @throws Refusal if the request has no route, or names an invalid target */
+    /** @throws Refusal if the request has no route or an ambiguous path, or names an invalid target */
     Route find(RequestHead head, MultiMap headers) {
         String host = head.host();
+        String path = head.target().path();
+        String lenientPath = head.target().lenientPath();
         for (Route rule : rules) {
-            if (rule.matches(host, head.target().path())) {
+            if (rule.matches(host, path)) {
                 return rule;
+            }
+            // A later rule may lead to the same instances, without this rule's limits.
+            if (!lenientPath.equals(path) && rule.matches(host, lenientPath)) {
+                throw new Refusal(400, "the path is ambiguous; write it with single, unescaped slashes and without ;");
             }
         }
         CallTarget named = anyTarget ? named(host, headers) : null;

@@ -4,17 +4,21 @@ package io.tagbahn.router.http;
 import io.tagbahn.model.Instance;
 import io.tagbahn.router.RouterConfig;
 import io.vertx.core.Future;
+import io.vertx.core.MultiMap;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.Http2Settings;
 import io.vertx.core.http.HttpClientAgent;
 import io.vertx.core.http.HttpClientOptions;
 import io.vertx.core.http.HttpClientRequest;
+import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpVersion;
 import io.vertx.core.http.PoolOptions;
 import io.vertx.core.http.RequestOptions;
 import io.vertx.core.net.SocketAddress;
 import java.util.Locale;
 import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * The connections of one event loop to instances. This is the only place that dials, and it takes the address only from
@@ -29,6 +33,10 @@ final class Upstreams {
     private static final int CONNECT_TIMEOUT_MILLIS = 2_000;
     /** Below the 5 s after which Node.js and Apache close an idle connection, so that no request races their close. */
     private static final int KEEP_ALIVE_SECONDS = 4;
+    /** How late the pool may be in closing an idle connection. */
+    private static final int POOL_SWEEP_MILLIS = 250;
+
+    private static final Pattern KEEP_ALIVE_TIMEOUT = Pattern.compile("timeout=([0-9]{1,9})");
 
     private static final int HTTP2_CONNECTIONS_MAX = 64;
     private static final int RESPONSE_HEADER_BYTES_MAX = 64 << 10;
@@ -52,6 +60,7 @@ final class Upstreams {
                 .with(options)
                 .with(new PoolOptions()
                         .setHttp1MaxSize(RouterConfig.CONCURRENCY_MAX)
+                        .setCleanerPeriod(POOL_SWEEP_MILLIS)
                         .setHttp2MaxSize(HTTP2_CONNECTIONS_MAX)
                         .setMaxWaitQueueSize(RouterConfig.CONCURRENCY_MAX))
                 .withConnectHandler(connection -> connection.exceptionHandler(ProxyLoop::connectionFailed))
@@ -72,6 +81,22 @@ final class Upstreams {
         tls.upstreamAuthorities().ifPresent(file -> options.setTrustOptions(ProxyTls.trust(file)));
         tls.upstream().ifPresent(identity -> options.setKeyCertOptions(identity.load()));
         return options;
+    }
+
+    /** Rewrites a response's {@code Keep-Alive}, because the pool would keep the connection for all the announced time. */
+    static void shortenKeepAlive(MultiMap headers) {
+        String announced = headers.get(HttpHeaders.KEEP_ALIVE);
+        if (announced != null) {
+            Matcher timeout = KEEP_ALIVE_TIMEOUT.matcher(announced);
+            int seconds = timeout.find() ? Integer.parseInt(timeout.group(1)) - 1 : KEEP_ALIVE_SECONDS;
+            headers.set(HttpHeaders.KEEP_ALIVE, "timeout=" + Math.max(1, Math.min(seconds, KEEP_ALIVE_SECONDS)));
+        }
+    }
+
+    /** Returns whether the request needs another HTTP version than the one that the instance is registered with. */
+    static boolean isUnannounced(Instance instance, RequestHead head) {
+        boolean http2 = HTTP2.contains(protocol(instance));
+        return head.grpc() ? !http2 && !instance.namedPorts().containsKey("grpc") : head.webSocket() && http2;
     }
 
     static boolean speaksHttp(Instance instance) {

@@ -33,8 +33,22 @@ public record Route(
     /** @param requestHost without a port */
     public boolean matches(String requestHost, String path) {
         return matchesHost(requestHost)
-                && path.startsWith(prefix)
+                && hasPrefix(path)
                 && (path.length() == prefix.length() || path.charAt(prefix.length()) == '/');
+    }
+
+    /** Ignores case only in the digits of percent escapes (RFC 3986, section 6.2.2.1). */
+    private boolean hasPrefix(String path) {
+        int from = 0;
+        for (int escape = prefix.indexOf('%'); escape >= 0; escape = prefix.indexOf('%', from)) {
+            int end = Math.min(escape + 3, prefix.length());
+            if (!path.regionMatches(from, prefix, from, escape - from)
+                    || !path.regionMatches(true, escape, prefix, escape, end - escape)) {
+                return false;
+            }
+            from = end;
+        }
+        return path.regionMatches(from, prefix, from, prefix.length() - from);
     }
 
     private boolean matchesHost(String name) {

@@ -159,6 +159,12 @@ final class Attempt {
                 outcome.complete(null); // the instance is healthy
                 relay.fail(failure.code(), failure.message());
             }
+            case UNEXPECTED -> {
+                // Like HTTP 500, it spares the breaker: one failing endpoint must not lock out the others.
+                relay.endReplay(); // the instance may have executed the call
+                outcome.completeExceptionally(new HostRejected(failure.message()));
+                relay.fail(failure.code(), failure.message());
+            }
             case TIMEOUT -> {
                 onTimeout();
                 relay.fail(failure.code(), failure.message());

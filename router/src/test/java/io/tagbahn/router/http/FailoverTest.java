@@ -196,6 +196,38 @@ final class FailoverTest {
         }
     }
 
+    /** Otherwise a POST could race the instance's close at the announced time, and fail. */
+    @Test
+    void idleConnectionIsClosedBeforeTheTimeThatTheInstanceAnnounces() {
+        CompletableFuture<Void> closed = new CompletableFuture<>();
+        fixture.backend("keep-alive", request -> {
+            request.connection().closeHandler(closed::complete);
+            request.response().putHeader("Keep-Alive", "timeout=600, max=100").end();
+        });
+
+        assertThat(fixture.call(router, "keep-alive", "GET", "").statusCode()).isEqualTo(200);
+
+        assertThat(closed).succeedsWithin(PATIENCE);
+    }
+
+    @Test
+    void discardedRejectionThatNeverEndsLosesItsConnection() {
+        CompletableFuture<Void> closed = new CompletableFuture<>();
+        nearAndFar("unfinished", fixture.serve(request -> {
+            request.connection().closeHandler(closed::complete);
+            request.response()
+                    .setStatusCode(503)
+                    .putHeader("Content-Length", "9")
+                    .write("part");
+        }));
+        Router strict = fixture.router(
+                HERE, plain().withLimits(new ClientLimits(9, PATIENCE, Duration.ofMillis(100), PATIENCE)));
+
+        assertThat(fixture.call(strict, "unfinished", "GET", "").statusCode()).isEqualTo(200);
+
+        assertThat(closed).succeedsWithin(PATIENCE);
+    }
+
     @Test
     void deadlineGives504AndCancelsTheRequest() throws IOException {
         CompletableFuture<Void> cancelled = new CompletableFuture<>();

@@ -10,6 +10,7 @@ import static io.tagbahn.router.http.ProxyFixture.raw;
 import static io.tagbahn.router.http.ProxyFixture.readUntil;
 import static io.tagbahn.router.http.ProxyFixture.request;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.tagbahn.router.Router;
@@ -17,17 +18,21 @@ import io.tagbahn.router.RouterConfig;
 import io.tagbahn.router.Targets;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.Http2Settings;
 import io.vertx.core.http.HttpClientAgent;
 import io.vertx.core.http.HttpClientOptions;
 import io.vertx.core.http.HttpClientRequest;
 import io.vertx.core.http.HttpClientResponse;
 import io.vertx.core.http.HttpMethod;
+import io.vertx.core.http.HttpServerOptions;
+import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpServerResponse;
 import io.vertx.core.http.HttpVersion;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.net.SocketException;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
@@ -278,6 +283,69 @@ final class ProtocolsTest {
 
         assertThat(raw(router, "GET / HTTP/1.1\r\nHost: cut.service.tagbahn\r\n\r\n"))
                 .doesNotEndWith("0\r\n\r\n");
+    }
+
+    @Test
+    void truncatedResponseResetsAnHttp10Connection() throws IOException {
+        CompletableFuture<HttpServerRequest> arrived = new CompletableFuture<>();
+        fixture.backend("cut-old", request -> {
+            request.response().setChunked(true).write("part");
+            arrived.complete(request);
+        });
+
+        try (Socket socket = open(router.address("http"), "GET / HTTP/1.0\r\nTagbahn-Service: cut-old\r\n\r\n")) {
+            readUntil(socket, "part");
+            arrived.join().connection().close();
+
+            assertThatThrownBy(socket.getInputStream()::read).isInstanceOf(SocketException.class);
+        }
+    }
+
+    @Test
+    void refusalOfABodyThatWasNeverAskedForEndsTheConnection() throws IOException {
+        String rest = "\r\nExpect: 100-continue\r\nContent-Length: 4\r\n\r\n";
+        fixture.call(router, "nobody", "GET", "");
+
+        for (String host : List.of("unrouted", "nobody.service.tagbahn")) {
+            try (Socket socket = open(router.address("http"), "PUT / HTTP/1.1\r\nHost: " + host + rest)) {
+                assertThat(readUntil(socket, "}\n")).containsIgnoringCase("connection: close");
+                assertThat(ProxyFixture.readAll(socket)).isEmpty();
+            }
+        }
+    }
+
+    @Test
+    void clientThatUsesTheWrongProtocolDoesNotLockOutTheOthers() {
+        HttpServerOptions http1 = new HttpServerOptions().setHttp2ClearTextEnabled(false);
+        fixture.register(instance("only-http1", fixture.serve(http1, ProxyFixture::echo)));
+
+        for (int i = 0; i < 6; i++) {
+            HttpClientResponse response = join(stream(router, HttpMethod.POST, "only-http1")
+                    .putHeader("content-type", "application/grpc")
+                    .send("message"));
+            assertThat(response.getHeader("grpc-status")).isEqualTo("14");
+        }
+
+        assertThat(fixture.call(router, "only-http1", "GET", "").statusCode()).isEqualTo(200);
+        assertThat(fixture.metrics(router))
+                .contains("breakers_opened_total{protocol=\"http\",target=\"only-http1\"} 0");
+    }
+
+    @Test
+    void headersBeyondTheLimitOfAnHttp2InstanceFailOnlyTheirRequest() {
+        HttpServerOptions small =
+                new HttpServerOptions().setInitialSettings(new Http2Settings().setMaxHeaderListSize(4096));
+        fixture.register(
+                instance("small", fixture.serve(small, ProxyFixture::echo)).withMetadata(Map.of("protocol", "h2")));
+        HttpRequest.Builder large = request(router.address("http"), "/")
+                .header("Tagbahn-Service", "small")
+                .header("Cookie", "x".repeat(20_000));
+
+        for (int i = 0; i < 6; i++) {
+            assertThat(fixture.sendAsync(large).join().statusCode()).isEqualTo(431);
+        }
+
+        assertThat(fixture.call(router, "small", "GET", "").statusCode()).isEqualTo(200);
     }
 
     @Test

@@ -79,6 +79,10 @@ final class ProxyFixture implements AutoCloseable {
     }
 
     static HttpConfig plain() {
+        return plain(false);
+    }
+
+    static HttpConfig plain(boolean trustForwarded) {
         HttpConfig usual = HttpConfig.on(ANY_PORT);
         return new HttpConfig(
                 usual.name(),
@@ -87,7 +91,7 @@ final class ProxyFixture implements AutoCloseable {
                 usual.routes(),
                 usual.defaultTarget(),
                 true,
-                false,
+                trustForwarded,
                 usual.tls(),
                 usual.limits());
     }

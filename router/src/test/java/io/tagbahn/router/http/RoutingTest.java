@@ -13,6 +13,7 @@ import static org.awaitility.Awaitility.await;
 import io.tagbahn.client.OntologyFile;
 import io.tagbahn.client.Registration;
 import io.tagbahn.model.Iri;
+import io.tagbahn.router.RateLimit;
 import io.tagbahn.router.Router;
 import io.tagbahn.router.RouterConfig;
 import io.tagbahn.router.Targets;
@@ -27,9 +28,11 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -105,6 +108,24 @@ final class RoutingTest {
                 .startsWith("HTTP/1.1 503")
                 .contains("paymnet");
         assertThat(get(router, "/x", "Host: a", "Tagbahn-Concept: a b")).startsWith("HTTP/1.1 400");
+    }
+
+    @Test
+    void otherSpellingsOfAPathDoNotEvadeItsRule() throws IOException {
+        Router router = fixture.router("""
+                routes:
+                  - {match: {prefix: /shop/admin}, to: {service: cards}}
+                  - {match: {prefix: /caf%C3%A9}, to: {service: cards}, strip-prefix: true}
+                  - {to: {service: orders}}
+                """);
+
+        for (String path : List.of(
+                "//shop/admin", "/shop//admin", "/shop%2fadmin", "/shop\\admin", "/shop;a=1/admin", "/shop/admin;a")) {
+            assertThat(get(router, path, "Host: a")).as(path).startsWith("HTTP/1.1 400");
+        }
+        assertThat(get(router, "/shop/admin//a%2Fb;c", "Host: a")).endsWith("cards /shop/admin//a%2Fb;c");
+        assertThat(get(router, "/shop//a%2Fb;c", "Host: a")).endsWith("orders /shop//a%2Fb;c");
+        assertThat(get(router, "/caf%c3%a9/x", "Host: a")).endsWith("cards /x");
     }
 
     @Test
@@ -189,6 +210,21 @@ final class RoutingTest {
                 .contains("x-forwarded-for: 127.0.0.1\n", "x-forwarded-proto: http\n")
                 .contains("x-forwarded-host: shop.example\n", "x-forwarded-prefix: /e\n")
                 .doesNotContain("x-secret", "keep-alive", "connection", "tagbahn-service", "192.0.2.1");
+    }
+
+    @Test
+    void trustedProxyKeepsItsHeadersAndItsClientsHaveTheirOwnRateLimits() throws IOException {
+        Router router = fixture.router(RouterConfig.defaults().withRateLimit(new RateLimit(1, 0)), plain(true));
+        String host = "Host: echo.service.tagbahn";
+
+        // The proxy appends the client's address. What comes before it is the client's own claim.
+        AtomicInteger claims = new AtomicInteger();
+        await().atMost(PATIENCE)
+                .until(() -> get(router, "/", host, "X-Forwarded-For: a" + claims.incrementAndGet() + ", 192.0.2.1")
+                        .startsWith("HTTP/1.1 429"));
+
+        assertThat(get(router, "/", host, "X-Forwarded-For: 192.0.2.2", "X-Forwarded-Proto: https"))
+                .contains("x-forwarded-for: 192.0.2.2, 127.0.0.1\n", "x-forwarded-proto: https\n");
     }
 
     @Test

@@ -128,6 +128,25 @@ class RelayTest extends RouterFixture {
     }
 
     @Test
+    void endpointThatThrowsDoesNotLockOutTheOthers() throws IOException {
+        registered("throwing").serve((peer, request) -> {
+            if (request.text().equals("throw")) {
+                peer.refuse(request, ErrorCode.UNEXPECTED);
+            } else {
+                ECHO.handle(peer, request);
+            }
+        });
+        Peer caller = caller(router());
+
+        for (int i = 0; i < 10; i++) {
+            caller.expectError(caller.call("throwing", "throw"), ErrorCode.UNEXPECTED, "from the instance");
+        }
+
+        caller.call("throwing", "fine");
+        assertThat(caller.readMessage().text()).isEqualTo("fine");
+    }
+
+    @Test
     void reportsDeadInstancesAsNetworkErrors() throws IOException {
         Backend backend = registered("dying");
         Peer caller = caller(router());
