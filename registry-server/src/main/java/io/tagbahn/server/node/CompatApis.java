@@ -67,11 +67,15 @@ final class CompatApis {
                 .map(shared -> new EurekaApi(
                         services,
                         shared,
-                        directory.wasUsedBefore(),
+                        directory.lastUse(),
                         compat.eurekaWarmUp(),
                         thread("eureka-fetches"),
                         sources.ticker(),
                         sources.clock()));
+        if (compat.eureka()) {
+            AutoCloseable atShutdown = () -> directory.markUsed(sources.clock().instant());
+            opened.add(atShutdown);
+        }
     }
 
     private Scheduler thread(String name) {

@@ -5,8 +5,10 @@ import io.tagbahn.server.edge.http.Route;
 import io.tagbahn.server.service.RegistryMirror;
 import io.tagbahn.server.service.Services;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
@@ -20,21 +22,21 @@ public final class EurekaApi {
     /**
      * Builds the API on a mirror that has not started yet.
      *
-     * @param restarted whether the node has run before, so that clients may hold a registry that it no longer knows
+     * @param lastRun a time at which the node ran before, if it did; clients may then hold a registry that it has lost
      * @param warmUpTime how long a restarted node withholds listings if the leases were lost
      * @param thread renders responses that are not cached
      */
     public EurekaApi(
             Services services,
             RegistryMirror mirror,
-            boolean restarted,
+            Optional<Instant> lastRun,
             Duration warmUpTime,
             Executor thread,
             LongSupplier ticker,
             InstantSource clock) {
         EurekaIndex index = new EurekaIndex(ticker);
-        this.warmUp = new WarmUp(restarted ? warmUpTime : Duration.ZERO, ticker, clock.millis());
-        if (restarted) {
+        this.warmUp = new WarmUp(warmUpTime, lastRun, clock.instant(), ticker);
+        if (lastRun.isPresent()) {
             index.markGap();
         }
         mirror.follow((updated, removed) -> {

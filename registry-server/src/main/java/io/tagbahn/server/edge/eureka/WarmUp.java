@@ -4,6 +4,7 @@ package io.tagbahn.server.edge.eureka;
 import io.tagbahn.model.NotReady;
 import io.tagbahn.server.service.MirroredInstance;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.LongSupplier;
@@ -15,16 +16,18 @@ import java.util.function.LongSupplier;
 final class WarmUp {
 
     private final LongSupplier ticker;
-    private final long startedMillis;
+    private final long survivorsBeforeMillis;
     private final Duration duration;
     private volatile long endNanos;
     private volatile boolean leasesSurvived;
 
-    /** @param duration zero if the node has never run before */
-    WarmUp(Duration duration, LongSupplier ticker, long startedMillis) {
+    /** @param lastRun a time at which the node ran before. A new node does not wait */
+    WarmUp(Duration duration, Optional<Instant> lastRun, Instant now, LongSupplier ticker) {
         this.ticker = ticker;
-        this.startedMillis = startedMillis;
-        this.duration = duration;
+        this.survivorsBeforeMillis = Math.max(
+                lastRun.orElse(Instant.EPOCH).toEpochMilli(),
+                now.minus(duration).toEpochMilli());
+        this.duration = lastRun.isPresent() ? duration : Duration.ZERO;
         begin();
     }
 
@@ -33,11 +36,14 @@ final class WarmUp {
         endNanos = ticker.getAsLong() + duration.toNanos();
     }
 
-    /** Ends the wait if another node has kept a lease from before this process started. */
+    /**
+     * Ends the wait if another node has kept a lease since this one last ran, or for as long as the wait. A younger lease
+     * proves nothing: its node may have restarted just before this one. A generation is the time of the registration.
+     */
     void loaded(List<MirroredInstance> instances) {
         if (instances.stream()
                 .map(MirroredInstance::registration)
-                .anyMatch(each -> !each.persistent() && each.generation() < startedMillis)) {
+                .anyMatch(each -> !each.persistent() && each.generation() < survivorsBeforeMillis)) {
             leasesSurvived = true;
         }
     }

@@ -15,6 +15,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.FileTime;
+import java.time.Instant;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -32,14 +34,16 @@ public final class DataDirectory implements AutoCloseable {
     private final Path path;
     private final FileChannel lockFile;
     private final FileLock lock;
-    private final boolean usedBefore;
+    private final Optional<Instant> lastUse;
     private final DiskWriter writer = new DiskWriter();
 
     private DataDirectory(Path path, FileChannel lockFile, FileLock lock) {
         this.path = path;
         this.lockFile = lockFile;
         this.lock = lock;
-        this.usedBefore = Files.exists(path.resolve(NODE_ID));
+        this.lastUse = Files.exists(path.resolve(NODE_ID))
+                ? Optional.of(Instant.ofEpochMilli(file(NODE_ID).toFile().lastModified()))
+                : Optional.empty();
     }
 
     /**
@@ -77,9 +81,18 @@ public final class DataDirectory implements AutoCloseable {
         }
     }
 
-    /** Returns true if a node has run in this directory before. */
-    public boolean wasUsedBefore() {
-        return usedBefore;
+    /** Returns the last time at which an earlier process is known to have run here, or empty if the node is new. */
+    public Optional<Instant> lastUse() {
+        return lastUse;
+    }
+
+    /** Records a time for the next process's {@link #lastUse}. A failure only leaves an earlier time in place. */
+    public void markUsed(Instant now) {
+        try {
+            Files.setLastModifiedTime(file(NODE_ID), FileTime.from(now));
+        } catch (IOException e) {
+            log.debug("cannot set the modification time of {}", file(NODE_ID), e);
+        }
     }
 
     public DiskWriter writer() {

@@ -14,6 +14,7 @@ import io.tagbahn.server.protocol.HealthVerdict;
 import io.tagbahn.server.service.MirroredInstance;
 import io.tagbahn.server.service.RegistrationView;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -84,16 +85,26 @@ final class EurekaIndexTest {
         assertThat(delta()).containsExactly("ADDED WEB late");
     }
 
-    @Test
-    void theWarmUpEndsWithTimeOrWithALeaseFromBeforeTheStart() {
-        WarmUp alone = new WarmUp(Duration.ofSeconds(35), nanos::get, 999);
-        WarmUp rejoined = new WarmUp(Duration.ofSeconds(35), nanos::get, 1_001);
-        List.of(alone, rejoined).forEach(each -> each.loaded(List.of(instance("web", "a"))));
+    /** Starts a node that finds one lease, registered at 1,000 ms. */
+    private WarmUp restart(long stoppedMillis, long startedMillis) {
+        WarmUp warmUp = new WarmUp(
+                Duration.ofSeconds(35),
+                Optional.of(Instant.ofEpochMilli(stoppedMillis)),
+                Instant.ofEpochMilli(startedMillis),
+                nanos::get);
+        warmUp.loaded(List.of(instance("web", "a")));
+        return warmUp;
+    }
 
-        rejoined.check();
-        assertThatThrownBy(alone::check).isInstanceOf(NotReady.class);
+    @Test
+    void aRestartedNodeWaitsUnlessItsClusterHasKeptItsLeases() {
+        restart(1_001, 2_000).check();
+        restart(0, 36_001).check();
+
+        WarmUp afterTheOthersRestartedToo = restart(999, 2_000);
+        assertThatThrownBy(afterTheOthersRestartedToo::check).isInstanceOf(NotReady.class);
         nanos.addAndGet(Duration.ofSeconds(35).toNanos());
-        alone.check();
+        afterTheOthersRestartedToo.check();
     }
 
     @Test
