@@ -4,6 +4,7 @@ package io.tagbahn.server.edge.consul;
 import io.tagbahn.concurrent.Scheduler;
 import io.tagbahn.model.HostPort;
 import io.tagbahn.server.edge.ConsulDirectory;
+import io.tagbahn.server.edge.InstanceWrites;
 import io.tagbahn.server.edge.http.Route;
 import io.tagbahn.server.service.CheckService;
 import io.tagbahn.server.service.RegistryMirror;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.tagbahn.server.edge.consul;
+package io.tagbahn.server.edge;
 
 import io.tagbahn.model.InstanceId;
 import java.util.concurrent.CompletableFuture;
@@ -13,11 +13,11 @@ import java.util.function.Supplier;
  * Runs this node's read-modify-write changes to an instance one at a time. Generations alone cannot order them, because
  * two concurrent writes may pick the same one. Each waiting write holds a connection, which bounds their number.
  */
-final class InstanceWrites {
+public final class InstanceWrites {
 
     private final ConcurrentMap<InstanceId, CompletionStage<?>> last = new ConcurrentHashMap<>();
 
-    <T> CompletionStage<T> inTurn(InstanceId id, Supplier<CompletionStage<T>> write) {
+    public <T> CompletionStage<T> inTurn(InstanceId id, Supplier<CompletionStage<T>> write) {
         CompletableFuture<Boolean> ended = new CompletableFuture<>();
         CompletionStage<?> before = last.put(id, ended);
         CompletionStage<?> turn = before == null ? CompletableFuture.completedFuture(true) : before;
