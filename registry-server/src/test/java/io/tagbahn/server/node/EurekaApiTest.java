@@ -20,6 +20,8 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import java.util.zip.GZIPInputStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -167,6 +169,18 @@ final class EurekaApiTest {
         assertThat(eureka.values("apps/OPS", "status"))
                 .as("after a cancellation")
                 .containsExactly("UP");
+    }
+
+    @Test
+    void concurrentMetadataChangesAreAllKept() {
+        eureka.register("MERGE", "merge", "");
+        List<CompletableFuture<HttpResponse<Void>>> writes = IntStream.range(0, 20)
+                .mapToObj(i ->
+                        eureka.request("apps/MERGE/merge/metadata?k" + i + "=v").PUT(TestingWeb.body("")))
+                .map(put -> eureka.web().client().sendAsync(put.build(), HttpResponse.BodyHandlers.discarding()))
+                .toList();
+        assertThat(writes).allMatch(write -> write.join().statusCode() == 200);
+        assertThat(eureka.json("apps/MERGE").findValue("metadata")).hasSize(20);
     }
 
     @Test

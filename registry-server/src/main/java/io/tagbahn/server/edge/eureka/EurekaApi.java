@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.edge.eureka;
 
+import io.tagbahn.server.edge.InstanceWrites;
 import io.tagbahn.server.edge.http.Route;
 import io.tagbahn.server.service.RegistryMirror;
 import io.tagbahn.server.service.Services;
@@ -49,7 +50,7 @@ public final class EurekaApi {
         });
         this.routes = Stream.concat(
                         new ReadRoutes(mirror, index, warmUp, new ResponseCache(thread)).routes().stream(),
-                        new WriteRoutes(services, mirror, index).routes().stream())
+                        new WriteRoutes(services, mirror, index, new InstanceWrites()).routes().stream())
                 .flatMap(EurekaDialect::atEveryPath)
                 .toList();
     }

@@ -11,6 +11,7 @@ import io.tagbahn.model.RegisterRequest;
 import io.tagbahn.model.StaleGeneration;
 import io.tagbahn.model.Tag;
 import io.tagbahn.model.Unauthorized;
+import io.tagbahn.server.edge.InstanceWrites;
 import io.tagbahn.server.edge.Operation;
 import io.tagbahn.server.edge.http.HttpCall;
 import io.tagbahn.server.edge.http.HttpReply;
@@ -30,7 +31,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
 /** Registration, heartbeats, cancellation, status overrides and metadata. The services authorize each write. */
-record WriteRoutes(Services services, RegistryMirror mirror, EurekaIndex index) {
+record WriteRoutes(Services services, RegistryMirror mirror, EurekaIndex index, InstanceWrites writes) {
 
     private static final int BODY_BYTES_MAX = 256 << 10;
 
@@ -85,15 +86,20 @@ record WriteRoutes(Services services, RegistryMirror mirror, EurekaIndex index) 
         return index.find(call.pathVariable(), call.pathVariables().get(1));
     }
 
+    private CompletionStage<EurekaInstance> current(HttpCall call) {
+        return mirror.catchUp().thenApply(caughtUp -> find(call).orElseThrow(WriteRoutes::unknown));
+    }
+
     /** Runs a change on the instance's current state, and again if its generation shows that it was not current. */
     private CompletionStage<Void> change(HttpCall call, Function<EurekaInstance, CompletionStage<Void>> change) {
-        return change(call, change, RETRIES_MAX);
+        return current(call)
+                .thenCompose(known -> writes.inTurn(known.instance().id(), () -> change(call, change, RETRIES_MAX)));
     }
 
     private CompletionStage<Void> change(
             HttpCall call, Function<EurekaInstance, CompletionStage<Void>> change, int retries) {
-        return mirror.catchUp()
-                .thenCompose(caughtUp -> change.apply(find(call).orElseThrow(WriteRoutes::unknown)))
+        return current(call)
+                .thenCompose(change)
                 .exceptionallyCompose(error -> Futures.cause(error) instanceof StaleGeneration && retries > 0
                         ? change(call, change, retries - 1)
                         : CompletableFuture.failedFuture(error));
