@@ -14,12 +14,15 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 
 /**
- * The registry's instances, and the log of recent changes from which deltas are served. Thread-safe.
+ * The registry's instances, and the log of recent changes from which deltas are served. Thread-safe; only the
+ * writes and {@link #snapshot} take the lock, so event loops never wait for a large change.
  *
  * <p>A delta has no cursor: it is the latest change of each instance within {@link #WINDOW}. A client that applies an
  * incomplete one may not notice, so there is none until the log covers a whole window.
@@ -45,9 +48,11 @@ final class EurekaIndex {
         }
     }
 
+    /** @param oldestNanos the time of the oldest change in the log, if there is one */
+    private record LogState(long version, OptionalLong oldestNanos) {}
+
     private final LongSupplier ticker;
 
-    /** Heartbeats read this map without the lock. */
     private final Map<InstanceId, EurekaInstance> instances = new ConcurrentHashMap<>();
 
     private final Map<String, Integer> appSizes = new HashMap<>();
@@ -55,9 +60,9 @@ final class EurekaIndex {
     /** Oldest first. */
     private final Map<Key, Change> log = new LinkedHashMap<>();
 
-    private long version;
-    private long expiredChanges;
-    private long logCompleteAtNanos;
+    private final AtomicLong version = new AtomicLong();
+    private volatile LogState logState = new LogState(0, OptionalLong.empty());
+    private volatile long logCompleteAtNanos;
 
     EurekaIndex(LongSupplier ticker) {
         this.ticker = ticker;
@@ -68,6 +73,7 @@ final class EurekaIndex {
     synchronized void markGap() {
         log.clear();
         logCompleteAtNanos = ticker.getAsLong() + WINDOW.toNanos();
+        logChanged();
     }
 
     synchronized void apply(List<MirroredInstance> updated, List<InstanceId> removed) {
@@ -95,7 +101,8 @@ final class EurekaIndex {
                     .toList()
                     .forEach(each -> put(each, nowNanos));
         }
-        version++;
+        version.incrementAndGet();
+        logChanged();
     }
 
     private void resize(String app, int by, Set<String> addedOrGoneApps) {
@@ -131,26 +138,37 @@ final class EurekaIndex {
     }
 
     private void expire(long nowNanos) {
+        int before = log.size();
         Iterator<Change> oldest = log.values().iterator();
         while (oldest.hasNext() && nowNanos - oldest.next().atNanos() > WINDOW.toNanos()) {
             oldest.remove();
-            expiredChanges++;
+        }
+        if (log.size() < before) {
+            logChanged();
         }
     }
 
-    synchronized boolean isLogComplete() {
+    private void logChanged() {
+        logState = new LogState(
+                logState.version() + 1,
+                log.values().stream().mapToLong(Change::atNanos).findFirst());
+    }
+
+    boolean isLogComplete() {
         return ticker.getAsLong() - logCompleteAtNanos >= 0;
     }
 
     /** Returns a number that rises with every change of the instances. */
-    synchronized long version() {
-        return version;
+    long version() {
+        return version.get();
     }
 
-    /** Returns a number that also rises when a change leaves the log. */
-    synchronized long deltaVersion() {
-        expire(ticker.getAsLong());
-        return version + expiredChanges;
+    /** Returns a number that also rises when a change is due to leave the log. */
+    long deltaVersion() {
+        LogState state = logState;
+        boolean expires = state.oldestNanos().isPresent()
+                && ticker.getAsLong() - state.oldestNanos().getAsLong() > WINDOW.toNanos();
+        return state.version() + (expires ? 1 : 0);
     }
 
     synchronized Snapshot snapshot() {
