@@ -136,6 +136,23 @@ final class ConsulApiTest {
         assertThat(consul.json("catalog/service/same").findValuesAsText("Node")).containsExactly("10-0-0-2");
     }
 
+    @ParameterizedTest
+    @CsvSource({"shop, shop", "cart, cart-8080", "till, till-prod-8080"})
+    void aHostNeverActsOnAnotherHostsDefaultId(String name, String id) {
+        consul.register(
+                "{'Name':'%s','ID':'%s','Port':8080,'Check':{'TTL':'1h','Status':'passing'}}".formatted(name, id));
+        TestingConsul other = consul.from("10.0.0.4");
+        other.put("agent/service/deregister/" + id, "");
+        assertThat(other.tryPut("agent/check/fail/service:" + id, "").status()).isEqualTo(500);
+        assertThat(other.tryPut("agent/service/maintenance/" + id + "?enable=true", "")
+                        .status())
+                .isEqualTo(404);
+        assertThat(consul.ids(name + "?passing")).containsExactly(id);
+
+        other.put("agent/service/deregister/" + id + "@10-0-0-1", "");
+        assertThat(consul.ids(name)).isEmpty();
+    }
+
     @Test
     void theWorstCheckCountsOnEveryInterface() {
         String body =

@@ -71,6 +71,13 @@ final class ConsulClusterTest {
             index = next;
         }
 
+        for (int i = 0; i < nodes.size(); i++) {
+            nodes.get(i).register("{'Name':'merged','Check':{'CheckID':'c" + i + "','TTL':'1h'}}");
+        }
+        assertThat(nodes.get(0).json("health/checks/merged?consistent"))
+                .as("the checks from every node")
+                .hasSize(nodes.size());
+
         long bytes = persistedBytes();
         for (int i = 0; i < 20; i++) {
             nodes.get(i % nodes.size()).put("agent/check/pass/service:web?note=beat" + i, "");
@@ -137,6 +144,7 @@ final class ConsulClusterTest {
             assertThat(consul.get("health/service/s0?index=" + index).status())
                     .as("beyond watch.readers")
                     .isEqualTo(429);
+            assertThat(consul.ids("s0")).as("a read that does not wait").isEmpty();
 
             consul.register("{'Name':'s0','Tags':['v1']}");
 

@@ -154,7 +154,8 @@ final class BlockingQueries implements AutoCloseable {
     }
 
     private CompletionStage<HttpReply> submit(Request request, boolean consistent) {
-        if (waiting.incrementAndGet() > config.waitingMax()) {
+        // Parked requests must not lock out plain reads, which their connections and admission control bound.
+        if (waiting.incrementAndGet() > config.waitingMax() && request.index() != 0) {
             waiting.decrementAndGet();
             throw full("requests are waiting", config.waitingMax(), "watch.readers");
         }

@@ -8,7 +8,7 @@ import java.util.function.Predicate;
  * Settings of Consul's API.
  *
  * @param trustedProxy accepts the addresses whose {@code X-Forwarded-For} header names the caller
- * @param waitingMax maximum requests that wait for a change or for their result
+ * @param waitingMax maximum blocking queries
  * @param queriesMax maximum distinct queries among them
  */
 public record ConsulConfig(String datacenter, Predicate<InetAddress> trustedProxy, int waitingMax, int queriesMax) {

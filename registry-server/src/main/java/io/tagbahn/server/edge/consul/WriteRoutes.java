@@ -36,6 +36,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
 
 /** The writes of {@code agent} and {@code catalog}. All are PUT, which a web page cannot send to another origin unasked. */
 record WriteRoutes(
@@ -112,9 +113,10 @@ record WriteRoutes(
      * Finds the instance with an id at the caller's node, or else the only one elsewhere: the caller may be an operator,
      * or may have changed its address.
      */
-    private CompletionStage<Optional<ConsulInstance>> find(
-            HttpCall call, Topic id, Predicate<ConsulInstance> elsewhere) {
+    private CompletionStage<Optional<ConsulInstance>> find(HttpCall call, Topic id) {
         String node = node(call).name();
+        Predicate<ConsulInstance> elsewhere =
+                found -> !hasDefaultId(found) || found.instance().id().value().equals(id.name());
         Optional<ConsulInstance> own = index.at(node, id);
         return own.isPresent()
                 ? done(own)
@@ -123,9 +125,15 @@ record WriteRoutes(
                                 index.at(node, id).or(() -> index.only(id).filter(elsewhere)));
     }
 
-    /** A service's default id is the same on every host, so a host that lacks it must not act on another host's. */
-    private static boolean hasOwnId(ConsulInstance instance) {
-        return !instance.id().equals(instance.service());
+    /**
+     * A default id is the same on every host, so a host that lacks it must not act on another host's. Consul's is the
+     * service's name, and Spring's adds the profiles and the port.
+     */
+    private static boolean hasDefaultId(ConsulInstance instance) {
+        String pattern = Pattern.quote(instance.service()) + "([-:][-:,a-z]*" + instance.port() + ")?";
+        return Pattern.compile(pattern, Pattern.CASE_INSENSITIVE)
+                .matcher(instance.id())
+                .matches();
     }
 
     // ------------------------------------------------------------ services
@@ -143,7 +151,8 @@ record WriteRoutes(
             ConsulRegistration registration, Predicate<NamedCheck> kept, HttpCall call) {
         return writes.inTurn(
                 registration.instance().id(),
-                () -> registerMerged(registration, kept, call)
+                () -> caughtUp()
+                        .thenCompose(current -> registerMerged(registration, kept, call))
                         .thenCompose(grant -> caughtUp().thenApply(done -> grant)));
     }
 
@@ -159,7 +168,7 @@ record WriteRoutes(
 
     private CompletionStage<HttpReply> deregister(HttpCall call) {
         InstanceId own = node(call).instanceId(call.pathVariable());
-        return find(call, Topic.serviceId(call.pathVariable()), WriteRoutes::hasOwnId)
+        return find(call, Topic.serviceId(call.pathVariable()))
                 .thenCompose(found ->
                         remove(found.map(instance -> instance.instance().id()).orElse(own), call))
                 .thenApply(removed -> DONE);
@@ -186,7 +195,7 @@ record WriteRoutes(
         }
         boolean enable = ConsulDialect.flag(call, "enable");
         String reason = CheckDefinition.or(ConsulDialect.parameter(call, "reason"), "no reason was given");
-        return find(call, Topic.serviceId(call.pathVariable()), instance -> true)
+        return find(call, Topic.serviceId(call.pathVariable()))
                 .thenCompose(found -> services.registry()
                         .setStatus(
                                 found.orElseThrow(() -> unknownService(call.pathVariable()))
@@ -215,7 +224,7 @@ record WriteRoutes(
     private CompletionStage<HttpReply> report(HttpCall call, CheckStatus status, String output) {
         String id = call.pathVariable();
         HttpReply unknown = ConsulDialect.text(500, "CheckID \"" + id + "\" does not have associated TTL");
-        return find(call, Topic.checkId(id), WriteRoutes::hasOwnId).thenCompose(found -> {
+        return find(call, Topic.checkId(id)).thenCompose(found -> {
             if (found.isEmpty()) {
                 return done(unknown);
             }
@@ -236,7 +245,7 @@ record WriteRoutes(
         if (serviceId.isEmpty()) {
             return done(UnsupportedRoutes.notImplemented("checks of a whole node", "give the check a ServiceID"));
         }
-        return find(call, Topic.serviceId(serviceId), WriteRoutes::hasOwnId)
+        return find(call, Topic.serviceId(serviceId))
                 .thenCompose(found -> {
                     ConsulInstance service =
                             found.filter(ConsulInstance::isConsuls).orElseThrow(() -> unknownService(serviceId));
@@ -249,7 +258,7 @@ record WriteRoutes(
 
     private CompletionStage<HttpReply> deregisterCheck(HttpCall call) {
         String id = call.pathVariable();
-        return find(call, Topic.checkId(id), WriteRoutes::hasOwnId)
+        return find(call, Topic.checkId(id))
                 .thenCompose(found -> removeCheck(found, id, call))
                 .thenApply(written -> DONE);
     }
