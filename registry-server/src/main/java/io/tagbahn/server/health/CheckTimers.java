@@ -50,7 +50,9 @@ public final class CheckTimers {
 
         private Optional<Duration> delay() {
             if (deregisters()) {
-                return check.deregisterAfter();
+                // Checks begin critical, so a probe that this node cannot run says nothing about the instance.
+                boolean unprobed = check.kind() instanceof NamedCheck.Probed && result.isUnchecked();
+                return unprobed ? Optional.empty() : check.deregisterAfter();
             }
             return check.kind() instanceof NamedCheck.Ttl reported ? Optional.of(reported.ttl()) : Optional.empty();
         }

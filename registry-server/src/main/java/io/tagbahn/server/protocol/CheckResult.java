@@ -18,6 +18,11 @@ public record CheckResult(String checkId, CheckStatus status, String output, lon
         }
     }
 
+    /** Returns true if the output says that the check has not run, or cannot run. */
+    public boolean isUnchecked() {
+        return output.startsWith(HealthVerdict.NOT_CHECKED);
+    }
+
     /** Returns the result that follows this one in the verdict of the given version. */
     public CheckResult next(CheckStatus newStatus, String newOutput, long version) {
         return new CheckResult(checkId, newStatus, newOutput, newStatus == status ? since : version);

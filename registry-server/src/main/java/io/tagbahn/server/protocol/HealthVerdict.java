@@ -19,7 +19,7 @@ public record HealthVerdict(boolean failing, String reason, long version, List<C
     /** No verdict. */
     public static final HealthVerdict NONE = new HealthVerdict(false, "", 0);
 
-    private static final String NOT_CHECKED = "not checked";
+    static final String NOT_CHECKED = "not checked";
 
     /** The reason of a check that has not run yet. */
     public static final String NOT_CHECKED_YET = NOT_CHECKED + " yet";
@@ -48,7 +48,7 @@ public record HealthVerdict(boolean failing, String reason, long version, List<C
         String reason = "";
         for (CheckResult check : checks) {
             if (check.status() == CheckStatus.CRITICAL && (reason.isEmpty() || reason.startsWith(NOT_CHECKED))) {
-                reason = check.output().startsWith(NOT_CHECKED)
+                reason = check.isUnchecked()
                         ? check.output()
                         : "check " + check.checkId()
                                 + (check.output().isEmpty() ? " is critical" : ": " + check.output());
@@ -94,6 +94,10 @@ public record HealthVerdict(boolean failing, String reason, long version, List<C
         }
         if (failing != other.failing) {
             return other.failing;
+        }
+        if (checks.size() != other.checks.size()) {
+            // Nodes of older releases forward a verdict without its results.
+            return checks.size() > other.checks.size();
         }
         return reason.equals(other.reason)
                 ? checks.toString().compareTo(other.checks.toString()) > 0

@@ -3,6 +3,8 @@ package io.tagbahn.server.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tagbahn.model.HealthCheck;
+import io.tagbahn.model.HealthProbe;
 import io.tagbahn.model.HostPort;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceId;
@@ -56,9 +58,11 @@ final class NamedChecksSimulationTest {
     private final class Mirror {
         private final Map<InstanceId, Change.RecordCopy> records = new HashMap<>();
         private final RecordMirror source;
+        /** While the mirror's thread is paused, the tasks that have become due. */
+        private Optional<List<Runnable>> overdue = Optional.empty();
 
         Mirror(SimulatedNode node) {
-            source = node.cluster.mirror(node::schedule, (updated, removed) -> {
+            source = node.cluster.mirror((delay, task) -> node.schedule(delay, () -> run(task)), (updated, removed) -> {
                 updated.forEach(record -> records.put(record.id(), record));
                 removed.forEach(records::remove);
                 Stream.concat(
@@ -71,6 +75,10 @@ final class NamedChecksSimulationTest {
             });
             source.start();
         }
+
+        private void run(Runnable task) {
+            overdue.ifPresentOrElse(tasks -> tasks.add(task), task);
+        }
     }
 
     private void start(long seed, int nodes) {
@@ -78,22 +86,22 @@ final class NamedChecksSimulationTest {
         cluster.prober = (node, instance) -> Prober.off().probe(instance);
         cluster.startAll(nodes);
         cluster.running().forEach(node -> mirrors.put(node.id, new Mirror(node)));
-        NamedChecks checks = new NamedChecks(List.of(new NamedCheck(
-                "ttl", "", "", new NamedCheck.Ttl(TTL), CheckStatus.PASSING, Optional.of(DEREGISTER_AFTER))));
+        NamedCheck check = new NamedCheck(
+                "ttl", "", "", new NamedCheck.Ttl(TTL), CheckStatus.PASSING, Optional.of(DEREGISTER_AFTER));
         for (int i = 0; i < INSTANCES; i++) {
-            Instance instance =
-                    checks.declaredBy(Instance.of(new ServiceName("s"), HostPort.parse("10.0.0.1:" + (1 + i))));
-            RegisterRequest request = new RegisterRequest(
-                    instance, List.of(), Optional.of(Duration.ofHours(1)), RegisterMode.REPLACE, OptionalLong.empty());
-            cluster.running()
-                    .get(i % nodes)
-                    .cluster
-                    .coordinator()
-                    .register(RegisterCommand.of(request), cluster.deadline());
-            alive.add(instance.id());
+            alive.add(register(cluster.running().get(i % nodes), 1 + i, check));
         }
         report();
         cluster.run(Duration.ofSeconds(2));
+    }
+
+    private InstanceId register(SimulatedNode node, int port, NamedCheck check) {
+        Instance instance = new NamedChecks(List.of(check))
+                .declaredBy(Instance.of(new ServiceName("s"), HostPort.parse("10.0.0.1:" + port)));
+        RegisterRequest request = new RegisterRequest(
+                instance, List.of(), Optional.of(Duration.ofHours(1)), RegisterMode.REPLACE, OptionalLong.empty());
+        node.cluster.coordinator().register(RegisterCommand.of(request), cluster.deadline());
+        return instance.id();
     }
 
     /** Each live instance reports once a second, to a random node. */
@@ -167,6 +175,37 @@ final class NamedChecksSimulationTest {
                 .isTrue();
         cluster.run(TTL.plus(DEREGISTER_AFTER).multipliedBy(2));
         assertThat(survivor.store.instanceCount()).isEqualTo(INSTANCES);
+    }
+
+    @Test
+    void aProbeThatHasNeverRunDeregistersNothing() {
+        start(7, 3);
+        NamedCheck.Kind probe = new NamedCheck.Probed(80, HealthCheck.of(new HealthProbe.Tcp()));
+        register(
+                cluster.running().get(0),
+                100,
+                new NamedCheck("tcp", "", "", probe, CheckStatus.CRITICAL, Optional.of(DEREGISTER_AFTER)));
+        cluster.run(DEREGISTER_AFTER.multipliedBy(2));
+        assertEveryMirrorHas(INSTANCES, 1);
+    }
+
+    @Test
+    void aMirrorIsIncompleteAfterALongPauseUntilItHasCaughtUp() {
+        start(8, 3);
+        Mirror mirror = Objects.requireNonNull(mirrors.get("n0"));
+        List<Runnable> overdue = new ArrayList<>();
+        mirror.overdue = Optional.of(overdue);
+        alive.clear();
+        cluster.run(RecordMirror.STALE_MAX.plusSeconds(1));
+        assertThat(mirror.source.isComplete()).isFalse();
+
+        mirror.overdue = Optional.empty();
+        for (Runnable task : overdue) {
+            task.run();
+            assertThat(mirror.source.isComplete()).isFalse();
+        }
+        cluster.run(Duration.ofSeconds(2));
+        assertEveryMirrorHas(0, 0);
     }
 
     @Test

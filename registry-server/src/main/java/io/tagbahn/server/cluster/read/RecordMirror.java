@@ -81,7 +81,8 @@ public final class RecordMirror implements AutoCloseable {
     private long scannedUpTo = Long.MAX_VALUE;
 
     private volatile boolean complete;
-    private long currentNanos;
+    private volatile long currentNanos;
+    private long settledNanos;
     private volatile boolean closed;
 
     /** A listing in progress. */
@@ -118,6 +119,7 @@ public final class RecordMirror implements AutoCloseable {
         this.listener = listener;
         this.logs = new RecordLogs(ownership, peers, peerTimeout, thread, ticker, this::changed, this::missed);
         this.scanAtNanos = ticker.getAsLong();
+        this.settledNanos = scanAtNanos;
     }
 
     public void start() {
@@ -126,7 +128,8 @@ public final class RecordMirror implements AutoCloseable {
 
     /** Returns true if the copy has every record that existed at some time within {@link #STALE_MAX}. */
     public boolean isComplete() {
-        return complete;
+        // After a pause of the process, a read may come before the next tick.
+        return complete && ticker.getAsLong() - currentNanos <= STALE_MAX.toNanos();
     }
 
     /** Returns the error for a read of a copy that is not complete. */
@@ -298,6 +301,9 @@ public final class RecordMirror implements AutoCloseable {
     /** Updates {@link #complete}, and ends the calls of {@link #catchUp} that need not wait any longer. */
     private void settle() {
         long nowNanos = ticker.getAsLong();
+        // After a long pause, the logs count as followed although their changes have not arrived yet.
+        scanWanted |= nowNanos - settledNanos > STALE_MAX.toNanos();
+        settledNanos = nowNanos;
         long firstUnread = Stream.concat(reading.values().stream(), dirty.values().stream())
                 .mapToLong(Long::longValue)
                 .min()
