@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import picocli.CommandLine;
+import picocli.CommandLine.MissingParameterException;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ParameterException;
 
@@ -45,6 +46,11 @@ final class Corrections {
             return "unknown option '" + typed + "'" + suggestion(typed.replaceFirst("^-+", ""), "--", names);
         }
         String word = unmatched.get(0);
+        if (error instanceof MissingParameterException missing
+                && missing.getMissing().size() == 1
+                && missing.getMissing().get(0) instanceof OptionSpec required) {
+            return "unexpected argument '" + word + "' (did you mean " + required.longestName() + " " + word + "?)";
+        }
         return command.getSubcommands().isEmpty()
                 ? "unexpected argument '" + word + "'; put it after an option, and quote a value that contains spaces"
                 : "unknown command '" + word + "'"

@@ -109,6 +109,18 @@ class OntologyCommandTest {
     }
 
     @Test
+    void emptyResultPointsToTheConcept() {
+        assertThat(run("ontology", "put", obras.toString()).exitCode()).isZero();
+
+        assertThat(run("discover", "Obra").err()).contains("'Obra' is a concept; use --concept Obra");
+        assertThat(run("discover", "--all", "Obraa").err()).contains("did you mean 'Obra'?");
+        assertThat(run("discover", "--all", "Obra", "--not", "old", "--where", "zone=mars")
+                        .err())
+                .contains("no instance matches Obra and the 'where' conditions without matching a 'not' term")
+                .doesNotContain("did you mean");
+    }
+
+    @Test
     void documentsAreListedPrintedAndRemoved() {
         assertThat(run("ontology", "list").exitCode()).isEqualTo(1);
         JsonObject receipt =

@@ -494,6 +494,7 @@ final class RegisterCommandTest {
     @Test
     void childNeedsTheDelimiterAndAProgram() {
         assertThat(TestingRun.of(films("stray")).err()).contains("unexpected argument 'stray'");
+        assertThat(TestingRun.of("apply", "db.yaml").err()).contains("did you mean --file db.yaml?");
         assertThat(TestingRun.of(films("--once", "--", "true")).err()).contains("--once cannot be combined");
         assertThat(new TestingRun()
                         .with(RegistryOptions.VARIABLE, node.address())

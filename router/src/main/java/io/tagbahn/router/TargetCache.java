@@ -163,7 +163,9 @@ final class TargetCache implements AutoCloseable {
                 log.warn(
                         "cannot route to {}: {}",
                         entry.name,
-                        entry.relay.registryError().map(Throwable::getMessage).orElse(""));
+                        entry.relay.registryError().orElse(null) instanceof InvalidArgument invalid
+                                ? invalid.reason()
+                                : "");
             }
             if (entry.isDead() || (idle && !pinned.contains(key))) {
                 entries.remove(key);

@@ -235,13 +235,16 @@ public final class DiscoverCommand implements Callable<Integer> {
         Optional<Locality> here = RegisterCommand.unlessBlank(near).map(DiscoverCommand::place);
         InstanceQuery query = queryOptions.query(required, terms, explain, here);
         LookupReport found;
+        Optional<String> hint;
         try (RegistryClient client = registry.connect(environment)) {
             found = new QueryReport(client.query(query));
+            hint = found.count() == 0 && !json.isEnabled() ? NameHint.of(client, query) : Optional.empty();
         }
         if (json.isEnabled()) {
             environment.out().json(found.json());
         } else {
             found.print(environment, terms);
+            hint.ifPresent(environment::printHint);
         }
         return found.exitCode();
     }

@@ -132,11 +132,11 @@ final class QueryLookup {
     }
 
     private String describe(QueryPlan.Clause clause) {
-        boolean isNarrowed =
-                !plan.excluded().isEmpty() || !plan.query().where().conditions().isEmpty();
+        String filters = (plan.query().where().conditions().isEmpty() ? "" : " and the 'where' conditions")
+                + (plan.excluded().isEmpty() ? "" : " without matching a 'not' term");
         return plan.terms().subList(clause.from(), clause.to()).stream()
                 .map(ResolvedTerm::text)
-                .collect(Collectors.joining(" or ", "no instance matches ", isNarrowed ? " within not and where" : ""));
+                .collect(Collectors.joining(" or ", "no instance matches ", filters));
     }
 
     /** Returns the ancestors of the clauses' terms, by the index of the term. */
