@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /** The options of the router's TChannel port. */
-@HelpGroup(Section.ROUTING)
+@HelpGroup(Section.TCHANNEL)
 final class TChannelOptions {
 
     private static final Duration LEASE_MIN = Duration.ofSeconds(1);

@@ -23,6 +23,7 @@ public @interface HelpGroup {
         HEALTH("Health check"),
         ROUTING("Routing"),
         PROXY_TLS("TLS for routed calls"),
+        TCHANNEL("TChannel"),
         CLUSTER("Cluster"),
         LIMITS("Token limits"),
         QUERY("Several terms"),
