@@ -137,7 +137,7 @@ final class QueryCommandsTest {
                 "discover --concept urn:x",
                 "deregister --id x",
                 "set-status --id x up",
-                "register --name x --address 10.0.0.1:80",
+                "register --name x --address 10.0.0.1:80 --wait 0s",
                 "register --name x --address 10.0.0.1:80 --once --json"
             })
     void withoutARegistryEveryCommandExitsWithThreeAndSaysWhatToDo(String command) {

@@ -18,8 +18,12 @@ final class RegisterIT {
 
     @Test
     void signalsAreForwardedAndTheInstanceIsDeregisteredFirst() throws IOException, InterruptedException {
-        String script =
-                "trap 'echo reloading now' HUP; trap 'echo stopping now' TERM; trap 'exit 5' USR1; echo started now; while :; do sleep 0.05; done";
+        // Not SIGHUP: under nohup it is ignored, also by every child process.
+        String script = """
+                trap 'echo reloading now' USR1
+                trap 'trap "exit 5" USR1; echo stopping now' TERM
+                echo started now
+                while :; do sleep 0.05; done""";
         try (TestingNode node = TestingNode.start(folder.resolve("data"));
                 TestingProcess register = TestingProcess.start(
                         folder,
@@ -36,7 +40,7 @@ final class RegisterIT {
                         script)) {
             register.awaitLine("started ");
             await().atMost(Duration.ofMinutes(1)).until(() -> register.err().contains("registered web"));
-            signal(register, "HUP");
+            signal(register, "USR1");
             register.awaitLine("reloading ");
             assertThat(TestingRun.at(node, "discover", "web").exitCode()).isZero();
 
