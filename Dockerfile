@@ -38,8 +38,8 @@ RUN groupadd --gid 10001 tagbahn \
 COPY --from=build /opt/java /opt/java
 COPY --from=build /src/cli/target/tagbahn /opt/tagbahn
 ENV JAVA_HOME=/opt/java PATH=/opt/java/bin:/usr/local/bin:/usr/bin:/bin LC_ALL=C.UTF-8
-# Create the class data sharing archive now, not at the first start.
-RUN tagbahn --version && ls /opt/tagbahn/cache/*.jsa
+# Create the class data sharing archives now, not at the first start.
+RUN tagbahn --version && tagbahn route --help >/dev/null && ls /opt/tagbahn/cache/*.jsa
 
 USER tagbahn
 WORKDIR /var/lib/tagbahn

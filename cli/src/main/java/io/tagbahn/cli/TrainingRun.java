@@ -5,45 +5,75 @@ import io.tagbahn.bench.harness.HttpConnection;
 import io.tagbahn.bench.harness.HttpConnection.Request;
 import io.tagbahn.cli.console.Folders;
 import io.tagbahn.client.RegistryClient;
+import io.tagbahn.client.calls.CallTarget;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.LeaseRef;
+import io.tagbahn.router.Router;
+import io.tagbahn.router.RouterConfig;
+import io.tagbahn.router.http.HttpConfig;
+import io.tagbahn.router.http.HttpListener;
 import io.tagbahn.server.node.Node;
 import io.tagbahn.server.node.NodeConfig;
 import java.io.IOException;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 
 /**
- * The run from which the launcher creates its class archive. It sends the common requests to a node and then runs the
- * demo, so that a real node's first requests do not wait for their classes to be read and verified.
+ * The run from which the launcher creates a class archive. It sends the common requests to a node or, with the argument
+ * {@code route}, to a router, so that the first real requests do not wait for their classes to be read and verified.
  */
 public final class TrainingRun {
 
-    private static final int DNS_TIMEOUT_MILLIS = 10_000;
+    private static final int TIMEOUT_MILLIS = 10_000;
     private static final int DNS_BYTES_MAX = 512;
 
     private TrainingRun() {}
 
     public static void main(String[] args) throws IOException {
         Main.configureLogging();
+        boolean routes = List.of(args).contains("route");
         Path data = Folders.temporary();
         try (Node node = Node.start(NodeConfig.parse(Map.of(
                 "node.listen", "127.0.0.1:0",
                 "http.listen", "127.0.0.1:0",
                 "dns.listen", "127.0.0.1:0",
                 "node.data-dir", data.toString())))) {
-            http(node);
-            dns(node);
-            thrift(node);
+            if (routes) {
+                route(node);
+            } else {
+                http(node);
+                dns(node);
+                thrift(node);
+            }
         } finally {
             Folders.remove(data);
         }
-        Main.main(new String[] {"demo", "--json"});
+        Main.main(routes ? new String[] {"route", "--help"} : new String[] {"demo", "--json"});
+    }
+
+    /** The node's HTTP port stands in for a service. */
+    private static void route(Node node) throws IOException {
+        HttpConfig http = HttpConfig.on(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
+                .withDefaultTarget(CallTarget.named("web"));
+        try (RegistryClient client = RegistryClient.connect(node.advertised().toString())) {
+            client.register(
+                    "web", "127.0.0.1:" + node.httpAddress().orElseThrow().getPort());
+            try (Router router = Router.start(client, RouterConfig.defaults(), List.of(HttpListener.factory(http)));
+                    HttpConnection connection = new HttpConnection(
+                            router.listeners().get(0).address().getPort())) {
+                router.awaitReady(Duration.ofMillis(TIMEOUT_MILLIS));
+                connection.call(Request.get("/health/ready"));
+                connection.call(new Request("POST", "/v1/query", "{\"all\": [\"web\"]}"));
+            }
+        }
     }
 
     private static void http(Node node) throws IOException {
@@ -73,7 +103,7 @@ public final class TrainingRun {
         byte[] name = "\3web\7service\7tagbahn\0".getBytes(StandardCharsets.US_ASCII);
         try (DatagramSocket socket = new DatagramSocket()) {
             socket.connect(node.dnsAddress().orElseThrow());
-            socket.setSoTimeout(DNS_TIMEOUT_MILLIS);
+            socket.setSoTimeout(TIMEOUT_MILLIS);
             // The types A and SRV. The header is all zero, except that it counts one question.
             for (short type : new short[] {1, 33}) {
                 ByteBuffer query = ByteBuffer.allocate(DNS_BYTES_MAX).putInt(0).putShort((short) 1);
