@@ -62,8 +62,8 @@ public final class AffinityBench {
             RouterProcess.Starter starter = new RouterProcess.Starter(
                     children, launcher, List.of(cluster.nodes().get(0).address()));
             Routers entry = startZone(plan, starter, registry, PipelineZone.FIRST_ZONE);
-            startZone(plan, starter, registry, SECOND_ZONE);
-            return new AffinityBench(plan, progress, entry).measure();
+            Routers second = startZone(plan, starter, registry, SECOND_ZONE);
+            return new AffinityBench(plan, progress, entry).measure(second);
         }
     }
 
@@ -122,10 +122,12 @@ public final class AffinityBench {
         return yaml.toString();
     }
 
-    private List<AffinityRow> measure() throws InterruptedException {
+    private List<AffinityRow> measure(Routers second) throws InterruptedException {
         progress.at(0, "warming up");
-        warmUp(Route.RANDOM);
-        warmUp(Route.NEAREST);
+        warmUp(entry, Route.RANDOM);
+        warmUp(entry, Route.NEAREST);
+        // This router is idle until calls spill over. Compiling its code then would starve all processes of CPU.
+        warmUp(second, Route.NEAREST);
         List<AffinityRow> rows = new ArrayList<>();
         for (double rate : plan.ratesPerSecond()) {
             List<CallLoad.Outcome> random = new ArrayList<>();
@@ -149,12 +151,13 @@ public final class AffinityBench {
     }
 
     /** Sends requests without work as fast as possible. The near policy's targets see none, and so learn no latency. */
-    private void warmUp(Route route) {
+    private void warmUp(Routers routers, Route route) {
         long endNanos = System.nanoTime()
                 + Math.min(WARM_UP_MAX.toNanos(), plan.duration().toNanos());
         do {
             CompletableFuture<?>[] requests = new CompletableFuture<?>[WARM_UP_CALLERS];
-            Arrays.setAll(requests, i -> request(route, PipelineZone.WARM_UP).handle((body, error) -> true));
+            Arrays.setAll(
+                    requests, i -> request(routers, route, PipelineZone.WARM_UP).handle((body, error) -> true));
             CompletableFuture.allOf(requests).join();
         } while (System.nanoTime() - endNanos < 0);
     }
@@ -164,11 +167,11 @@ public final class AffinityBench {
         Duration all = plan.duration().multipliedBy(plan.ratesPerSecond().size() * 2L + Route.values().length);
         progress.at((double) measured.toNanos() / all.toNanos(), situation + " load, " + Figure.of(rate) + "/s");
         measured = measured.plus(duration);
-        return CallLoad.offer(rate, duration, () -> request(route, situation));
+        return CallLoad.offer(rate, duration, () -> request(entry, route, situation));
     }
 
-    private CompletableFuture<Void> request(Route route, String situation) {
-        RouterProcess router = route == Route.RANDOM ? entry.random() : entry.near();
+    private CompletableFuture<Void> request(Routers routers, Route route, String situation) {
+        RouterProcess router = route == Route.RANDOM ? routers.random() : routers.near();
         String path = PipelineZone.path(route, 1, situation, PipelineZone.FIRST_ZONE);
         return http.getAsync(router.address(), path, plan.timeout()).thenAccept(body -> {
             if (!body.equals(PipelineZone.DONE)) {
