@@ -15,7 +15,7 @@ import java.util.function.Function;
  * Exports and imports the state that the registry keeps on disk, apart from {@linkplain RegistryOntologies ontologies}.
  * Obtain it from {@link RegistryClient#backup}. Thread-safe.
  *
- * <p>Methods block, make several calls of at most {@code call.writeTimeout} each, and throw a {@link RegistryException} on
+ * <p>Methods block, make several calls of at most {@code call.writeTimeout} each, and throw a {@link io.tagbahn.model.RegistryException} on
  * failure. A change that is made during an export may be missing from it.
  */
 public final class RegistryBackup {

@@ -46,7 +46,7 @@ public final class WireBackup {
         return wire;
     }
 
-    /** @throws InvalidArgument if an instance id is invalid */
+    /** @throws io.tagbahn.model.InvalidArgument if an instance id is invalid */
     public static Page<AdminState> fromWire(io.tagbahn.thrift.AdminState wire) {
         List<AdminState.OverriddenStatus> overrides = wire.getOverrides().stream()
                 .map(query -> new AdminState.OverriddenStatus(

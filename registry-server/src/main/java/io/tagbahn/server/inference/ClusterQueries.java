@@ -40,7 +40,7 @@ public final class ClusterQueries {
      * Finds the instances that match a query, best first.
      *
      * @return fails with {@link NotReady} if missing data could hide every match or let an excluded instance pass
-     * @throws InvalidArgument if a short name is ambiguous
+     * @throws io.tagbahn.model.InvalidArgument if a short name is ambiguous
      */
     public CompletionStage<QueryLookupResult> query(InstanceQuery query, Visibility visibility, long deadlineNanos) {
         return query(query, visibility, RESTARTS_MAX, deadlineNanos);

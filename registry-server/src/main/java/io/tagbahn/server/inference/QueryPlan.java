@@ -15,7 +15,7 @@ import java.util.stream.Stream;
  */
 public record QueryPlan(InstanceQuery query, Closure closure, List<ResolvedTerm> terms, List<ResolvedTerm> excluded) {
 
-    /** @throws InvalidArgument if a short name is ambiguous */
+    /** @throws io.tagbahn.model.InvalidArgument if a short name is ambiguous */
     public static QueryPlan of(InstanceQuery query, Closure closure) {
         List<ResolvedTerm> terms = new ArrayList<>(ResolvedTerm.of("all", query.all(), closure));
         terms.addAll(ResolvedTerm.of("any", query.any(), closure));

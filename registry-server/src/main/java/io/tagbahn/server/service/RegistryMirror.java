@@ -115,7 +115,7 @@ public final class RegistryMirror implements AutoCloseable {
     /**
      * Authorizes a read, and waits briefly if the copy is not complete.
      *
-     * @return fails with {@link Unauthorized} or {@link NotReady}
+     * @return fails with {@link io.tagbahn.model.Unauthorized} or {@link io.tagbahn.model.NotReady}
      */
     public CompletionStage<Viewer> read(CallContext context) {
         return guard.admitted(
@@ -130,7 +130,7 @@ public final class RegistryMirror implements AutoCloseable {
     /**
      * Completes once the listeners have received every write that was acknowledged before this call, at any node.
      *
-     * @return fails with {@link NotReady} if the copy does not become complete within a few seconds
+     * @return fails with {@link io.tagbahn.model.NotReady} if the copy does not become complete within a few seconds
      */
     public CompletionStage<Void> catchUp() {
         RecordMirror started = records;
@@ -152,7 +152,7 @@ public final class RegistryMirror implements AutoCloseable {
         return started != null && started.isComplete() && applied != null;
     }
 
-    /** @throws NotReady if registrations may be missing from the copy */
+    /** @throws io.tagbahn.model.NotReady if registrations may be missing from the copy */
     public void checkComplete() {
         if (!isComplete()) {
             throw RecordMirror.incomplete();
@@ -196,7 +196,7 @@ public final class RegistryMirror implements AutoCloseable {
                     : Optional.empty();
         }
 
-        /** @throws Unauthorized if the token was revoked or has expired during a long poll */
+        /** @throws io.tagbahn.model.Unauthorized if the token was revoked or has expired during a long poll */
         public void recheck() {
             guard.recheck(caller);
         }

@@ -386,7 +386,7 @@ public final class HealthChecker implements HealthPeer, AutoCloseable {
     /**
      * Passes the report of a TTL check to the instance's first home that responds.
      *
-     * @return false if no home has the check; fails with {@link NotReady} if none responds
+     * @return false if no home has the check; fails with {@link io.tagbahn.model.NotReady} if none responds
      */
     public CompletionStage<Boolean> route(CheckKey key, CheckStatus status, String output, long deadlineNanos) {
         return named.route(key, status, output, deadlineNanos);
