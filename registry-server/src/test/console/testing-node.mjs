@@ -34,7 +34,7 @@ export class TestingNode {
   static async start(...settings) {
     const node = new TestingNode();
     node.folder = await mkdtemp(join(tmpdir(), 'console-test-'));
-    node.ports = { rpc: await freePort(), http: await freePort(), dns: await freePort() };
+    node.ports = { rpc: await freePort(), http: await freePort(), dns: await freePort(), cluster: await freePort() };
     node.settings = settings;
     await node.run();
     return node;
@@ -49,7 +49,8 @@ export class TestingNode {
   }
 
   async run() {
-    const settings = [`http.listen=127.0.0.1:${this.ports.http}`, `dns.listen=127.0.0.1:${this.ports.dns}`, ...this.settings];
+    const settings = [`http.listen=127.0.0.1:${this.ports.http}`, `dns.listen=127.0.0.1:${this.ports.dns}`,
+      `cluster.listen=127.0.0.1:${this.ports.cluster}`, ...this.settings];
     let log = '';
     this.child = spawn(COMMAND, ['serve', '--id', 'test-node', '--listen', this.rpc, '--data-dir', this.folder,
       ...settings.flatMap(each => ['--set', each])], { stdio: ['ignore', 'pipe', 'pipe'] });
