@@ -76,7 +76,7 @@ public record InstanceQuery(
     /**
      * Returns a term as a plain name, or empty if it has the form of an IRI or a statement.
      *
-     * @throws InvalidArgument if it is none of these
+     * @throws InvalidArgument if it is not a valid name, IRI or statement
      */
     public static Optional<ServiceName> plainName(String term) {
         boolean isStatement = term.startsWith("<") || term.startsWith("* ");

@@ -15,7 +15,7 @@ public sealed interface TagPattern permits TagPattern.Concept, TagPattern.Name, 
         }
     }
 
-    /** A concept given by its short name, such as {@code payment}. The ontologies in force resolve it for each query. */
+    /** A concept given by its short name, such as {@code payment}. The loaded ontologies resolve it for each query. */
     record Name(String name) implements TagPattern {
 
         /** @throws InvalidArgument with field {@code pattern} if the text is an IRI, a statement or not one word */

@@ -15,7 +15,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Loads a routes file and reloads it when its content changes. A bad file leaves the old rules in force. It polls,
+ * Loads a routes file and reloads it when its content changes. A bad file leaves the old rules active. It polls,
  * because file notifications miss bind mounts and the symbolic links that Kubernetes swaps.
  */
 public final class RoutesFile implements AutoCloseable {
