@@ -5,6 +5,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.handler.codec.CorruptedFrameException;
 import io.tagbahn.model.InvalidArgument;
 import java.io.ByteArrayOutputStream;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -101,8 +102,8 @@ final class DomainName {
         return wire.clone();
     }
 
-    void write(ByteBuf out) {
-        out.writeBytes(wire);
+    void put(ByteBuffer out) {
+        out.put(wire);
     }
 
     private List<String> labels() {

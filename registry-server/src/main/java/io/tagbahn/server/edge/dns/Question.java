@@ -7,13 +7,6 @@ import io.netty.handler.codec.dns.DnsRecordType;
 /** The question of a query. The response echoes it byte for byte. */
 record Question(DomainName domainName, DnsRecordType type, int dnsClass) implements DnsQuestion {
 
-    /** Size of the type and class fields that follow the name. */
-    private static final int FIXED_BYTES = 4;
-
-    int length() {
-        return domainName.length() + FIXED_BYTES;
-    }
-
     @Override
     public String name() {
         return domainName.toString();

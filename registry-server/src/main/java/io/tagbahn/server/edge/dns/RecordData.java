@@ -3,6 +3,7 @@ package io.tagbahn.server.edge.dns;
 
 import io.netty.handler.codec.dns.DnsRecordType;
 import io.tagbahn.model.Host;
+import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -33,7 +34,7 @@ final class RecordData {
     }
 
     static DnsRecordType typeOf(InetAddress address) {
-        return address.getAddress().length == 4 ? DnsRecordType.A : DnsRecordType.AAAA;
+        return address instanceof Inet4Address ? DnsRecordType.A : DnsRecordType.AAAA;
     }
 
     static RecordData address(InetAddress address) {

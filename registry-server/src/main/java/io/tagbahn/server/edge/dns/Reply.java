@@ -3,19 +3,16 @@ package io.tagbahn.server.edge.dns;
 
 import io.netty.handler.codec.dns.DnsRecord;
 import io.netty.handler.codec.dns.DnsRecordType;
-import io.netty.handler.codec.dns.DnsResponse;
 import io.netty.handler.codec.dns.DnsResponseCode;
-import io.netty.handler.codec.dns.DnsSection;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 
 /**
- * Builds a DNS response within a size limit.
+ * Encodes one DNS response within a size limit. Netty's encoder has no limit and does not compress names.
  *
  * <p>Answer records come first, at least one if any fits. The addresses of the names in those records follow in the
  * additional section while there is space. The TC flag is set if and only if answer records were omitted (RFC 2181,
@@ -26,90 +23,74 @@ final class Reply {
     /** Size of the fields between a record's name and its RDATA: type, class, TTL and length. */
     private static final int FIXED_BYTES = 10;
 
-    private static final int POINTER_BYTES = 2;
     private static final int POINTER_OFFSET_MAX = 0x3FFF;
+    private static final byte[] QUERIED_NAME = pointer(Query.HEADER_BYTES);
 
-    private final DnsResponse response;
-    private final int udpPayloadBytes;
-    private int bytesLeft;
-    /** Offset of the next record. */
-    private int at = Query.HEADER_BYTES;
+    // The header's flags, and the offsets of its fields (RFC 1035, section 4.1.1).
+    private static final int RESPONSE = 0x8000;
+    private static final int AUTHORITATIVE = 0x0400;
+    private static final int TRUNCATED = 0x0200;
+    private static final int RECURSION_DESIRED = 0x0100;
+    private static final int FLAGS = 2;
+    private static final int QUESTION_COUNT = 4;
+    private static final int ANSWER_COUNT = 6;
+    private static final int AUTHORITY_COUNT = 8;
+    private static final int ADDITIONAL_COUNT = 10;
+
+    private final ByteBuffer out;
+    private final Query query;
+    private final DnsResponseCode code;
+
+    /** The offset at which records must end, so that the OPT record still fits. */
+    private final int end;
 
     /**
-     * Starts a response.
+     * Starts a response, and echoes the question if it could be parsed.
      *
+     * @param scratch a buffer of at least {@code bytesMax} bytes, in use until {@link #finish}
      * @param bytesMax maximum size of the whole message
-     * @param udpPayloadBytes the UDP payload size that this server advertises
      */
-    Reply(DnsResponse response, int bytesMax, int udpPayloadBytes) {
-        this.response = response;
-        this.udpPayloadBytes = udpPayloadBytes;
-        this.bytesLeft = bytesMax - Query.HEADER_BYTES;
-    }
-
-    /**
-     * Writes the result of a query.
-     *
-     * @param authority the SOA record for negative responses
-     * @param authoritySeconds TTL of that record
-     */
-    void write(Query query, Resolution resolution, Zone zone, RecordData authority, long authoritySeconds) {
-        Question question = query.questions().get(0);
-        response.addRecord(DnsSection.QUESTION, question);
-        advance(question.length());
-        Optional<DnsRecord> extensions =
-                query.extensions().stream().findFirst().map(queryOpt -> extensions(resolution.code(), queryOpt));
-        bytesLeft -= extensions.isPresent() ? Edns.BYTES : 0;
-        response.setCode(resolution.code());
-        response.setAuthoritativeAnswer(resolution.code().equals(DnsResponseCode.NOERROR)
-                || resolution.code().equals(DnsResponseCode.NXDOMAIN));
-        addGlue(addAnswers(resolution), resolution.ttlSeconds());
-        if (resolution.isNegative()) {
-            int domain = question.domainName().length() - zone.domain().length();
-            add(DnsSection.AUTHORITY, pointer(Query.HEADER_BYTES + domain), authority, authoritySeconds);
-        }
-        extensions.ifPresent(record -> response.addRecord(DnsSection.ADDITIONAL, record));
-    }
-
-    /** Writes only a response code, and echoes the question if it could be parsed. */
-    void write(Query query, DnsResponseCode code) {
-        query.questions().stream().limit(1).forEach(question -> response.addRecord(DnsSection.QUESTION, question));
+    Reply(ByteBuffer scratch, Query query, DnsResponseCode code, int bytesMax) {
+        this.out = scratch.clear();
+        this.query = query;
+        this.code = code;
+        this.end = bytesMax - (query.extensions().isEmpty() ? 0 : Edns.BYTES);
+        boolean authoritative = code.equals(DnsResponseCode.NOERROR) || code.equals(DnsResponseCode.NXDOMAIN);
         // The header holds four bits of the code. The OPT record carries the rest (BADVERS).
-        response.setCode(DnsResponseCode.valueOf(code.intValue() & 0xF));
-        query.extensions().stream()
-                .findFirst()
-                .ifPresent(queryOpt -> response.addRecord(DnsSection.ADDITIONAL, extensions(code, queryOpt)));
-    }
-
-    private DnsRecord extensions(DnsResponseCode code, Edns queryOpt) {
-        ByteBuffer record = ByteBuffer.allocate(Edns.BYTES)
-                .put((byte) 0)
-                .putShort((short) DnsRecordType.OPT.intValue())
-                .putShort((short) udpPayloadBytes)
-                .putInt((int) Edns.responseTtl(code.intValue(), queryOpt.ttl()))
-                .putShort((short) 0);
-        return new RecordWriter.Encoded(DnsRecordType.OPT, record.array());
+        int flags = RESPONSE
+                | query.opCode().byteValue() << 11
+                | (authoritative ? AUTHORITATIVE : 0)
+                | (query.recursionDesired() ? RECURSION_DESIRED : 0)
+                | (code.intValue() & 0xF);
+        out.putShort((short) query.id()).putShort((short) flags).putLong(0);
+        if (!query.questions().isEmpty()) {
+            Question question = query.questions().get(0);
+            question.domainName().put(out);
+            out.putShort((short) question.type().intValue()).putShort((short) question.dnsClass());
+            increment(QUESTION_COUNT);
+        }
     }
 
     /** A name in the message that has a known address, and its offset in the message. */
     private record GlueRef(RecordData.Glue glue, int at) {}
 
-    private List<GlueRef> addAnswers(Resolution resolution) {
+    void addAnswers(List<RecordData> answers, long seconds) {
         List<GlueRef> glueRefs = new ArrayList<>();
-        boolean isEmpty = true;
-        for (RecordData answer : resolution.answers()) {
-            int content = at + POINTER_BYTES + FIXED_BYTES;
-            if (add(DnsSection.ANSWER, pointer(Query.HEADER_BYTES), answer, resolution.ttlSeconds())) {
-                isEmpty = false;
-                answer.glue().ifPresent(glue -> glueRefs.add(new GlueRef(glue, content + glue.offset())));
-            } else {
-                response.setTruncated(true);
-                if (!isEmpty) {
+        for (RecordData answer : answers) {
+            int content = out.position() + QUERIED_NAME.length + FIXED_BYTES;
+            if (!add(ANSWER_COUNT, QUERIED_NAME, answer, seconds)) {
+                out.putShort(FLAGS, (short) (out.getShort(FLAGS) | TRUNCATED));
+                if (out.getShort(ANSWER_COUNT) != 0) {
                     break;
                 }
+            } else if (answer.glue().isPresent()) {
+                RecordData.Glue glue = answer.glue().get();
+                glueRefs.add(new GlueRef(glue, content + glue.offset()));
             }
         }
-        return glueRefs;
+        if (!glueRefs.isEmpty()) {
+            addGlue(glueRefs, seconds);
+        }
     }
 
     private void addGlue(List<GlueRef> glueRefs, long seconds) {
@@ -119,10 +100,42 @@ final class Reply {
             byte[] owner = each.at() <= POINTER_OFFSET_MAX
                     ? pointer(each.at())
                     : each.glue().name().bytes();
-            if (added.add(address) && !add(DnsSection.ADDITIONAL, owner, RecordData.address(address), seconds)) {
+            if (added.add(address) && !add(ADDITIONAL_COUNT, owner, RecordData.address(address), seconds)) {
                 return;
             }
         }
+    }
+
+    /** Adds the SOA record of a negative response. */
+    void addAuthority(Zone zone, RecordData authority, long seconds) {
+        int below =
+                query.questions().get(0).domainName().length() - zone.domain().length();
+        add(AUTHORITY_COUNT, pointer(Query.HEADER_BYTES + below), authority, seconds);
+    }
+
+    boolean isTruncated() {
+        return (out.getShort(FLAGS) & TRUNCATED) != 0;
+    }
+
+    /**
+     * Adds the OPT record if the query had one, and returns the message.
+     *
+     * @param udpPayloadBytes the UDP payload size that this server advertises
+     */
+    byte[] finish(int udpPayloadBytes) {
+        if (!query.extensions().isEmpty()) {
+            long ttl =
+                    Edns.responseTtl(code.intValue(), query.extensions().get(0).ttl());
+            out.put((byte) 0)
+                    .putShort((short) DnsRecordType.OPT.intValue())
+                    .putShort((short) udpPayloadBytes)
+                    .putInt((int) ttl)
+                    .putShort((short) 0);
+            increment(ADDITIONAL_COUNT);
+        }
+        byte[] message = new byte[out.position()];
+        out.get(0, message);
+        return message;
     }
 
     private static byte[] pointer(int offset) {
@@ -130,25 +143,21 @@ final class Reply {
     }
 
     /** Adds a record if it fits, and returns whether it did. */
-    private boolean add(DnsSection section, byte[] owner, RecordData content, long seconds) {
-        int length = owner.length + FIXED_BYTES + content.length();
-        if (length > bytesLeft) {
+    private boolean add(int counter, byte[] owner, RecordData content, long seconds) {
+        if (out.position() + owner.length + FIXED_BYTES + content.length() > end) {
             return false;
         }
-        ByteBuffer record = ByteBuffer.allocate(length)
-                .put(owner)
+        out.put(owner)
                 .putShort((short) content.type().intValue())
                 .putShort((short) DnsRecord.CLASS_IN)
                 .putInt((int) seconds)
                 .putShort((short) content.length());
-        content.put(record);
-        response.addRecord(section, new RecordWriter.Encoded(content.type(), record.array()));
-        advance(length);
+        content.put(out);
+        increment(counter);
         return true;
     }
 
-    private void advance(int length) {
-        at += length;
-        bytesLeft -= length;
+    private void increment(int counter) {
+        out.putShort(counter, (short) (out.getShort(counter) + 1));
     }
 }

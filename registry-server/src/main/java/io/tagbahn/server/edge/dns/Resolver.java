@@ -179,25 +179,30 @@ final class Resolver {
     }
 
     private CompletionStage<Collection<Instance>> ofService(Target.Service service) {
-        if (!NamesByCase.isName(service.name())) {
-            throw new InvalidServiceName("not representable as a DNS name", service.name());
-        }
-        List<String> spellings = spellings(service);
-        // Reject invalid tags now: a later rejection would not show whether the name exists.
-        spellings.forEach(Tag::parse);
-        return discovery.tagDiscover(spellings, CallContext.NONE).thenApply(Resolver::distinct);
+        return discovery.tagDiscover(spellings(service), CallContext.NONE).thenApply(Resolver::distinct);
     }
 
     /** Returns the case variants to look up. A newly registered name may not be indexed yet. */
     private List<String> spellings(Target.Service service) {
-        List<String> known =
-                names.get().map(lookup -> lookup.spellings(service.folded())).orElse(List.of());
-        return known.isEmpty() ? List.copyOf(new LinkedHashSet<>(List.of(service.name(), service.folded()))) : known;
+        Optional<NamesByCase> index = names.get();
+        List<String> known = index.isPresent() ? index.get().spellings(service.folded()) : List.of();
+        if (!known.isEmpty()) {
+            return known;
+        }
+        if (!NamesByCase.isName(service.name())) {
+            throw new InvalidServiceName("not representable as a DNS name", service.name());
+        }
+        List<String> spellings = List.copyOf(new LinkedHashSet<>(List.of(service.name(), service.folded())));
+        // Reject invalid tags now: a later rejection would not show whether the name exists.
+        spellings.forEach(Tag::parse);
+        return spellings;
     }
 
     private static Collection<Instance> distinct(PeersByTag found) {
         Map<Object, Instance> instances = new LinkedHashMap<>();
-        found.peers().values().forEach(peers -> addAll(peers, instances));
+        for (List<InstanceView> peers : found.peers().values()) {
+            addAll(peers, instances);
+        }
         return instances.values();
     }
 
@@ -351,18 +356,21 @@ final class Resolver {
     /** A and AAAA records carry no weight, so addresses of weight 0 are returned only if there are no others. */
     private List<RecordData> addresses(Collection<Instance> instances, DnsRecordType type, int max) {
         Map<InetAddress, Integer> weights = new LinkedHashMap<>();
+        boolean hasWeight = false;
         for (Instance instance : instances) {
-            instance.host()
-                    .address()
-                    .filter(address -> RecordData.typeOf(address).equals(type))
-                    .ifPresent(address -> weights.merge(address, instance.weight(), Resolver::sum));
+            Optional<InetAddress> address = instance.host().address();
+            if (address.isPresent() && RecordData.typeOf(address.get()).equals(type)) {
+                weights.merge(address.get(), instance.weight(), Resolver::sum);
+                hasWeight |= instance.weight() > 0;
+            }
         }
-        if (weights.values().stream().anyMatch(weight -> weight > 0)) {
-            weights.values().removeIf(weight -> weight == 0);
+        List<RecordData> contents = new ArrayList<>();
+        for (InetAddress address : WeightedShuffle.of(weights, max, random)) {
+            if (!hasWeight || weights.getOrDefault(address, 0) > 0) {
+                contents.add(RecordData.address(address));
+            }
         }
-        return WeightedShuffle.of(weights, max, random).stream()
-                .map(RecordData::address)
-                .toList();
+        return contents;
     }
 
     private static int sum(int weights, int weight) {

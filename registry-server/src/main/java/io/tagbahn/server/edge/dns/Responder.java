@@ -4,16 +4,15 @@ package io.tagbahn.server.edge.dns;
 import io.netty.handler.codec.dns.DnsOpCode;
 import io.netty.handler.codec.dns.DnsRecord;
 import io.netty.handler.codec.dns.DnsRecordType;
-import io.netty.handler.codec.dns.DnsResponse;
 import io.netty.handler.codec.dns.DnsResponseCode;
 import java.net.SocketAddress;
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
-import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -37,6 +36,7 @@ final class Responder {
     private final DnsAdmission admission;
     private final LongSupplier ticker;
     private final DnsCounts counts;
+    private final ByteBuffer scratch = ByteBuffer.allocate(TCP_BYTES_MAX);
     private int waiting;
 
     /** @param domains subdomains first */
@@ -57,8 +57,9 @@ final class Responder {
 
     /** Returns the maximum size of the UDP response to a query. */
     int udpBytesMax(Query query) {
-        int taken =
-                query.extensions().stream().mapToInt(Edns::udpBytes).findFirst().orElse(DnsTerms.UDP_BYTES_MIN);
+        int taken = query.extensions().isEmpty()
+                ? DnsTerms.UDP_BYTES_MIN
+                : query.extensions().get(0).udpBytes();
         return Math.max(DnsTerms.UDP_BYTES_MIN, Math.min(taken, udpBytesMax));
     }
 
@@ -78,15 +79,13 @@ final class Responder {
      * Responds to a query, immediately or later, on the calling thread.
      *
      * @param bytesMax maximum response size
-     * @param response creates the empty response message
-     * @param ready receives the finished response
+     * @param ready receives the encoded response
      */
-    void respond(
-            Query query, Sender sender, int bytesMax, Supplier<DnsResponse> response, Consumer<DnsResponse> ready) {
+    void respond(Query query, Sender sender, int bytesMax, Consumer<byte[]> ready) {
         long beganNanos = ticker.getAsLong();
         Optional<DnsResponseCode> errorCode = validate(query).or(() -> shed(sender, beganNanos));
         if (errorCode.isPresent()) {
-            ready.accept(errorResponse(query, errorCode.get(), bytesMax, response));
+            ready.accept(errorResponse(query, errorCode.get(), bytesMax));
             return;
         }
         waiting++;
@@ -107,8 +106,8 @@ final class Responder {
             }
             ready.accept(
                     error == null
-                            ? successResponse(query, domain, resolution, bytesMax, response)
-                            : errorResponse(query, DnsResponseCode.SERVFAIL, bytesMax, response));
+                            ? successResponse(query, domain, resolution, bytesMax)
+                            : errorResponse(query, DnsResponseCode.SERVFAIL, bytesMax));
         });
     }
 
@@ -131,13 +130,14 @@ final class Responder {
         if (!query.opCode().equals(DnsOpCode.QUERY)) {
             return Optional.of(DnsResponseCode.NOTIMP);
         }
+        List<Edns> extensions = query.extensions();
         if (!query.readable()
                 || query.questions().size() != 1
-                || query.extensions().size() > 1
-                || query.extensions().stream().anyMatch(edns -> !edns.atRoot())) {
+                || extensions.size() > 1
+                || (!extensions.isEmpty() && !extensions.get(0).atRoot())) {
             return Optional.of(DnsResponseCode.FORMERR);
         }
-        if (query.extensions().stream().anyMatch(edns -> edns.version() > EXTENSIONS_VERSION)) {
+        if (!extensions.isEmpty() && extensions.get(0).version() > EXTENSIONS_VERSION) {
             return Optional.of(DnsResponseCode.BADVERS_OR_BADSIG);
         }
         Question question = query.questions().get(0);
@@ -159,28 +159,22 @@ final class Responder {
         return Optional.of(DnsResponseCode.SERVFAIL);
     }
 
-    private DnsResponse errorResponse(Query query, DnsResponseCode code, int bytesMax, Supplier<DnsResponse> response) {
-        DnsResponse message = newResponse(query, response);
-        new Reply(message, bytesMax, udpBytesMax).write(query, code);
+    private byte[] errorResponse(Query query, DnsResponseCode code, int bytesMax) {
         counts.countResponse(code);
-        return message;
+        return new Reply(scratch, query, code, bytesMax).finish(udpBytesMax);
     }
 
-    private DnsResponse successResponse(
-            Query query, ServedDomain domain, Resolution found, int bytesMax, Supplier<DnsResponse> response) {
-        DnsResponse message = newResponse(query, response);
-        new Reply(message, bytesMax, udpBytesMax)
-                .write(query, found, domain.zone(), domain.authority().get(), authoritySeconds);
+    private byte[] successResponse(Query query, ServedDomain domain, Resolution found, int bytesMax) {
+        Reply reply = new Reply(scratch, query, found.code(), bytesMax);
+        if (found.isNegative()) {
+            reply.addAuthority(domain.zone(), domain.authority().get(), authoritySeconds);
+        } else {
+            reply.addAnswers(found.answers(), found.ttlSeconds());
+        }
         counts.countResponse(found.code());
-        if (message.isTruncated()) {
+        if (reply.isTruncated()) {
             counts.truncated.increment();
         }
-        return message;
-    }
-
-    private static DnsResponse newResponse(Query query, Supplier<DnsResponse> response) {
-        DnsResponse message = response.get();
-        message.setRecursionDesired(query.recursionDesired());
-        return message;
+        return reply.finish(udpBytesMax);
     }
 }

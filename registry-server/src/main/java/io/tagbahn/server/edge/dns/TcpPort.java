@@ -11,9 +11,6 @@ import io.netty.channel.socket.SocketChannel;
 import io.netty.handler.codec.CorruptedFrameException;
 import io.netty.handler.codec.LengthFieldBasedFrameDecoder;
 import io.netty.handler.codec.MessageToMessageDecoder;
-import io.netty.handler.codec.dns.DefaultDnsResponse;
-import io.netty.handler.codec.dns.DnsResponse;
-import io.netty.handler.codec.dns.TcpDnsResponseEncoder;
 import io.tagbahn.net.Addresses;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -75,7 +72,6 @@ final class TcpPort extends ChannelInitializer<SocketChannel> {
                         new LengthFieldBasedFrameDecoder(
                                 LENGTH_BYTES + DnsTerms.UDP_BYTES_LIMIT, 0, LENGTH_BYTES, 0, LENGTH_BYTES))
                 .addLast("reader", new Reader())
-                .addLast("writer", new TcpDnsResponseEncoder(new RecordWriter()))
                 .addLast("answers", connection);
     }
 
@@ -142,14 +138,9 @@ final class TcpPort extends ChannelInitializer<SocketChannel> {
             dispatching = true;
             while (hasCapacity() && !queued.isEmpty()) {
                 QueuedQuery next = queued.remove();
-                Query query = next.query();
                 waiting++;
                 responder.respond(
-                        query,
-                        next.sender(),
-                        Responder.tcpBytesMax(),
-                        () -> new DefaultDnsResponse(query.id(), query.opCode()),
-                        response -> send(context, response));
+                        next.query(), next.sender(), Responder.tcpBytesMax(), response -> send(context, response));
             }
             dispatching = false;
             channel.config().setAutoRead(hasCapacity());
@@ -159,9 +150,11 @@ final class TcpPort extends ChannelInitializer<SocketChannel> {
             return waiting < WAITING_MAX && channel.isWritable();
         }
 
-        private void send(ChannelHandlerContext context, DnsResponse response) {
+        private void send(ChannelHandlerContext context, byte[] response) {
             waiting--;
-            context.writeAndFlush(response).addListener(written -> progressNanos = ticker.getAsLong());
+            ByteBuf framed = context.alloc().ioBuffer(LENGTH_BYTES + response.length);
+            context.writeAndFlush(framed.writeShort(response.length).writeBytes(response))
+                    .addListener(written -> progressNanos = ticker.getAsLong());
             dispatch(context);
         }
 

@@ -7,12 +7,8 @@ import io.netty.channel.ChannelInitializer;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.channel.socket.DatagramChannel;
 import io.netty.channel.socket.DatagramPacket;
-import io.netty.handler.codec.MessageToMessageDecoder;
-import io.netty.handler.codec.dns.DatagramDnsResponse;
-import io.netty.handler.codec.dns.DatagramDnsResponseEncoder;
 import io.netty.handler.flush.FlushConsolidationHandler;
 import java.net.InetSocketAddress;
-import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -38,56 +34,37 @@ final class UdpPort extends ChannelInitializer<DatagramChannel> {
     protected void initChannel(DatagramChannel channel) {
         channel.pipeline()
                 .addLast("flushes", new FlushConsolidationHandler(BATCH_MAX))
-                .addLast("reader", new Reader())
-                .addLast("writer", new DatagramDnsResponseEncoder(new RecordWriter()))
                 .addLast("answers", new QueryHandler());
     }
 
-    private record Datagram(Query query, InetSocketAddress from) {}
-
-    private final class Reader extends MessageToMessageDecoder<DatagramPacket> {
+    private final class QueryHandler extends SimpleChannelInboundHandler<DatagramPacket> {
 
         private final QueryReader reader = new QueryReader();
 
-        Reader() {
-            super(DatagramPacket.class);
+        @Override
+        protected void channelRead0(ChannelHandlerContext context, DatagramPacket packet) {
+            InetSocketAddress from = packet.sender();
+            // A response cannot be sent to port 0.
+            if (!Query.isQuery(packet.content()) || from.getPort() == 0) {
+                counts.dropped.increment();
+                return;
+            }
+            counts.queriesUdp.increment();
+            Query query = reader.read(context, packet);
+            responder.respond(
+                    query,
+                    responder.sender(from),
+                    responder.udpBytesMax(query),
+                    response -> send(context, response, from));
         }
 
-        @Override
-        protected void decode(ChannelHandlerContext context, DatagramPacket packet, List<Object> out) {
-            ByteBuf in = packet.content();
-            // A response cannot be sent to port 0.
-            if (Query.isQuery(in) && packet.sender().getPort() != 0) {
-                out.add(new Datagram(reader.read(context, packet), packet.sender()));
+        private void send(ChannelHandlerContext context, byte[] response, InetSocketAddress to) {
+            if (context.channel().isWritable()) {
+                ByteBuf bytes = context.alloc().ioBuffer(response.length).writeBytes(response);
+                context.writeAndFlush(new DatagramPacket(bytes, to));
             } else {
                 counts.dropped.increment();
             }
-        }
-    }
-
-    private final class QueryHandler extends SimpleChannelInboundHandler<Datagram> {
-
-        @Override
-        protected void channelRead0(ChannelHandlerContext context, Datagram datagram) {
-            counts.queriesUdp.increment();
-            Query query = datagram.query();
-            responder.respond(
-                    query,
-                    responder.sender(datagram.from()),
-                    responder.udpBytesMax(query),
-                    () -> new DatagramDnsResponse(
-                            (InetSocketAddress) context.channel().localAddress(),
-                            datagram.from(),
-                            query.id(),
-                            query.opCode()),
-                    response -> {
-                        if (context.channel().isWritable()) {
-                            context.writeAndFlush(response);
-                        } else {
-                            counts.dropped.increment();
-                            response.release();
-                        }
-                    });
         }
 
         @Override

@@ -94,7 +94,7 @@ final class Zone {
     }
 
     private Target instances(String kind, List<String> labels, Target.Form form, String port) {
-        String queried = String.join(".", labels);
+        String queried = labels.size() == 1 ? labels.get(0) : String.join(".", labels);
         String folded = DomainName.folded(queried);
         if (kind.equals(SERVICE)) {
             return new Target.Instances(new Target.Service(queried, folded), form, port);
