@@ -150,6 +150,9 @@ public record Instance(
     }
 
     private static void checkMetadata(Map<String, String> metadata) {
+        if (metadata.isEmpty()) {
+            return;
+        }
         long bytes = 0;
         for (Map.Entry<String, String> entry : new TreeMap<>(metadata).entrySet()) {
             int key = Text.utf8Bytes(entry.getKey());

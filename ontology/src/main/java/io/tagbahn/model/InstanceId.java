@@ -30,6 +30,17 @@ public record InstanceId(String value) implements Comparable<InstanceId> {
         return value.compareTo(other.value);
     }
 
+    // The generated methods go through method handles, which are slow until they are fully compiled.
+    @Override
+    public boolean equals(Object other) {
+        return other instanceof InstanceId id && value.equals(id.value);
+    }
+
+    @Override
+    public int hashCode() {
+        return value.hashCode();
+    }
+
     @Override
     public String toString() {
         return value;

@@ -6,6 +6,8 @@ import io.tagbahn.model.CallContext;
 import io.tagbahn.model.Criticality;
 import io.tagbahn.model.InvalidArgument;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -36,8 +38,13 @@ final class Headers {
     /** Returns the headers keyed by lower-case name. Repeated headers are joined by commas. */
     static Map<String, String> of(HttpHeaders headers) {
         Map<String, String> all = new LinkedHashMap<>();
-        for (Map.Entry<String, String> each : headers) {
-            all.merge(each.getKey().toLowerCase(Locale.ROOT), each.getValue(), (one, other) -> one + ", " + other);
+        for (Iterator<Map.Entry<CharSequence, CharSequence>> each = headers.iteratorCharSequence(); each.hasNext(); ) {
+            Map.Entry<CharSequence, CharSequence> header = each.next();
+            String name = header.getKey().toString().toLowerCase(Locale.ROOT);
+            String before = all.put(name, header.getValue().toString());
+            if (before != null) {
+                all.put(name, before + ", " + header.getValue());
+            }
         }
         return all;
     }
@@ -90,7 +97,7 @@ final class Headers {
 
     /** Returns true if the headers show that the request came through a proxy. */
     static boolean showProxy(Map<String, String> headers) {
-        return FORWARDING.stream().anyMatch(headers::containsKey)
+        return !Collections.disjoint(headers.keySet(), FORWARDING)
                 || named(headers, AUTHORIZATION).filter(text -> !isBearer(text)).isPresent();
     }
 

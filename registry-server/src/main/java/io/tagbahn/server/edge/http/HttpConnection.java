@@ -2,8 +2,6 @@
 package io.tagbahn.server.edge.http;
 
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.ByteBufUtil;
-import io.netty.buffer.CompositeByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
@@ -16,10 +14,12 @@ import io.netty.handler.codec.http.DefaultFullHttpResponse;
 import io.netty.handler.codec.http.DefaultHttpContent;
 import io.netty.handler.codec.http.DefaultHttpResponse;
 import io.netty.handler.codec.http.DefaultLastHttpContent;
+import io.netty.handler.codec.http.EmptyHttpHeaders;
 import io.netty.handler.codec.http.FullHttpResponse;
 import io.netty.handler.codec.http.HttpContent;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaderValues;
+import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpResponse;
 import io.netty.handler.codec.http.HttpResponseStatus;
@@ -30,6 +30,7 @@ import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import io.netty.util.ReferenceCountUtil;
 import io.tagbahn.net.Addresses;
+import io.tagbahn.net.LoopTimes;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Map;
@@ -50,8 +51,6 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
     /** Up to this many bytes of a rejected body are discarded to keep the connection. Beyond that it is closed. */
     private static final int DISCARDED_BYTES_MAX = 1 << 16;
 
-    private static final ByteBuffer NOTHING = ByteBuffer.allocate(0).asReadOnlyBuffer();
-
     private static final int CHUNK_BYTES = 1 << 15;
 
     /** How long a closing connection stays open, so that the client can read the last response. */
@@ -71,14 +70,14 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
     private final HttpShared shared;
     private final Channel channel;
     private final RequestDecoder decoder;
+    private final RequestBody body;
     private final StallClock stall;
+    private final LoopTimes loopTimes;
+    private final FlushBatch flushes;
     private State state = State.HEAD;
     private @Nullable Exchange exchange;
     private @Nullable EventStream stream;
-    private @Nullable CompositeByteBuf body;
     private int bodyBytes;
-    /** Counted against the inbound memory limit until the response is written. */
-    private int bytesHeld;
 
     private boolean keepAlive;
     private boolean reading;
@@ -95,6 +94,9 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
     HttpConnection(HttpShared shared, Channel channel) {
         this.shared = shared;
         this.channel = channel;
+        this.loopTimes = shared.loops.times(channel.eventLoop());
+        this.flushes = shared.flushes(channel.eventLoop());
+        this.body = new RequestBody(shared.counters.inboundBytes, shared.limits.inboundBytesMax());
         this.stall = new StallClock(shared.limits.stalledTimeout());
         this.decoder = new RequestDecoder(shared.limits.headBytesMax(), CHUNK_BYTES, this::arrived);
         this.sinceNanos = shared.ticker.getAsLong();
@@ -134,7 +136,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
             channel.config().setAutoRead(false);
         } else if (state == State.HEAD && !begun) {
             begin(nowNanos);
-            unreadSinceNanos = shared.loops.times(channel.eventLoop()).unreadSince(nowNanos);
+            unreadSinceNanos = loopTimes.unreadSince(nowNanos);
         }
     }
 
@@ -164,7 +166,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
     @Override
     public void channelReadComplete(ChannelHandlerContext at) {
         reading = false;
-        at.flush();
+        flush();
     }
 
     private void head(HttpRequest request) {
@@ -215,57 +217,31 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
             respondAndClose(current.rejection().get());
             return;
         }
-        if (!refused && bytes > 0 && !buffer(content.content())) {
+        if (!refused && bytes > 0 && !reserve(bytes)) {
             return;
         }
+        ByteBuf accepted = refused ? Unpooled.EMPTY_BUFFER : content.content();
         if (content instanceof LastHttpContent) {
             decoder.pause();
             state = State.ANSWERING;
             begun = false;
-            current.run(wholeBody(), this::onOutcome);
+            current.run(body.finish(accepted), this::onOutcome);
+        } else if (accepted.isReadable()) {
+            body.add(accepted);
         }
     }
 
-    private boolean buffer(ByteBuf bytes) {
+    /** Counts received bytes against the limits. Returns false if it has rejected the request. */
+    private boolean reserve(int bytes) {
         if (bodyBytes > shared.limits.bodyBytesMax()) {
             respondAndClose(Problems.tooLarge(shared.limits.bodyBytesMax()).response());
             return false;
         }
-        if (shared.counters.inboundBytes.addAndGet(bytes.readableBytes()) > shared.limits.inboundBytesMax()) {
-            shared.counters.inboundBytes.addAndGet(-bytes.readableBytes());
+        if (!body.reserve(bytes)) {
             respondAndClose(Exchange.memoryExhausted().response());
             return false;
         }
-        bytesHeld += bytes.readableBytes();
-        CompositeByteBuf kept = body;
-        if (kept == null) {
-            kept = channel.alloc().compositeBuffer(1_024);
-            body = kept;
-        }
-        // Copy: a retained slice would pin the whole read buffer, which is not counted.
-        kept.addComponent(true, bytes.copy());
         return true;
-    }
-
-    /** Returns a heap copy of the body, which stays valid after the connection closes. */
-    private ByteBuffer wholeBody() {
-        CompositeByteBuf kept = body;
-        if (kept == null) {
-            return NOTHING;
-        }
-        byte[] bytes = ByteBufUtil.getBytes(kept);
-        kept.release();
-        body = null;
-        return ByteBuffer.wrap(bytes);
-    }
-
-    private void releaseBody() {
-        if (body != null) {
-            body.release();
-            body = null;
-        }
-        shared.counters.inboundBytes.addAndGet(-bytesHeld);
-        bytesHeld = 0;
     }
 
     // ------------------------------------------------------------ writing
@@ -293,7 +269,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
             return;
         }
         WebResponse response = of.render(outcome);
-        releaseBody();
+        body.release();
         if (!keepAlive || draining) {
             keepAlive = false;
             send(of, response).addListener(ChannelFutureListener.CLOSE);
@@ -309,7 +285,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
     /** Sends a response and stops reading. */
     private void respondAndClose(WebResponse response) {
         Exchange of = exchange;
-        releaseBody();
+        body.release();
         keepAlive = false;
         decoder.drop();
         state = State.CLOSING;
@@ -328,48 +304,47 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
         ByteBuffer bytes = response.body().duplicate();
         int length = bytes.remaining();
         boolean bodiless = of != null && of.isHead();
+        HttpHeaders headers = headers(of, response.contentType(), response.headers());
+        if (response.status() != 204 && response.status() != 304) {
+            headers.setInt(HttpHeaderNames.CONTENT_LENGTH, length);
+        }
         FullHttpResponse http = new DefaultFullHttpResponse(
                 HttpVersion.HTTP_1_1,
                 HttpResponseStatus.valueOf(response.status()),
-                bodiless ? Unpooled.EMPTY_BUFFER : Unpooled.wrappedBuffer(bytes));
-        headers(http, of, response.headers());
-        if (!response.contentType().isEmpty()) {
-            http.headers().set(HttpHeaderNames.CONTENT_TYPE, response.contentType());
-        }
-        if (response.status() != 204 && response.status() != 304) {
-            http.headers().set(HttpHeaderNames.CONTENT_LENGTH, length);
-        }
+                bodiless ? Unpooled.EMPTY_BUFFER : Unpooled.wrappedBuffer(bytes),
+                headers,
+                EmptyHttpHeaders.INSTANCE);
         shared.counters.responded(response.status());
         shared.counters.outboundBytes.addAndGet(length);
         return channel.write(http).addListener(sent -> shared.counters.outboundBytes.addAndGet(-length));
     }
 
-    private void headers(HttpResponse http, @Nullable Exchange of, Map<String, String> more) {
-        http.headers().set(HttpHeaderNames.DATE, shared.date());
-        http.headers().set("x-content-type-options", "nosniff");
-        http.headers().set(HttpHeaderNames.CACHE_CONTROL, "no-store");
-        more.forEach((name, value) -> http.headers().set(name, value));
+    private HttpHeaders headers(@Nullable Exchange of, String contentType, Map<String, String> ofRoute) {
+        HttpHeaders headers = ResponseHeaders.of(shared.date(), contentType, ofRoute);
         if (!keepAlive) {
-            http.headers().set(HttpHeaderNames.CONNECTION, HttpHeaderValues.CLOSE);
+            headers.set(HttpHeaderNames.CONNECTION, HttpHeaderValues.CLOSE);
         } else if (of != null && of.isHttp10()) {
-            http.headers().set(HttpHeaderNames.CONNECTION, HttpHeaderValues.KEEP_ALIVE);
+            headers.set(HttpHeaderNames.CONNECTION, HttpHeaderValues.KEEP_ALIVE);
         }
+        return headers;
     }
 
     private void stream(Exchange of, Exchange.Outcome.Streaming streaming) {
-        releaseBody();
+        body.release();
         // Even the last, empty chunk would be a body, which a response to HEAD must not have.
         boolean chunked = !of.isHttp10() && !of.isHead();
         keepAlive &= chunked;
-        HttpResponse head = new DefaultHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.OK);
-        headers(head, of, Map.of("x-accel-buffering", "no"));
-        head.headers().set(HttpHeaderNames.CONTENT_TYPE, EventStream.TYPE);
+        HttpResponse head = new DefaultHttpResponse(
+                HttpVersion.HTTP_1_1,
+                HttpResponseStatus.OK,
+                headers(of, EventStream.TYPE, Map.of("x-accel-buffering", "no")));
         if (chunked) {
             head.headers().set(HttpHeaderNames.TRANSFER_ENCODING, HttpHeaderValues.CHUNKED);
         }
         shared.counters.responded(200);
         channel.write(head);
         state = State.STREAMING;
+        exchange = null; // a stream may last for days, and no longer needs the request
         EventStream started = new EventStream(
                 channel, streaming.events(), shared.events, shared.streamGroups(channel.eventLoop()), new Sink());
         stream = started;
@@ -438,10 +413,10 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
         closeIfInputIsUsedUp();
     }
 
-    /** Flushes now, unless a read is in progress: channelReadComplete flushes then. */
+    /** Requests a flush, unless a read is in progress: channelReadComplete does so then. */
     private void flush() {
         if (!reading) {
-            channel.flush();
+            flushes.add(channel);
         }
     }
 
@@ -466,7 +441,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
         if (stream != null) {
             stream.end();
         } else if (state == State.HEAD && !begun) {
-            channel.close();
+            channel.flush().close(); // the last response may still wait for its flush
         }
     }
 
@@ -524,13 +499,13 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
 
     private void close(String reason) {
         shared.counters.closed(reason);
-        channel.close();
+        channel.flush().close();
     }
 
     @Override
     public void channelInactive(ChannelHandlerContext at) {
         endStream();
-        releaseBody();
+        body.release();
         if (exchange != null) {
             exchange.disconnected();
         }

@@ -4,6 +4,7 @@ package io.tagbahn.server.edge.http;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.EventLoop;
 import io.netty.handler.codec.DecoderException;
+import io.netty.util.AsciiString;
 import io.netty.util.concurrent.FastThreadLocal;
 import io.tagbahn.model.CallContext;
 import io.tagbahn.net.EventLoops;
@@ -49,8 +50,9 @@ final class HttpShared {
 
     private final FastThreadLocal<@Nullable Optional<AdmissionController.LoopGate>> gates = new FastThreadLocal<>();
     private final FastThreadLocal<@Nullable StreamGroups> streamGroups = new FastThreadLocal<>();
+    private final FastThreadLocal<@Nullable FlushBatch> flushes = new FastThreadLocal<>();
     private final InstantSource clock;
-    private volatile Dated date = new Dated(-1, "");
+    private volatile Dated date = new Dated(-1, AsciiString.EMPTY_STRING);
     private final Object logLock = new Object();
     private boolean hasLogged;
     private long loggedNanos;
@@ -98,14 +100,26 @@ final class HttpShared {
         return ofLoop;
     }
 
-    private record Dated(long second, String text) {}
+    /** Returns the loop's batch of flushes. Must be called on that loop. */
+    FlushBatch flushes(EventLoop loop) {
+        FlushBatch ofLoop = flushes.get();
+        if (ofLoop == null) {
+            ofLoop = new FlushBatch(loop);
+            flushes.set(ofLoop);
+        }
+        return ofLoop;
+    }
+
+    private record Dated(long second, AsciiString text) {}
 
     /** Returns the value of the Date header, cached for one second. */
-    String date() {
-        Instant now = clock.instant();
+    AsciiString date() {
+        long second = Math.floorDiv(clock.millis(), 1_000);
         Dated last = date;
-        if (last.second() != now.getEpochSecond()) {
-            last = new Dated(now.getEpochSecond(), DATE.format(now.atOffset(ZoneOffset.UTC)));
+        if (last.second() != second) {
+            last = new Dated(
+                    second,
+                    AsciiString.of(DATE.format(Instant.ofEpochSecond(second).atOffset(ZoneOffset.UTC))));
             date = last;
         }
         return last.text();

@@ -26,7 +26,7 @@ public final class PercentEncoding {
      * @throws InvalidArgument if the text is malformed
      */
     static String decoded(String field, String text, boolean plusIsBlank) {
-        if (text.indexOf('%') < 0 && (!plusIsBlank || text.indexOf('+') < 0) && isAscii(text)) {
+        if (isPlain(text) && (!plusIsBlank || text.indexOf('+') < 0)) {
             return text;
         }
         ByteArrayOutputStream bytes = new ByteArrayOutputStream(text.length());
@@ -82,9 +82,10 @@ public final class PercentEncoding {
         return c < 0x80 ? Character.digit(c, 16) : -1;
     }
 
-    private static boolean isAscii(String text) {
+    /** Returns true if the text is ASCII without a percent sign. */
+    static boolean isPlain(String text) {
         for (int i = 0; i < text.length(); i++) {
-            if (text.charAt(i) >= 0x80) {
+            if (text.charAt(i) >= 0x80 || text.charAt(i) == '%') {
                 return false;
             }
         }

@@ -38,12 +38,16 @@ public record RequestTarget(String path, List<String> segments, Map<String, List
         }
         int mark = local.indexOf('?');
         String rawPath = mark < 0 ? local : local.substring(0, mark);
+        boolean isPlain = PercentEncoding.isPlain(rawPath);
         List<String> segments = new ArrayList<>();
-        for (String segment : rawPath.substring(1).split("/", -1)) {
-            segments.add(PercentEncoding.decoded("path", segment, false));
+        for (int start = 1; start <= rawPath.length(); ) {
+            int slash = rawPath.indexOf('/', start);
+            String segment = rawPath.substring(start, slash < 0 ? rawPath.length() : slash);
+            segments.add(isPlain ? segment : PercentEncoding.decoded("path", segment, false));
+            start += segment.length() + 1;
         }
         return new RequestTarget(
-                "/" + String.join("/", segments),
+                isPlain ? rawPath : "/" + String.join("/", segments),
                 segments,
                 mark < 0 ? Map.of() : parameters(local.substring(mark + 1)));
     }

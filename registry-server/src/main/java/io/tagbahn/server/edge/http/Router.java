@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /** Maps a method and path to a route or a mounted resource. Immutable. */
 public final class Router {
@@ -27,7 +28,52 @@ public final class Router {
 
     private final Map<String, WebResource> mounted = new LinkedHashMap<>();
 
-    private record Entry(List<String> segments, Route route) {}
+    /** A route and its parsed template. */
+    private static final class Entry {
+
+        private final Route route;
+
+        /** The template's segments; null for a variable. */
+        private final @Nullable String[] literals;
+
+        /** The index of the variable that takes the rest of the path, or -1. */
+        private final int rest;
+
+        Entry(Route route) {
+            this.route = route;
+            List<String> segments = route.segments();
+            literals = new String[segments.size()];
+            for (int i = 0; i < literals.length; i++) {
+                literals[i] = segments.get(i).startsWith("{") ? null : segments.get(i);
+            }
+            rest = route.takesRest() ? literals.length - 1 : -1;
+        }
+
+        boolean matches(List<String> path) {
+            if (path.size() < literals.length) {
+                return false;
+            }
+            // Backwards, because most templates start alike.
+            for (int i = literals.length - 1; i >= 0; i--) {
+                String literal = literals[i];
+                if (literal == null ? i != rest && path.get(i).isEmpty() : !literal.equals(path.get(i))) {
+                    return false;
+                }
+            }
+            return true;
+        }
+
+        /** Returns the values of the variables in a matching path. */
+        List<String> variables(List<String> path) {
+            List<String> values = new ArrayList<>(1);
+            for (int i = 0; i < literals.length; i++) {
+                if (literals[i] == null) {
+                    values.add(i == rest ? String.join("/", path.subList(i, path.size())) : path.get(i));
+                }
+            }
+            return values;
+        }
+    }
 
     /** The result of routing. */
     public sealed interface Found {
@@ -53,10 +99,11 @@ public final class Router {
             if (!seen.add(List.of(route.method(), route.template(), route.dialect()))) {
                 throw new IllegalArgumentException("duplicate route " + route.method() + " " + route.template());
             }
-            List<String> segments = route.segments();
-            List<Entry> entries =
-                    route.takesRest() ? open : byLength.computeIfAbsent(segments.size(), first -> new ArrayList<>());
-            entries.add(new Entry(segments, route));
+            Entry entry = new Entry(route);
+            List<Entry> entries = route.takesRest()
+                    ? open
+                    : byLength.computeIfAbsent(entry.literals.length, first -> new ArrayList<>());
+            entries.add(entry);
         }
         for (WebResource resource : resources) {
             if (mounted.put(resource.path(), resource) != null) {
@@ -81,24 +128,25 @@ public final class Router {
     }
 
     private static Found find(List<Entry> entries, String effectiveMethod, RequestTarget target) {
-        Set<String> allowed = new TreeSet<>();
-        Found.At found = null;
+        Entry found = null;
         for (Entry entry : entries) {
-            Optional<List<String>> names = names(entry.segments(), target.segments());
-            if (names.isPresent()) {
-                if (entry.route().method().equals(effectiveMethod)
-                        && (found == null || yields(found.route(), entry.route(), target))) {
-                    found = new Found.At(entry.route(), names.get());
-                }
-                allowed.add(entry.route().method());
-                if (entry.route().method().equals("GET")) {
-                    allowed.add("HEAD");
-                }
+            if (entry.route.method().equals(effectiveMethod)
+                    && entry.matches(target.segments())
+                    && (found == null || yields(found.route, entry.route, target))) {
+                found = entry;
             }
         }
-
         if (found != null) {
-            return found;
+            return new Found.At(found.route, found.variables(target.segments()));
+        }
+        Set<String> allowed = new TreeSet<>();
+        for (Entry entry : entries) {
+            if (entry.matches(target.segments())) {
+                allowed.add(entry.route.method());
+            }
+        }
+        if (allowed.contains("GET")) {
+            allowed.add("HEAD");
         }
         return allowed.isEmpty() ? new Found.NoSuchPath() : new Found.NoSuchMethod(allowed);
     }
@@ -118,7 +166,8 @@ public final class Router {
 
     private Optional<WebResource> resourceAt(String path) {
         for (Map.Entry<String, WebResource> each : mounted.entrySet()) {
-            if (path.equals(each.getKey()) || path.startsWith(each.getKey() + "/")) {
+            String root = each.getKey();
+            if (path.startsWith(root) && (path.length() == root.length() || path.charAt(root.length()) == '/')) {
                 return Optional.of(each.getValue());
             }
         }
@@ -132,30 +181,6 @@ public final class Router {
                 Set.of(ANY),
                 resource.isSheddable() ? Operation.RESOURCE : Operation.DIAGNOSTIC,
                 call -> resource.handle(call.request()).thenApply(response -> HttpReply.of(() -> response)));
-    }
-
-    /** Returns the values of the path variables, or empty if the path does not match the template. */
-    private static Optional<List<String>> names(List<String> template, List<String> path) {
-        if (path.size() < template.size()) {
-            return Optional.empty();
-        }
-        // Most templates do not match, so compare the literal segments before allocating anything.
-        for (int i = 0; i < template.size(); i++) {
-            String expected = template.get(i);
-            if (expected.startsWith("{")
-                    ? (path.get(i).isEmpty() && !expected.endsWith("*}"))
-                    : !expected.equals(path.get(i))) {
-                return Optional.empty();
-            }
-        }
-        List<String> names = new ArrayList<>(1);
-        for (int i = 0; i < template.size(); i++) {
-            if (template.get(i).startsWith("{")) {
-                names.add(
-                        template.get(i).endsWith("*}") ? String.join("/", path.subList(i, path.size())) : path.get(i));
-            }
-        }
-        return Optional.of(names);
     }
 
     /** @throws InvalidArgument if the request has a parameter that the route does not accept */

@@ -31,6 +31,28 @@ final class InstanceBody {
 
     private static final int ENTRIES_MAX = 10_000;
 
+    @FunctionalInterface
+    private interface Field {
+        void read(InstanceBody body, JsonReader json) throws IOException;
+    }
+
+    private static final Map<String, Field> FIELDS = Map.ofEntries(
+            Map.entry("id", (body, json) -> body.id = json.text()),
+            Map.entry("service", (body, json) -> body.service = json.text()),
+            Map.entry("host", (body, json) -> body.host = json.text()),
+            Map.entry("port", (body, json) -> body.port = json.integer()),
+            Map.entry("namedPorts", (body, json) -> body.namedPorts = json.map(ENTRIES_MAX, json::integer)),
+            Map.entry("locality", (body, json) -> body.locality = locality(json, "locality")),
+            Map.entry("weight", (body, json) -> body.weight = json.integer()),
+            Map.entry("metadata", (body, json) -> body.metadata = json.map(ENTRIES_MAX, json::text)),
+            Map.entry("status", (body, json) -> body.status = InstanceFilter.status("status", json.text())),
+            Map.entry("check", (body, json) -> body.check = Optional.of(CheckBody.read(json))),
+            Map.entry("tags", (body, json) -> body.tags = json.list(TAGS_MAX, () -> tag(json))),
+            Map.entry("leaseMillis", (body, json) -> body.lease = Optional.of(Duration.ofMillis(json.number()))),
+            Map.entry("persistent", (body, json) -> body.persistent = json.bool()),
+            Map.entry("mode", (body, json) -> body.mode = mode(json.text())),
+            Map.entry("generation", (body, json) -> body.generation = OptionalLong.of(json.number())));
+
     private @Nullable String id;
     private @Nullable String service;
     private @Nullable String host;
@@ -57,29 +79,10 @@ final class InstanceBody {
     static RegisterRequest read(ByteBuffer bytes, Optional<String> id) {
         InstanceBody body = JsonReader.read(bytes, json -> {
             InstanceBody read = new InstanceBody();
-            read.fields(json);
+            json.object(FIELDS, field -> field.read(read, json));
             return read;
         });
         return body.request(id);
-    }
-
-    private void fields(JsonReader json) throws IOException {
-        json.object(Map.ofEntries(
-                Map.entry("id", () -> id = json.text()),
-                Map.entry("service", () -> service = json.text()),
-                Map.entry("host", () -> host = json.text()),
-                Map.entry("port", () -> port = json.integer()),
-                Map.entry("namedPorts", () -> namedPorts = json.map(ENTRIES_MAX, json::integer)),
-                Map.entry("locality", () -> locality = locality(json, "locality")),
-                Map.entry("weight", () -> weight = json.integer()),
-                Map.entry("metadata", () -> metadata = json.map(ENTRIES_MAX, json::text)),
-                Map.entry("status", () -> status = InstanceFilter.status("status", json.text())),
-                Map.entry("check", () -> check = Optional.of(CheckBody.read(json))),
-                Map.entry("tags", () -> tags = json.list(TAGS_MAX, () -> tag(json))),
-                Map.entry("leaseMillis", () -> lease = Optional.of(Duration.ofMillis(json.number()))),
-                Map.entry("persistent", () -> persistent = json.bool()),
-                Map.entry("mode", () -> mode = mode(json.text())),
-                Map.entry("generation", () -> generation = OptionalLong.of(json.number()))));
     }
 
     private static Tag tag(JsonReader json) throws IOException {

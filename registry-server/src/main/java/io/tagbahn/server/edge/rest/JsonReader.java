@@ -50,6 +50,12 @@ final class JsonReader {
         void read() throws IOException;
     }
 
+    /** Reads the value of the field that an entry of a table describes. */
+    @FunctionalInterface
+    interface FieldReader<F> {
+        void read(F field) throws IOException;
+    }
+
     /**
      * Parses a body. The buffer must be backed by an array or be empty.
      *
@@ -102,16 +108,21 @@ final class JsonReader {
 
     /** Reads an object with the given fields. Each is optional, and null counts as absent. */
     void object(Map<String, Field> fields) throws IOException {
+        object(fields, Field::read);
+    }
+
+    /** Like {@link #object(Map)}, for a table of fields that all requests share. */
+    <F> void object(Map<String, F> fields, FieldReader<F> reader) throws IOException {
         expect(JsonToken.START_OBJECT, "an object");
         while (parser.nextToken() != JsonToken.END_OBJECT) {
             String name = parser.currentName();
-            Field field = fields.get(name);
+            F field = fields.get(name);
             if (field == null) {
                 throw new InvalidArgument(
                         path(), "unknown field; must be one of " + String.join(", ", new TreeSet<>(fields.keySet())));
             }
             if (parser.nextToken() != JsonToken.VALUE_NULL) {
-                field.read();
+                reader.read(field);
             }
         }
     }

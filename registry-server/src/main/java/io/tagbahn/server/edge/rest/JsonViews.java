@@ -2,6 +2,7 @@
 package io.tagbahn.server.edge.rest;
 
 import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.io.SerializedString;
 import io.tagbahn.model.Degradable;
 import io.tagbahn.model.HealthCheck;
 import io.tagbahn.model.HealthProbe;
@@ -31,6 +32,14 @@ import java.util.TreeMap;
 /** Writes model types as JSON. Each type has the same representation on every route. */
 final class JsonViews {
 
+    // The names that every instance in every lookup has, encoded once.
+    private static final SerializedString ID = new SerializedString("id");
+    private static final SerializedString SERVICE = new SerializedString("service");
+    private static final SerializedString HOST = new SerializedString("host");
+    private static final SerializedString PORT = new SerializedString("port");
+    private static final SerializedString WEIGHT = new SerializedString("weight");
+    private static final SerializedString STATUS = new SerializedString("status");
+
     private JsonViews() {}
 
     /** Writes one value of a type. */
@@ -58,21 +67,30 @@ final class JsonViews {
     }
 
     static void peers(JsonGenerator json, String name, Collection<InstanceView> peers) throws IOException {
-        list(json, name, peers, (out, peer) -> instance(out, peer.instance()));
+        json.writeArrayFieldStart(name);
+        for (InstanceView peer : peers) {
+            instance(json, peer.instance());
+        }
+        json.writeEndArray();
     }
 
     static void instance(JsonGenerator json, Instance instance) throws IOException {
         json.writeStartObject();
         fields(json, instance);
-        json.writeStringField("status", instance.status().name());
+        json.writeFieldName(STATUS);
+        json.writeString(instance.status().name());
         json.writeEndObject();
     }
 
     static void fields(JsonGenerator json, Instance instance) throws IOException {
-        json.writeStringField("id", instance.id().value());
-        json.writeStringField("service", instance.serviceName().value());
-        json.writeStringField("host", instance.host().toString());
-        json.writeNumberField("port", instance.port());
+        json.writeFieldName(ID);
+        json.writeString(instance.id().value());
+        json.writeFieldName(SERVICE);
+        json.writeString(instance.serviceName().value());
+        json.writeFieldName(HOST);
+        json.writeString(instance.host().toString());
+        json.writeFieldName(PORT);
+        json.writeNumber(instance.port());
         if (!instance.namedPorts().isEmpty()) {
             json.writeObjectFieldStart("namedPorts");
             for (Map.Entry<String, Integer> port : new TreeMap<>(instance.namedPorts()).entrySet()) {
@@ -81,7 +99,8 @@ final class JsonViews {
             json.writeEndObject();
         }
         locality(json, instance.locality());
-        json.writeNumberField("weight", instance.weight());
+        json.writeFieldName(WEIGHT);
+        json.writeNumber(instance.weight());
         if (instance.check().isPresent()) {
             check(json, instance.check().get());
         }
@@ -121,7 +140,9 @@ final class JsonViews {
 
     /** Omits unknown parts, and the whole field if all are unknown. */
     private static void locality(JsonGenerator json, Locality locality) throws IOException {
-        if (locality.equals(Locality.UNKNOWN)) {
+        if (locality.node().isEmpty()
+                && locality.zone().isEmpty()
+                && locality.region().isEmpty()) {
             return;
         }
         json.writeObjectFieldStart("locality");
