@@ -54,7 +54,6 @@ public final class Digests {
      */
     @SuppressWarnings("ArrayRecordComponent") // never compared
     private record Counted(
-            long version,
             long generation,
             boolean isInPlace,
             InstanceDigest.@Nullable Kind kind,
@@ -90,14 +89,14 @@ public final class Digests {
             return;
         }
         Map<InstanceId, Counted> instances = counted.get(bucket);
+        long countedUpTo = versions[bucket];
         store.forEachVersion(bucket, (id, version) -> {
-            Counted before = instances.get(id);
-            if (before == null || before.version() != version) {
+            if (version > countedUpTo) {
+                Counted present = counted(store.snapshot(id, now).orElseThrow());
+                Counted before = instances.put(id, present);
                 if (before != null) {
                     count(id, before, -1);
                 }
-                Counted present = counted(store.snapshot(id, now).orElseThrow(), version);
-                instances.put(id, present);
                 count(id, present, 1);
             }
         });
@@ -111,12 +110,11 @@ public final class Digests {
         versions[bucket] = store.version(bucket);
     }
 
-    private Counted counted(InstanceSnapshot stored, long version) {
+    private Counted counted(InstanceSnapshot stored) {
         Optional<InstanceDigest> own = copies.actual(self, stored);
         Map<String, InstanceDigest> ofNodes =
                 stored.home() && copies.isHome(self, stored.id()) ? copies.expected(stored) : Map.of();
         return new Counted(
-                version,
                 stored.generation(),
                 copies.isInPlace(self, stored),
                 own.map(InstanceDigest::kind).orElse(null),

@@ -168,11 +168,8 @@ public final class ExpectedCopies {
 
     /** Returns whether a node is the instance's home of this rank; the first home has rank 0. */
     public boolean isHome(String node, int rank, InstanceId id) {
-        return owners.homes(id).stream()
-                .skip(rank)
-                .findFirst()
-                .filter(node::equals)
-                .isPresent();
+        List<String> homes = homes(id);
+        return rank < homes.size() && homes.get(rank).equals(node);
     }
 
     /** Returns whether a node is one of the instance's homes. */

@@ -531,7 +531,7 @@ public final class RegistrationStore {
         return state.version(bucket);
     }
 
-    /** Visits the instances of a bucket, each with its own {@linkplain #version version}. Writer only. */
+    /** Visits the instances of a bucket, each with the bucket's {@link #version} after its last change. Writer only. */
     public void forEachVersion(int bucket, ObjLongConsumer<InstanceId> visitor) {
         state.forEachVersion(bucket, visitor);
     }
