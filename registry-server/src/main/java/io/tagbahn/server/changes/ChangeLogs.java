@@ -86,30 +86,30 @@ public final class ChangeLogs implements EntryListener, AutoCloseable {
 
     @Override
     public void added(List<String> added) {
-        entries.append(added, LoggedChange.Kind.ADDED);
-        touch(added, LoggedChange.Kind.ADDED);
+        append(entries, added, LoggedChange.Kind.ADDED);
+        append(touches, added, LoggedChange.Kind.ADDED);
     }
 
     @Override
     public void removed(List<String> removed) {
-        entries.append(removed, LoggedChange.Kind.REMOVED);
-        touch(removed, LoggedChange.Kind.REMOVED);
+        append(entries, removed, LoggedChange.Kind.REMOVED);
+        append(touches, removed, LoggedChange.Kind.REMOVED);
     }
 
     @Override
     public void touched(List<String> touched) {
-        touch(touched, LoggedChange.Kind.TOUCHED);
+        append(touches, touched, LoggedChange.Kind.TOUCHED);
     }
 
     @Override
     public void recordChanged(InstanceId id) {
-        if (recordsFollowed && records.append(List.of(id.value()), LoggedChange.Kind.TOUCHED) && anyWaiting) {
-            wakeSoon.run();
+        if (recordsFollowed) {
+            append(records, List.of(id.value()), LoggedChange.Kind.TOUCHED);
         }
     }
 
-    private void touch(List<String> touched, LoggedChange.Kind kind) {
-        if (touches.append(touched, kind) && anyWaiting) {
+    private void append(ChangeLog log, List<String> changed, LoggedChange.Kind kind) {
+        if (log.append(changed, kind) && anyWaiting) {
             wakeSoon.run();
         }
     }

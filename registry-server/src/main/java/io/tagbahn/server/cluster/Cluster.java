@@ -265,9 +265,9 @@ public final class Cluster implements AutoCloseable {
         return new CatalogReader(ownership, peers, changeLogs.readCharsMax());
     }
 
-    /** Returns a feed of all changes that can affect a lookup. It is idle until it is requested. */
-    public ChangeFeed feed(ChangeFeed.Listener listener) {
-        return new ChangeFeed(ownership, peers, config.peerTimeout(), timer, ticker, listener);
+    /** Returns a feed of one log from the whole cluster. It is idle until it is requested. */
+    public ChangeFeed feed(ChangeLogs.Log log, ChangeFeed.Listener listener) {
+        return new ChangeFeed(log, ownership, peers, config.peerTimeout(), timer, ticker, listener);
     }
 
     /** Returns a copy of all records that follows the cluster once it is started. */

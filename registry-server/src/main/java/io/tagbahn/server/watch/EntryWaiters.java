@@ -2,6 +2,11 @@
 package io.tagbahn.server.watch;
 
 import io.tagbahn.concurrent.Scheduler;
+import io.tagbahn.concurrent.ThrottledTask;
+import io.tagbahn.server.changes.ChangeLogs;
+import io.tagbahn.server.cluster.Cluster;
+import io.tagbahn.server.cluster.read.ChangeFeed;
+import io.tagbahn.server.protocol.LoggedChange;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -9,11 +14,18 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
 
-/** Long polls that wait for any entry to be added or removed. Confined to the {@link WatchHub} thread. */
+/**
+ * Long polls that wait for any entry to be added or removed. Confined to the {@link WatchHub} thread.
+ *
+ * <p>They have their own, narrow feed. A node that serves DNS always has such a poll, and would otherwise be told of
+ * every write in the cluster.
+ */
 final class EntryWaiters {
 
     private final WatchThread thread;
+    private final ChangeFeed feed;
     private final Set<Waiter> waiting = new LinkedHashSet<>();
     private final AtomicLong version = new AtomicLong();
 
@@ -26,8 +38,30 @@ final class EntryWaiters {
         }
     }
 
-    EntryWaiters(WatchThread thread) {
+    /** @param interval the least time between two notifications */
+    EntryWaiters(Cluster cluster, WatchThread thread, Duration interval, LongSupplier ticker) {
         this.thread = thread;
+        ThrottledTask wake = new ThrottledTask(thread::later, ticker, interval, this::wake);
+        this.feed = cluster.feed(ChangeLogs.Log.ENTRIES, new ChangeFeed.Listener() {
+            @Override
+            public void changed(List<LoggedChange> changes) {
+                if (changes.stream().anyMatch(change -> change.kind() != LoggedChange.Kind.TOUCHED)) {
+                    wake.request();
+                }
+            }
+
+            @Override
+            public void missed() {
+                wake.request();
+            }
+        });
+    }
+
+    /** Keeps the feed running while a request waits. */
+    void tick() {
+        if (!waiting.isEmpty()) {
+            feed.request();
+        }
     }
 
     /** Returns a counter that increases whenever entries are added or removed. Safe to call from any thread. */
@@ -41,6 +75,7 @@ final class EntryWaiters {
 
     /** @param seen the version that the caller last saw */
     void add(long seen, Duration wait, CompletableFuture<Boolean> woken) {
+        feed.request();
         if (seen != version.get()) {
             woken.complete(true);
             return;
@@ -57,13 +92,14 @@ final class EntryWaiters {
     }
 
     /** Notifies all waiters that entries may have been added or removed. */
-    void wake() {
+    private void wake() {
         version.incrementAndGet();
         all().forEach(each -> each.woken.complete(true));
     }
 
     /** Fails all waiters because the node is shutting down. */
     void stop() {
+        feed.close();
         all().forEach(each -> each.woken.completeExceptionally(WatchThread.stopping()));
     }
 

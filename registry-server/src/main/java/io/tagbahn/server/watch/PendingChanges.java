@@ -14,7 +14,6 @@ final class PendingChanges {
 
     private final Set<String> entries = new HashSet<>();
     private boolean allChanged;
-    private boolean addedOrRemoved;
     private boolean scheduled;
 
     /**
@@ -22,15 +21,13 @@ final class PendingChanges {
      *
      * @param entries the entries that changed
      * @param allChanged whether any other entry may have changed too
-     * @param addedOrRemoved whether entries may have been added or removed
      */
-    record Batch(List<String> entries, boolean allChanged, boolean addedOrRemoved) {}
+    record Batch(List<String> entries, boolean allChanged) {}
 
     /** @return whether this is the first change since the last drain, in which case the caller must schedule one */
     synchronized boolean add(List<LoggedChange> changes) {
         for (LoggedChange change : changes) {
             entries.add(change.entry());
-            addedOrRemoved |= change.kind() != LoggedChange.Kind.TOUCHED;
         }
         if (entries.size() > ENTRIES_MAX) {
             entries.clear();
@@ -52,10 +49,9 @@ final class PendingChanges {
     }
 
     synchronized Batch drain() {
-        Batch batch = new Batch(List.copyOf(entries), allChanged, addedOrRemoved || allChanged);
+        Batch batch = new Batch(List.copyOf(entries), allChanged);
         entries.clear();
         allChanged = false;
-        addedOrRemoved = false;
         scheduled = false;
         return batch;
     }

@@ -4,11 +4,11 @@ package io.tagbahn.server.watch;
 import io.tagbahn.concurrent.Futures;
 import io.tagbahn.concurrent.Scheduler;
 import io.tagbahn.concurrent.ThreadScheduler;
-import io.tagbahn.concurrent.ThrottledTask;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.NotReady;
 import io.tagbahn.model.Overloaded;
 import io.tagbahn.model.Signal;
+import io.tagbahn.server.changes.ChangeLogs;
 import io.tagbahn.server.cluster.Cluster;
 import io.tagbahn.server.cluster.read.ChangeFeed;
 import io.tagbahn.server.cluster.read.ReadGap;
@@ -77,7 +77,6 @@ public final class WatchHub implements AutoCloseable {
     private final ChangeFeed feed;
     private final PendingChanges pending = new PendingChanges();
     private final EntryWaiters entryWaiters;
-    private final ThrottledTask wakeEntryWaiters;
 
     // This and the following fields are confined to the watch thread.
     private final Map<WatchTarget, Subscription> subscriptions = new HashMap<>();
@@ -128,9 +127,8 @@ public final class WatchHub implements AutoCloseable {
         this.config = config;
         this.ticker = ticker;
         this.thread = new WatchThread(timer, endTimer);
-        this.entryWaiters = new EntryWaiters(thread);
-        this.wakeEntryWaiters = new ThrottledTask(thread::later, ticker, COALESCE, entryWaiters::wake);
-        this.feed = cluster.feed(new ChangeFeed.Listener() {
+        this.entryWaiters = new EntryWaiters(cluster, thread, COALESCE, ticker);
+        this.feed = cluster.feed(ChangeLogs.Log.TOUCHES, new ChangeFeed.Listener() {
             @Override
             public void changed(List<LoggedChange> changes) {
                 if (pending.add(changes)) {
@@ -199,7 +197,6 @@ public final class WatchHub implements AutoCloseable {
             } else if (isFull()) {
                 woken.completeExceptionally(tooMany());
             } else {
-                feed.request();
                 entryWaiters.add(seen, wait, woken);
             }
         });
@@ -318,9 +315,6 @@ public final class WatchHub implements AutoCloseable {
         } else {
             addDue(affected(batch.entries()));
         }
-        if (batch.addedOrRemoved()) {
-            wakeEntryWaiters.request();
-        }
         runDue();
     }
 
@@ -344,9 +338,10 @@ public final class WatchHub implements AutoCloseable {
 
     private void tick() {
         long nowNanos = ticker.getAsLong();
-        if (!subscriptions.isEmpty() || entryWaiters.count() > 0) {
+        if (!subscriptions.isEmpty()) {
             feed.request();
         }
+        entryWaiters.tick();
         String version = inference.closure().version();
         if (!version.equals(closureVersion)) {
             closureVersion = version;

@@ -75,6 +75,9 @@ public final class SimulatedCluster {
     final SwimCluster members;
     final Map<String, SimulatedNode> nodes = new LinkedHashMap<>();
 
+    /** How often a node has read the change log of another. */
+    int changeLogReads;
+
     /** The fractions of messages between nodes that are lost and that are duplicated. */
     double loss;
 

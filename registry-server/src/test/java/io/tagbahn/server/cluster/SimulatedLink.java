@@ -265,7 +265,27 @@ final class SimulatedLink implements RemoteReplica {
     @Override
     public CompletionStage<LoggedChanges> changes(
             ChangeLogs.Log log, Optional<LogPosition> since, int limit, Duration wait, long deadlineNanos) {
-        return call(deadlineNanos, node -> node.changes(log, since, limit, wait, deadlineNanos));
+        cluster.changeLogReads++;
+        if (!cluster.newMethodFaults.containsKey(to)) {
+            return call(deadlineNanos, node -> node.changes(log, since, limit, wait, deadlineNanos));
+        }
+        // The last release sends no layout, and a change does not end its long polls for entries.
+        return call(deadlineNanos, node -> {
+            CompletableFuture<Boolean> waited = new CompletableFuture<>();
+            boolean sleeps = log == ChangeLogs.Log.ENTRIES && since.isPresent();
+            cluster.at(sleeps ? wait : Duration.ZERO, () -> waited.complete(true));
+            return waited.<LoggedChanges>thenCompose(done -> node.changes(log, since, limit, wait, deadlineNanos))
+                    .thenApply(SimulatedLink::withoutLayout);
+        });
+    }
+
+    private static LoggedChanges withoutLayout(LoggedChanges read) {
+        ReplicaStatus node = read.node();
+        return new LoggedChanges(
+                new ReplicaStatus(node.ring(), node.bootstrapped(), node.selfPreserving(), node.completeRings()),
+                read.next(),
+                read.reset(),
+                read.changes());
     }
 
     @Override

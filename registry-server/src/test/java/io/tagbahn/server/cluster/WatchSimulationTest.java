@@ -12,6 +12,7 @@ import io.tagbahn.model.NotReady;
 import io.tagbahn.model.Overloaded;
 import io.tagbahn.model.RegisterMode;
 import io.tagbahn.model.RegisterRequest;
+import io.tagbahn.model.RegistryFault;
 import io.tagbahn.model.ServiceName;
 import io.tagbahn.model.Tag;
 import io.tagbahn.model.TagPattern;
@@ -139,6 +140,61 @@ class WatchSimulationTest {
         cluster.run(Duration.ofMillis(1));
 
         assertThat(done(update).answer()).isPresent();
+    }
+
+    /** Starts a catalog poll, once the feed has reported that it began. */
+    private static CompletableFuture<Boolean> awaitEntries(SimulatedCluster cluster, WatchHub hub) {
+        hub.awaitEntries(hub.entriesVersion(), LONG);
+        cluster.run(Duration.ofSeconds(1));
+        CompletableFuture<Boolean> woken =
+                hub.awaitEntries(hub.entriesVersion(), LONG).toCompletableFuture();
+        cluster.run(Duration.ofSeconds(1));
+        assertThat(woken).isNotDone();
+        return woken;
+    }
+
+    private static void registerUnder(SimulatedCluster cluster, String tag, String version) {
+        cluster.node("n0")
+                .cluster
+                .coordinator()
+                .register(RegisterCommand.of(request(1, tag, Map.of("version", version))), cluster.deadline());
+        cluster.run(Duration.ofMillis(200));
+    }
+
+    @Test
+    void catalogPollCausesNoMessagesForWritesThatKeepTheEntries() {
+        SimulatedCluster cluster = started(1, 3);
+        String theirs = tagOwned(cluster, "n0", false);
+        register(cluster, 1, theirs);
+        CompletableFuture<Boolean> woken = awaitEntries(cluster, hub(cluster, cluster.node("n0")));
+        int reads = cluster.changeLogReads;
+
+        for (int version = 0; version < 10; version++) {
+            registerUnder(cluster, theirs, "v" + version);
+        }
+
+        assertThat(cluster.changeLogReads).isEqualTo(reads);
+        assertThat(woken).isNotDone();
+    }
+
+    @ParameterizedTest(name = "the other nodes run the last release: {0}")
+    @ValueSource(booleans = {false, true})
+    void catalogPollEndsWhenAnotherNodeGetsAnEntry(boolean lastRelease) {
+        SimulatedCluster cluster = started(1, 3);
+        register(cluster, 1, tagOwned(cluster, "n0", true));
+        if (lastRelease) {
+            RegistryFault unknown = RegistryFault.unknownMethod("unknown method", new IllegalStateException());
+            List.of("n1", "n2").forEach(node -> cluster.newMethodFaults.put(node, unknown));
+        }
+        CompletableFuture<Boolean> woken = awaitEntries(cluster, hub(cluster, cluster.node("n0")));
+
+        RegisterRequest first = request(1, tagOwned(cluster, "n0", false), Map.of());
+        RegisterRequest added = new RegisterRequest(
+                first.instance(), first.tags(), first.lease(), RegisterMode.ADD, OptionalLong.empty());
+        cluster.node("n0").cluster.coordinator().register(RegisterCommand.of(added), cluster.deadline());
+        cluster.run(Duration.ofMillis(200));
+
+        assertThat(done(woken)).isTrue();
     }
 
     @Test

@@ -20,8 +20,8 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Streams every change in the cluster that can affect a lookup. It long-polls the change logs of a smallest set of
- * nodes that covers the ring, for as long as the feed is requested. Thread-safe.
+ * Streams one change log of the whole cluster. It long-polls a smallest set of nodes that covers the ring, for as long as
+ * the feed is requested. Thread-safe.
  */
 public final class ChangeFeed implements AutoCloseable {
 
@@ -40,6 +40,7 @@ public final class ChangeFeed implements AutoCloseable {
     private static final Duration RETRY = Duration.ofMillis(250);
     private static final int CHANGES_MAX = 10_000;
 
+    private final ChangeLogs.Log log;
     private final Ownership ownership;
     private final Replicas peers;
     private final Duration peerTimeout;
@@ -55,12 +56,14 @@ public final class ChangeFeed implements AutoCloseable {
     private boolean closed;
 
     public ChangeFeed(
+            ChangeLogs.Log log,
             Ownership ownership,
             Replicas peers,
             Duration peerTimeout,
             Scheduler timer,
             LongSupplier ticker,
             Listener listener) {
+        this.log = log;
         this.ownership = ownership;
         this.peers = peers;
         this.peerTimeout = peerTimeout;
@@ -128,6 +131,7 @@ public final class ChangeFeed implements AutoCloseable {
     /** Long-polls one node's log. */
     private final class Follower {
         private final String node;
+        private volatile ChangeLogs.Log followed = log;
         private volatile @Nullable LogPosition position;
         private volatile boolean live;
         private volatile boolean dropped;
@@ -146,7 +150,7 @@ public final class ChangeFeed implements AutoCloseable {
             long deadlineNanos = ticker.getAsLong() + WAIT.plus(peerTimeout).toNanos();
             Optional<LogPosition> since = Optional.ofNullable(position);
             replica.get()
-                    .changes(ChangeLogs.Log.TOUCHES, since, CHANGES_MAX, WAIT, deadlineNanos)
+                    .changes(followed, since, CHANGES_MAX, WAIT, deadlineNanos)
                     .whenComplete((changes, error) -> {
                         if (error == null) {
                             deliver(since.isEmpty(), changes);
@@ -165,6 +169,12 @@ public final class ChangeFeed implements AutoCloseable {
         }
 
         private void deliver(boolean first, LoggedChanges changes) {
+            if (followed == ChangeLogs.Log.ENTRIES && changes.node().layout().isEmpty()) {
+                // A node of an earlier release ends long polls only for the wider log, which includes these changes.
+                followed = ChangeLogs.Log.TOUCHES;
+                position = null;
+                return;
+            }
             position = changes.next();
             live = true;
             if (dropped) {
