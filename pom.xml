@@ -435,6 +435,8 @@
             <compilerArgs>
               <arg>-Werror</arg>
               <arg>-Xlint:all,-processing,-serial${lint.newer}</arg>
+              <!-- Otherwise each string concatenation generates classes when it first runs, which slows a cold node. -->
+              <arg>-XDstringConcat=inline</arg>
               <arg>-XDcompilePolicy=simple</arg>
               <arg>--should-stop=ifError=FLOW</arg>
               <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
