@@ -474,6 +474,8 @@
           <artifactId>maven-failsafe-plugin</artifactId>
           <version>3.6.1</version>
           <configuration>
+            <!-- These tests spend much of their time waiting for other processes. -->
+            <forkCount>2</forkCount>
             <argLine>${test.jvmArgs}</argLine>
             <groups>${test.groups}</groups>
             <excludedGroups>${test.excludedGroups}</excludedGroups>
