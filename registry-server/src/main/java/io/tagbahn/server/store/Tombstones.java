@@ -13,7 +13,7 @@ import java.util.Optional;
 /**
  * The tombstones of removed instances, which keep a delayed message from restoring them.
  *
- * <p>They are stored in a ring buffer that doubles up to a limit, so churn cannot exhaust memory. At the limit, the
+ * <p>They are stored in a preallocated ring buffer, so memory use does not depend on churn. If the buffer is full, the
  * oldest tombstone is evicted early; a delayed message can then restore its instance until the lease expires. Lookup is
  * by a 64-bit hash of the id. If two ids ever collide, one instance needs a generation above the other's. The ids
  * themselves are stored as bytes, for replication.
@@ -26,71 +26,47 @@ final class Tombstones {
     /** Minimum size of the id buffer, so that even a tiny ring fits the longest id. */
     private static final int ID_BYTES_MIN = 1 << 12;
 
-    private static final int CAPACITY_INITIAL = 64;
     private static final int NONE = -1;
 
-    private final int countMax;
     private final long lifetimeNanos;
-    private long[] hashes = {};
-    private long[] generations = {};
-    private long[] expiresAtNanos = {};
-    private BitSet ended = new BitSet();
+    private final long[] hashes;
+    private final long[] generations;
+    private final long[] expiresAtNanos;
+    private final BitSet ended;
     /**
      * Open-addressing hash table of ring positions plus one; 0 is a free slot. Two to four times the size of the ring.
      */
-    private int[] table = {};
+    private final int[] table;
 
     /** Circular buffer of the ids' bytes. */
-    private byte[] idBytes = {};
+    private final byte[] idBytes;
 
-    private int[] idStart = {};
-    private int[] idLength = {};
+    private final int[] idStart;
+    private final int[] idLength;
     private int idBytesUsed;
 
     /** A linked list per bucket, oldest first: the head, tail and next positions. */
     private final int[] bucketFirst = new int[Buckets.COUNT];
 
     private final int[] bucketLast = new int[Buckets.COUNT];
-    private int[] bucketNext = {};
+    private final int[] bucketNext;
 
     private int oldest;
     private int count;
 
     Tombstones(int countMax, long lifetimeNanos) {
-        this.countMax = countMax;
         this.lifetimeNanos = lifetimeNanos;
-        resize(Math.min(countMax, CAPACITY_INITIAL));
-    }
-
-    /** Moves the tombstones, oldest first, to the start of new arrays. */
-    private void resize(int capacity) {
-        long[] oldHashes = hashes;
-        long[] oldGenerations = generations;
-        long[] oldExpiries = expiresAtNanos;
-        BitSet oldEnded = ended;
-        int oldOldest = oldest;
-        InstanceId[] ids = new InstanceId[count];
-        Arrays.setAll(ids, i -> id((oldOldest + i) % oldHashes.length));
-
-        hashes = new long[capacity];
-        generations = new long[capacity];
-        expiresAtNanos = new long[capacity];
-        ended = new BitSet(capacity);
-        table = new int[Integer.highestOneBit(capacity) * 4];
-        idBytes = new byte[(int) Math.max(ID_BYTES_MIN, Math.min(Integer.MAX_VALUE - 8, (long) ID_BYTES * capacity))];
-        idStart = new int[capacity];
-        idLength = new int[capacity];
-        bucketNext = new int[capacity];
+        hashes = new long[countMax];
+        generations = new long[countMax];
+        expiresAtNanos = new long[countMax];
+        ended = new BitSet(countMax);
+        table = new int[Integer.highestOneBit(countMax) * 4];
+        idBytes = new byte[(int) Math.max(ID_BYTES_MIN, Math.min(Integer.MAX_VALUE - 8, (long) ID_BYTES * countMax))];
+        idStart = new int[countMax];
+        idLength = new int[countMax];
+        bucketNext = new int[countMax];
         Arrays.fill(bucketFirst, NONE);
         Arrays.fill(bucketLast, NONE);
-        oldest = 0;
-        count = 0;
-        idBytesUsed = 0;
-
-        for (int i = 0; i < ids.length; i++) {
-            int from = (oldOldest + i) % oldHashes.length;
-            append(ids[i], bytes(ids[i]), oldGenerations[from], oldEnded.get(from), oldExpiries[from]);
-        }
     }
 
     int count() {
@@ -160,28 +136,20 @@ final class Tombstones {
         if (generation == before && !leaseEnded) {
             byLease = false;
         }
-        byte[] text = bytes(id);
+        byte[] text = id.value().getBytes(StandardCharsets.UTF_8);
         while (count == hashes.length || idBytesUsed + text.length > idBytes.length) {
-            if (hashes.length < countMax) {
-                resize(Math.min(countMax, 2 * hashes.length));
-            } else {
-                forgetOldest();
-            }
+            forgetOldest();
         }
         long kept = keptMillis >= lifetimeNanos / NANOS_PER_MILLI ? lifetimeNanos : keptMillis * NANOS_PER_MILLI;
-        int replaced = table[slotOf(hash(id))] - 1;
-        long keptBefore = before == 0 || replaced < 0 ? 0 : expiresAtNanos[replaced] - nowNanos;
-        append(id, text, newest, byLease, nowNanos + Math.max(kept, keptBefore));
-    }
-
-    private void append(InstanceId id, byte[] text, long generation, boolean byLease, long expiryNanos) {
         long hash = hash(id);
+        int replaced = table[slotOf(hash)] - 1;
+        long keptBefore = before == 0 || replaced < 0 ? 0 : expiresAtNanos[replaced] - nowNanos;
         int position = (oldest + count) % hashes.length;
         write(position, text);
         count++;
         hashes[position] = hash;
-        generations[position] = generation;
-        expiresAtNanos[position] = expiryNanos;
+        generations[position] = newest;
+        expiresAtNanos[position] = nowNanos + Math.max(kept, keptBefore);
         ended.set(position, byLease);
         table[slotOf(hash)] = position + 1;
         chain(position, Buckets.of(id));
@@ -265,10 +233,6 @@ final class Tombstones {
             at = (at + 1) & mask;
         }
         table[hole] = 0;
-    }
-
-    private static byte[] bytes(InstanceId id) {
-        return id.value().getBytes(StandardCharsets.UTF_8);
     }
 
     private static long hash(InstanceId id) {

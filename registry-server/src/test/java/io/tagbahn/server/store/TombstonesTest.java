@@ -88,25 +88,6 @@ class TombstonesTest {
         assertThat(listed).extracting(Tombstone::id).doesNotHaveDuplicates();
     }
 
-    @Test
-    void growingAWrappedRingLosesNothing() {
-        Tombstones tombstones = new Tombstones(1_000, 100_000_000);
-        for (int i = 0; i < 50; i++) {
-            tombstones.put(id(i), 1, 0);
-        }
-        long now = 100_000_000; // the first 50 have expired, so the ring no longer starts at 0
-        List<Tombstone> expected = new ArrayList<>();
-        for (int i = 0; i < 1_000; i++) {
-            tombstones.put(id(i), i + 2, i % 3 == 0, 1 + i % 90, now);
-            expected.add(new Tombstone(id(i), i + 2, i % 3 == 0, 1 + i % 90));
-        }
-
-        assertThat(expected)
-                .allSatisfy(each -> assertThat(tombstones.get(each.id(), now)).contains(each));
-        assertThat(Buckets.ALL.stream().flatMap(bucket -> tombstones.sorted(bucket, now).stream()))
-                .containsExactlyInAnyOrderElementsOf(expected);
-    }
-
     @ParameterizedTest(name = "seed {0}")
     @ValueSource(longs = {1, 2, 3, 4})
     void ringAndTableAgreeWithAMap(long seed) {

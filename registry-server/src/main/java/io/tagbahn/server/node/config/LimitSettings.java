@@ -24,7 +24,7 @@ public final class LimitSettings {
             100_000,
             1,
             100_000_000,
-            "Remembered removed instances; the oldest is evicted. About 100 bytes each.");
+            "Remembered removed instances; the oldest is evicted. About 100 bytes each, allocated at start.");
 
     public static final Setting<Integer> OPERATOR_STATUSES =
             Setting.count("limits.operator-statuses", 10_000, 1, 1_000_000, "Status overrides.");
