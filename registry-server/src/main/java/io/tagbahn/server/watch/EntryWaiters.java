@@ -19,7 +19,7 @@ import java.util.function.LongSupplier;
 /**
  * Long polls that wait for any entry to be added or removed. Confined to the {@link WatchHub} thread.
  *
- * <p>They have their own, narrow feed. A node that serves DNS always has such a poll, and would otherwise be told of
+ * <p>They follow only the log of entries. A node that serves DNS always has such a poll, and would otherwise receive
  * every write in the cluster.
  */
 final class EntryWaiters {

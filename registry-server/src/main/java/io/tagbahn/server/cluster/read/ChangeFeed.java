@@ -170,7 +170,7 @@ public final class ChangeFeed implements AutoCloseable {
 
         private void deliver(boolean first, LoggedChanges changes) {
             if (followed == ChangeLogs.Log.ENTRIES && changes.node().layout().isEmpty()) {
-                // A node of an earlier release ends long polls only for the wider log, which includes these changes.
+                // Earlier releases complete a long poll early only for TOUCHES, which also has these changes.
                 followed = ChangeLogs.Log.TOUCHES;
                 position = null;
                 return;

@@ -11,7 +11,7 @@ import java.util.Deque;
  * to the loop.
  *
  * <p>A write to a socket runs enough kernel code to evict the request path from the CPU's caches, so alternating the
- * two is slower. There is no timer: a lone response is sent as soon as the loop has nothing else to read.
+ * two is slower. There is no timer: responses are sent as soon as the loop has nothing else to read.
  */
 final class FlushBatch {
 

@@ -24,7 +24,7 @@ class FlushBatchTest {
     }
 
     @Test
-    void loneResponseIsSentWhenTheLoopHasFinishedReading() {
+    void singleResponseIsSentWhenTheLoopHasFinishedReading() {
         for (int turn = 0; turn < 2; turn++) {
             EmbeddedChannel channel = respond();
             assertThat(channel.outboundMessages()).isEmpty();
