@@ -32,10 +32,12 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.assertj.core.groups.Tuple;
 import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -44,7 +46,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A data directory and a client cache file that a release wrote (with compatibility/record-data) open without loss. */
 @ParameterizedClass
-@ValueSource(strings = "4b4e41d")
+@ValueSource(strings = {"4b4e41d", "37a0be0"})
 final class ReleasedDataTest {
 
     private static final String SHOP = "http://example.org/shop";
@@ -73,11 +75,25 @@ final class ReleasedDataTest {
                 assertThat(node.id()).isEqualTo("released-1");
                 eventually(() -> assertRejoined(operator, peer));
                 eventually(() -> assertOntologies(operator));
+                eventually(() -> assertPersistentRegistrations(node));
                 eventually(() -> assertTokens(node, operator));
                 eventually(() -> assertStatusOverrides(node, operator));
                 assertAuditLogContinues(data);
             }
         }
+    }
+
+    /** The fixtures of the first release have no taxonomy and no persistent registrations. */
+    private boolean isFirstRelease() {
+        return fixture.endsWith("4b4e41d");
+    }
+
+    private void assertPersistentRegistrations(Node node) throws IOException {
+        TestingRun.Outcome export =
+                TestingRun.of("export", "--registry", node.advertised().toString(), "--token", token("operator"));
+        assertThat(export.out())
+                .as(export.err())
+                .isEqualTo(isFirstRelease() ? "instances: []\n" : Files.readString(fixture.resolve("export.yaml")));
     }
 
     @Test
@@ -123,16 +139,22 @@ final class ReleasedDataTest {
                 .allMatch(member -> member.incarnation() >= incarnation);
     }
 
-    private static void assertOntologies(RegistryClient operator) {
+    private void assertOntologies(RegistryClient operator) {
+        List<Tuple> stored =
+                new ArrayList<>(List.of(tuple(new Iri(SHOP), 1L), tuple(new Iri("http://example.org/novels"), 1L)));
+        if (!isFirstRelease()) {
+            stored.add(tuple(new Iri("https://shop.example/ns"), 13L));
+        }
         assertThat(operator.ontologies().list())
                 .extracting(info -> info.iri(), info -> info.triples())
-                .containsExactlyInAnyOrder(tuple(new Iri(SHOP), 1L), tuple(new Iri("http://example.org/novels"), 1L));
+                .containsExactlyInAnyOrderElementsOf(stored);
         assertThat(operator.ontologies().get(new Iri(SHOP)).document())
                 .asString(StandardCharsets.UTF_8)
                 .isEqualTo(BOOK_IS_A_PRODUCT + " .\n");
         assertThatThrownBy(() -> operator.ontologies().get(new Iri("http://example.org/removed")))
                 .isInstanceOf(NotFound.class);
-        assertThat(operator.status().ontologyVersion()).isEqualTo("ad17aee64499815c529c5e16f703911c");
+        assertThat(operator.status().ontologyVersion())
+                .isEqualTo(isFirstRelease() ? "ad17aee64499815c529c5e16f703911c" : "f1a347e19f71de758739effbc1651966");
     }
 
     /** Revoked and expired tokens are forgotten after 90 days, so they need not be listed. */
@@ -206,13 +228,22 @@ final class ReleasedDataTest {
 
     private static Node start(Path data) {
         return Node.start(NodeConfig.parse(Map.of(
-                "node.data-dir", data.toString(),
-                "node.listen", "127.0.0.1:0",
-                "node.drain", "0s",
-                "cluster.listen", "127.0.0.1:0",
-                "cluster.plain", "true",
-                "http.listen", "127.0.0.1:0",
-                "access.mode", "tokens")));
+                "node.data-dir",
+                data.toString(),
+                "node.listen",
+                "127.0.0.1:0",
+                "node.drain",
+                "0s",
+                "cluster.listen",
+                "127.0.0.1:0",
+                "cluster.plain",
+                "true",
+                "http.listen",
+                "127.0.0.1:0",
+                "health.checks",
+                "false",
+                "access.mode",
+                "tokens")));
     }
 
     private static void eventually(ThrowingRunnable assertion) {
