@@ -473,6 +473,12 @@ service Peer {
     throws (1: tagbahn.Unauthorized unauthorized, 2: tagbahn.NotReady notReady, 3: tagbahn.Overloaded overloaded,
             4: tagbahn.InvalidArgument invalidArgument)
 
+  /** Reserves a generation for the write with this content. Returns false if another write has it or a higher one. */
+  bool claimGeneration(1: required Caller caller, 2: required string instanceId, 3: required i64 generation,
+                       4: required i64 contentHash, 5: required i64 holdMillis)
+    throws (1: tagbahn.Unauthorized unauthorized, 2: tagbahn.NotReady notReady, 3: tagbahn.Overloaded overloaded,
+            4: tagbahn.InvalidArgument invalidArgument)
+
   /** Merges a persistent registration. Returns true once it or a newer one is on disk, and false if it is only in memory. */
   bool storePersistent(1: required Caller caller, 2: required PersistentCopy copy)
     throws (1: tagbahn.Unauthorized unauthorized, 2: tagbahn.NotReady notReady, 3: tagbahn.Overloaded overloaded,

@@ -5,6 +5,7 @@ import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.server.cluster.replica.LocalStore;
 import io.tagbahn.server.cluster.replica.PersistentReplica;
+import io.tagbahn.server.protocol.GenerationClaim;
 import io.tagbahn.server.protocol.KnownGenerations;
 import io.tagbahn.server.protocol.PersistentCopy;
 import io.tagbahn.server.protocol.PersistentPage;
@@ -23,6 +24,7 @@ final class InProcessPersistentReplica implements PersistentReplica {
 
     private final LocalStore local;
     private final int pageBytesMax;
+    private final GenerationClaims claims = new GenerationClaims();
 
     /** @param pageBytesMax bytes of copies in one response; a single copy may be larger */
     InProcessPersistentReplica(LocalStore local, int pageBytesMax) {
@@ -34,6 +36,16 @@ final class InProcessPersistentReplica implements PersistentReplica {
     public CompletionStage<KnownGenerations> generations(InstanceId id, long deadlineNanos) {
         return local.write(
                 id, 0, deadlineNanos, (store, now) -> store.persistent().generations(id, now));
+    }
+
+    @Override
+    public CompletionStage<Boolean> claim(GenerationClaim claim, long deadlineNanos) {
+        return local.write(
+                claim.id(),
+                0,
+                deadlineNanos,
+                (store, now) -> store.persistent().generations(claim.id(), now).newest() < claim.generation()
+                        && claims.grant(claim, now.nanos()));
     }
 
     @Override

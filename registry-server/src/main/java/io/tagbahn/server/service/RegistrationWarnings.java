@@ -7,6 +7,7 @@ import io.tagbahn.model.RegisterRequest;
 import io.tagbahn.model.ServiceName;
 import io.tagbahn.model.Tag;
 import io.tagbahn.model.TagWarning;
+import io.tagbahn.server.cluster.write.WriteResult;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -23,12 +24,21 @@ final class RegistrationWarnings {
 
     private RegistrationWarnings() {}
 
-    /** Returns the warnings about the host and the lease, which only a full registration sets. */
-    static List<TagWarning> ofInstance(RegisterRequest request, Duration granted) {
+    /** Returns the warnings about the id, the host and the lease, which only a full registration sets. */
+    static List<TagWarning> ofInstance(RegisterRequest request, WriteResult written) {
         if (request.mode() != RegisterMode.REPLACE) {
             return List.of();
         }
         List<TagWarning> warnings = new ArrayList<>();
+        if (written.displacing()) {
+            warnings.add(
+                    new TagWarning(
+                            "id",
+                            request.persistent()
+                                    ? "replaced a running instance with this id, whose heartbeats now fail; use another id to keep both"
+                                    : "replaced a persistent registration with this id, which will not return when the lease ends"));
+        }
+        Duration granted = written.lease();
         if (request.instance()
                 .host()
                 .address()

@@ -28,6 +28,7 @@ import io.tagbahn.server.cluster.replica.LocalStore;
 import io.tagbahn.server.cluster.write.WriteCoordinator;
 import io.tagbahn.server.cluster.write.WriteResult;
 import io.tagbahn.server.protocol.Change;
+import io.tagbahn.server.protocol.PersistentCopy;
 import io.tagbahn.server.protocol.RegisterCommand;
 import io.tagbahn.server.store.Utf8;
 import java.time.Duration;
@@ -40,6 +41,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -100,6 +102,28 @@ public final class RegistryService {
      * @return fails with {@link InvalidArgument}, {@link StaleGeneration} or {@link NotFound}
      */
     public CompletionStage<LeaseGrant> register(RegisterRequest request, CallContext context) {
+        return register(request, context, (command, deadlineNanos) -> completed(deadlineNanos));
+    }
+
+    /**
+     * Replaces a registration with one that was derived from it. Of several such changes at different nodes, only one
+     * succeeds.
+     *
+     * @param request its generation must be one above that of the registration that was read
+     * @return fails with {@link StaleGeneration} if another write came first
+     */
+    public CompletionStage<LeaseGrant> update(RegisterRequest request, CallContext context) {
+        return register(
+                request,
+                context,
+                (command, deadlineNanos) -> cluster.get().coordinator().claim(command, deadlineNanos));
+    }
+
+    /** @param prepare runs once the request is authorized, and returns the deadline for the write */
+    private CompletionStage<LeaseGrant> register(
+            RegisterRequest request,
+            CallContext context,
+            BiFunction<RegisterCommand, Long, CompletionStage<Long>> prepare) {
         Permission permission = request.mode() == RegisterMode.REPLACE
                 ? Permissions.register(request.instance(), request.tags())
                 : Permissions.amend(request.instance(), request.tags());
@@ -112,9 +136,10 @@ public final class RegistryService {
                                         Permissions.removeTags(record.instance(), record.entries(), request.tags())));
                         WriteCoordinator coordinator = cluster.get().coordinator();
                         RegisterCommand command = RegisterCommand.of(request);
-                        return request.persistent()
-                                ? coordinator.registerPersistent(command, deadlineNanos)
-                                : coordinator.register(command, deadlineNanos);
+                        return prepare.apply(command, deadlineNanos)
+                                .thenCompose(untilNanos -> request.persistent()
+                                        ? coordinator.registerPersistent(command, untilNanos)
+                                        : coordinator.register(command, untilNanos));
                     });
             // Computed while the write is in flight.
             List<TagWarning> warnings = warnings(request.tags());
@@ -125,7 +150,7 @@ public final class RegistryService {
                     written.lease().dividedBy(3),
                     written.copiesMade(),
                     written.copiesWanted(),
-                    first(RegistrationWarnings.ofInstance(request, written.lease()), warnings),
+                    first(RegistrationWarnings.ofInstance(request, written), warnings),
                     request.persistent()));
         });
     }
@@ -205,8 +230,10 @@ public final class RegistryService {
 
     private CompletionStage<Void> deregister(LeaseRef lease, CallContext context, IfUnregistered ifUnregistered) {
         InstanceId id = lease.instanceId();
-        // Audit only operator actions: a service that deregisters itself passes its generation.
-        boolean audited = lease.generation() == 0 || guard.isOperator(context);
+        // Audit only operator actions: a service that deregisters itself has a lease and passes its generation.
+        boolean audited = lease.generation() == 0
+                || guard.isOperator(context)
+                || store.findPersistent(id).filter(PersistentCopy::isLive).isPresent();
         CompletionStage<Boolean> done = guard.write(context, Permissions.DEREGISTER, (deadlineNanos, caller) -> {
             boolean fails = ifUnregistered == IfUnregistered.FAIL && caller.has(Scope.READ);
             return remove(caller, lease, audited || fails, deadlineNanos).thenApply(existed -> {

@@ -3,6 +3,7 @@ package io.tagbahn.server.cluster;
 
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.server.cluster.replica.PersistentReplica;
+import io.tagbahn.server.protocol.GenerationClaim;
 import io.tagbahn.server.protocol.KnownGenerations;
 import io.tagbahn.server.protocol.PersistentCopy;
 import io.tagbahn.server.protocol.PersistentPage;
@@ -21,6 +22,11 @@ record SimulatedPersistentLink(SimulatedLink link) implements PersistentReplica 
     @Override
     public CompletionStage<KnownGenerations> generations(InstanceId id, long deadlineNanos) {
         return call(deadlineNanos, node -> node.generations(id, deadlineNanos));
+    }
+
+    @Override
+    public CompletionStage<Boolean> claim(GenerationClaim claim, long deadlineNanos) {
+        return call(deadlineNanos, node -> node.claim(claim, deadlineNanos));
     }
 
     @Override

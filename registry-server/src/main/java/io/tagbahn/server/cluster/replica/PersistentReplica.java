@@ -2,6 +2,7 @@
 package io.tagbahn.server.cluster.replica;
 
 import io.tagbahn.model.InstanceId;
+import io.tagbahn.server.protocol.GenerationClaim;
 import io.tagbahn.server.protocol.KnownGenerations;
 import io.tagbahn.server.protocol.PersistentCopy;
 import io.tagbahn.server.protocol.PersistentPage;
@@ -13,6 +14,9 @@ import java.util.concurrent.CompletionStage;
 public interface PersistentReplica {
 
     CompletionStage<KnownGenerations> generations(InstanceId id, long deadlineNanos);
+
+    /** Reserves a generation of a leased or persistent instance. Returns false if another write came first. */
+    CompletionStage<Boolean> claim(GenerationClaim claim, long deadlineNanos);
 
     /** Merges a copy. Returns true once it or a newer one is on disk, and false if it is only in memory. */
     CompletionStage<Boolean> store(PersistentCopy copy, long deadlineNanos);

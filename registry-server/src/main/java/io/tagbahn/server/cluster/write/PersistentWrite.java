@@ -73,7 +73,11 @@ final class PersistentWrite {
                         .thenApply(done -> record(command, millis)))
                 .thenCompose(record -> write("the registration", PersistentCopy.of(record))
                         .thenApply(copies -> new WriteResult(
-                                record.generation(), Duration.ZERO, copies, Math.max(copies, view.voters()))));
+                                record.generation(),
+                                Duration.ZERO,
+                                copies,
+                                Math.max(copies, view.voters()),
+                                replacesLease())));
     }
 
     CompletionStage<Void> deregister(LeaseRef lease) {
@@ -124,6 +128,10 @@ final class PersistentWrite {
                 .filter(home -> !home.isStalled())
                 .map(home -> home.copiesOf(home.id(), List.of(id), untilNanos).thenAccept(this::onHome))
                 .toList());
+    }
+
+    private synchronized boolean replacesLease() {
+        return replaced != null && !replaced.isPersistent();
     }
 
     private synchronized boolean isRegistered() {

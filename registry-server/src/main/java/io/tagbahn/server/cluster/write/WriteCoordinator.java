@@ -19,6 +19,7 @@ import io.tagbahn.server.cluster.view.ClusterView;
 import io.tagbahn.server.protocol.ApplyOutcome;
 import io.tagbahn.server.protocol.ApplyResponse;
 import io.tagbahn.server.protocol.Change;
+import io.tagbahn.server.protocol.GenerationClaim;
 import io.tagbahn.server.protocol.PersistentCopy;
 import io.tagbahn.server.protocol.RegisterCommand;
 import io.tagbahn.server.protocol.RenewResponse;
@@ -26,6 +27,7 @@ import io.tagbahn.server.protocol.WriteRequest;
 import io.tagbahn.server.protocol.WriteResponse;
 import io.tagbahn.server.replication.ExpectedCopies;
 import io.tagbahn.server.replication.Hints;
+import io.tagbahn.server.store.ContentHash;
 import io.tagbahn.server.store.InstanceSnapshot;
 import io.tagbahn.server.store.RegistrationStore;
 import java.time.Duration;
@@ -117,12 +119,28 @@ public final class WriteCoordinator {
                 ? written
                 : written.thenCompose(result -> new PersistentWrite(majority, id, deadlineNanos)
                         .supersede(replaced.get().generation(), clock.millis())
-                        .thenApply(done -> result));
+                        .thenApply(done -> result.asDisplacing()));
     }
 
     /** Registers an instance without a lease. Completes once a majority of the nodes has it on disk. */
     public CompletionStage<WriteResult> registerPersistent(RegisterCommand command, long deadlineNanos) {
         return persistentWrite(command.instance().id(), deadlineNanos, write -> write.register(command));
+    }
+
+    /**
+     * Reserves the generation of a registration that is based on the preceding generation. See {@link ClaimRound}.
+     *
+     * @return the deadline for the registration, which must not outlast the reservation
+     */
+    public CompletionStage<Long> claim(RegisterCommand command, long deadlineNanos) {
+        long nowNanos = ticker.getAsLong();
+        long holdNanos = Math.max(0, Math.min(deadlineNanos - nowNanos, GenerationClaim.HOLD_MAX.toNanos()));
+        GenerationClaim claim = new GenerationClaim(
+                command.instance().id(),
+                command.generation().orElseThrow(),
+                ContentHash.of(command.instance(), command.entries()),
+                Duration.ofNanos(holdNanos));
+        return new ClaimRound(majority, claim, deadlineNanos).run().thenApply(claimed -> nowNanos + holdNanos);
     }
 
     private <T> CompletionStage<T> persistentWrite(

@@ -9,5 +9,15 @@ import java.time.Duration;
  * @param lease how long it lasts without a heartbeat
  * @param copiesMade homes that have the record
  * @param copiesWanted homes that should have it
+ * @param displacing whether a persistent registration replaced a leased one, or the reverse
  */
-public record WriteResult(long generation, Duration lease, int copiesMade, int copiesWanted) {}
+public record WriteResult(long generation, Duration lease, int copiesMade, int copiesWanted, boolean displacing) {
+
+    public WriteResult(long generation, Duration lease, int copiesMade, int copiesWanted) {
+        this(generation, lease, copiesMade, copiesWanted, false);
+    }
+
+    WriteResult asDisplacing() {
+        return new WriteResult(generation, lease, copiesMade, copiesWanted, true);
+    }
+}

@@ -2,6 +2,7 @@
 package io.tagbahn.server.edge.consul;
 
 import io.tagbahn.concurrent.Futures;
+import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InstanceStatus;
 import io.tagbahn.model.InvalidArgument;
@@ -10,7 +11,6 @@ import io.tagbahn.model.LeaseRef;
 import io.tagbahn.model.NotFound;
 import io.tagbahn.model.RegisterMode;
 import io.tagbahn.model.RegisterRequest;
-import io.tagbahn.model.StaleGeneration;
 import io.tagbahn.model.Tag;
 import io.tagbahn.server.edge.InstanceWrites;
 import io.tagbahn.server.edge.Operation;
@@ -48,9 +48,6 @@ record WriteRoutes(
         InstanceWrites writes) {
 
     private static final int BODY_BYTES_MAX = 512 << 10;
-
-    /** How often a change of an instance's checks starts over because another write came first. */
-    private static final int RETRIES_MAX = 8;
 
     private static final HttpReply DONE = ConsulDialect.text(200, "");
     private static final HttpReply TRUE =
@@ -158,12 +155,26 @@ record WriteRoutes(
 
     private CompletionStage<LeaseGrant> registerMerged(
             ConsulRegistration registration, Predicate<NamedCheck> kept, HttpCall call) {
-        List<NamedCheck> earlier = index.get(registration.instance().id()).stream()
+        Optional<ConsulInstance> existing = index.get(registration.instance().id());
+        List<NamedCheck> earlier = existing.stream()
                 .flatMap(known -> NamedChecks.of(known.instance()).all().stream())
                 .filter(kept)
                 .toList();
         ConsulRegistration merged = registration.with(ConsulRegistration.merged(earlier, registration.checks()));
-        return services.registry().register(merged.request(), call.context());
+        RegisterRequest request = merged.request();
+        return existing.isEmpty()
+                ? services.registry().register(request, call.context())
+                : update(existing.get().registration(), request.instance(), request.tags(), call);
+    }
+
+    /** Replaces the registration that was read. Its generation detects a write that came in between. */
+    private CompletionStage<LeaseGrant> update(
+            RegistrationView known, Instance instance, List<Tag> tags, HttpCall call) {
+        OptionalLong next = OptionalLong.of(known.generation() + 1);
+        return services.registry()
+                .update(
+                        new RegisterRequest(instance, tags, Optional.empty(), RegisterMode.REPLACE, next, true),
+                        call.context());
     }
 
     private CompletionStage<HttpReply> deregister(HttpCall call) {
@@ -275,34 +286,22 @@ record WriteRoutes(
                 .orElseGet(() -> CompletableFuture.completedFuture(null));
     }
 
+    /** Registers an instance again with other checks. */
     private CompletionStage<Void> rewrite(
             InstanceId id, Function<List<NamedCheck>, NamedChecks> change, HttpCall call) {
         return writes.inTurn(
                 id,
-                () -> rewrite(id, change, call, RETRIES_MAX)
+                () -> mirror.catchUp()
+                        .thenCompose(caughtUp -> {
+                            RegistrationView known = index.get(id)
+                                    .orElseThrow(() -> unknownService(id.value()))
+                                    .registration();
+                            Instance changed = change.apply(
+                                            NamedChecks.of(known.instance()).all())
+                                    .declaredBy(known.instance());
+                            return update(known, changed, Tag.parseAll("Tags", known.tags()), call);
+                        })
                         .thenCompose(written -> caughtUp().thenAccept(done -> {})));
-    }
-
-    /** Registers an instance again with other checks. The generation detects a write that came in between. */
-    private CompletionStage<Void> rewrite(
-            InstanceId id, Function<List<NamedCheck>, NamedChecks> change, HttpCall call, int retries) {
-        return mirror.catchUp()
-                .thenCompose(caughtUp -> {
-                    RegistrationView known = index.get(id)
-                            .orElseThrow(() -> unknownService(id.value()))
-                            .registration();
-                    RegisterRequest request = new RegisterRequest(
-                            change.apply(NamedChecks.of(known.instance()).all()).declaredBy(known.instance()),
-                            Tag.parseAll("Tags", known.tags()),
-                            Optional.empty(),
-                            RegisterMode.REPLACE,
-                            OptionalLong.of(known.generation() + 1),
-                            true);
-                    return services.registry().register(request, call.context()).thenAccept(grant -> {});
-                })
-                .exceptionallyCompose(error -> Futures.cause(error) instanceof StaleGeneration && retries > 0
-                        ? rewrite(id, change, call, retries - 1)
-                        : CompletableFuture.failedFuture(error));
     }
 
     // ------------------------------------------------------------ catalog

@@ -8,7 +8,6 @@ import io.tagbahn.model.LeaseRef;
 import io.tagbahn.model.NotFound;
 import io.tagbahn.model.RegisterMode;
 import io.tagbahn.model.RegisterRequest;
-import io.tagbahn.model.StaleGeneration;
 import io.tagbahn.model.Tag;
 import io.tagbahn.model.Unauthorized;
 import io.tagbahn.server.edge.InstanceWrites;
@@ -34,9 +33,6 @@ import java.util.function.Function;
 record WriteRoutes(Services services, RegistryMirror mirror, EurekaIndex index, InstanceWrites writes) {
 
     private static final int BODY_BYTES_MAX = 256 << 10;
-
-    /** How often a change starts over because another write to the instance came first. */
-    private static final int RETRIES_MAX = 8;
 
     private static final String INSTANCE = "apps/{app}/{id}";
     private static final CompletionStage<Void> NOTHING = CompletableFuture.completedStage(null);
@@ -93,16 +89,8 @@ record WriteRoutes(Services services, RegistryMirror mirror, EurekaIndex index, 
     /** Runs a change on the instance's current state, and again if its generation shows that it was not current. */
     private CompletionStage<Void> change(HttpCall call, Function<EurekaInstance, CompletionStage<Void>> change) {
         return current(call)
-                .thenCompose(known -> writes.inTurn(known.instance().id(), () -> change(call, change, RETRIES_MAX)));
-    }
-
-    private CompletionStage<Void> change(
-            HttpCall call, Function<EurekaInstance, CompletionStage<Void>> change, int retries) {
-        return current(call)
-                .thenCompose(change)
-                .exceptionallyCompose(error -> Futures.cause(error) instanceof StaleGeneration && retries > 0
-                        ? change(call, change, retries - 1)
-                        : CompletableFuture.failedFuture(error));
+                .thenCompose(known ->
+                        writes.inTurn(known.instance().id(), () -> current(call).thenCompose(change)));
     }
 
     private static NotFound unknown() {
@@ -242,14 +230,16 @@ record WriteRoutes(Services services, RegistryMirror mirror, EurekaIndex index, 
     /** Registers an instance again. The generation detects a write that came in between. */
     private CompletionStage<Void> rewrite(EurekaInstance known, Instance changed, HttpCall call) {
         RegistrationView view = known.registration();
-        return register(
-                new RegisterRequest(
-                        changed,
-                        Tag.parseAll("tags", view.tags()),
-                        view.persistent() ? Optional.empty() : Optional.of(view.lease()),
-                        RegisterMode.REPLACE,
-                        OptionalLong.of(view.generation() + 1),
-                        view.persistent()),
-                call);
+        return services.registry()
+                .update(
+                        new RegisterRequest(
+                                changed,
+                                Tag.parseAll("tags", view.tags()),
+                                view.persistent() ? Optional.empty() : Optional.of(view.lease()),
+                                RegisterMode.REPLACE,
+                                OptionalLong.of(view.generation() + 1),
+                                view.persistent()),
+                        call.context())
+                .thenAccept(grant -> {});
     }
 }

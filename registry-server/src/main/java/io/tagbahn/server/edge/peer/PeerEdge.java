@@ -324,6 +324,14 @@ public final class PeerEdge {
                         .generations(new InstanceId(arguments.getInstanceId()), deadline)
                         .thenApply(WirePersistent::toWire));
         method(
+                "claimGeneration",
+                Peer.claimGeneration_args::new,
+                Peer.claimGeneration_args::getCaller,
+                Peer.claimGeneration_result::new,
+                Peer.claimGeneration_result::setSuccess,
+                (local, arguments, deadline) ->
+                        local.replica().persistent().claim(WirePersistent.fromWire(arguments), deadline));
+        method(
                 "storePersistent",
                 Peer.storePersistent_args::new,
                 Peer.storePersistent_args::getCaller,

@@ -4,6 +4,7 @@ package io.tagbahn.server.edge.peer;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.server.cluster.replica.PersistentReplica;
+import io.tagbahn.server.protocol.GenerationClaim;
 import io.tagbahn.server.protocol.KnownGenerations;
 import io.tagbahn.server.protocol.PersistentCopy;
 import io.tagbahn.server.protocol.PersistentPage;
@@ -30,6 +31,21 @@ final class PersistentClient implements PersistentReplica {
                 from -> new Peer.generations_args(from, id.value()),
                 Peer.generations_result::new,
                 result -> WirePersistent.fromWire(result.getSuccess()));
+    }
+
+    @Override
+    public CompletionStage<Boolean> claim(GenerationClaim claim, long deadlineNanos) {
+        return client.call(
+                "claimGeneration",
+                deadlineNanos,
+                from -> new Peer.claimGeneration_args(
+                        from,
+                        claim.id().value(),
+                        claim.generation(),
+                        claim.contentHash(),
+                        claim.hold().toMillis()),
+                Peer.claimGeneration_result::new,
+                Peer.claimGeneration_result::isSuccess);
     }
 
     @Override

@@ -4,10 +4,13 @@ package io.tagbahn.server.edge.peer;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.server.protocol.Change;
+import io.tagbahn.server.protocol.GenerationClaim;
 import io.tagbahn.server.protocol.KnownGenerations;
 import io.tagbahn.server.protocol.PersistentCopy;
 import io.tagbahn.server.protocol.PersistentPage;
+import io.tagbahn.thrift.peer.Peer;
 import java.io.IOException;
+import java.time.Duration;
 import org.apache.thrift.TDeserializer;
 import org.apache.thrift.TException;
 import org.apache.thrift.TSerializer;
@@ -72,6 +75,14 @@ public final class WirePersistent {
 
     static io.tagbahn.thrift.peer.KnownGenerations toWire(KnownGenerations known) {
         return new io.tagbahn.thrift.peer.KnownGenerations(known.registered(), known.removed());
+    }
+
+    static GenerationClaim fromWire(Peer.claimGeneration_args wire) {
+        return new GenerationClaim(
+                new InstanceId(wire.getInstanceId()),
+                WireChange.positive("generation", wire.getGeneration()),
+                wire.getContentHash(),
+                Duration.ofMillis(wire.getHoldMillis()));
     }
 
     static KnownGenerations fromWire(io.tagbahn.thrift.peer.KnownGenerations wire) {

@@ -1,0 +1,82 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.server.cluster.write;
+
+import io.tagbahn.concurrent.Futures;
+import io.tagbahn.model.NotReady;
+import io.tagbahn.model.StaleGeneration;
+import io.tagbahn.server.cluster.replica.OlderNodes;
+import io.tagbahn.server.cluster.replica.Replica;
+import io.tagbahn.server.cluster.view.ClusterView;
+import io.tagbahn.server.protocol.GenerationClaim;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reserves a generation on a majority of the nodes before a read-modify-write change.
+ *
+ * <p>Two changes that are based on the same record pick the same generation. Replicas would keep one of them by its
+ * content hash, after both had been acknowledged. Only one of them can reserve the generation, so the other one starts
+ * over. The node with the lowest id is asked first, so that competing changes do not split the votes.
+ */
+final class ClaimRound {
+
+    private final MajorityWrite.Context context;
+    private final GenerationClaim claim;
+    private final long deadlineNanos;
+    private final AtomicInteger grants = new AtomicInteger();
+    private final AtomicInteger refusals = new AtomicInteger();
+
+    ClaimRound(MajorityWrite.Context context, GenerationClaim claim, long deadlineNanos) {
+        this.context = context;
+        this.claim = claim;
+        this.deadlineNanos = deadlineNanos;
+    }
+
+    /** Fails with {@link StaleGeneration} if another write came first, and with {@link NotReady} without a majority. */
+    CompletionStage<Void> run() {
+        ClusterView view = context.view().get();
+        List<Replica> nodes = context.replicas(view).stream()
+                .filter(node -> !node.isStalled())
+                .sorted(Comparator.comparing(Replica::id))
+                .toList();
+        return ask(nodes.stream().limit(1).toList())
+                .thenCompose(first -> refusals.get() > 0
+                        ? CompletableFuture.completedFuture(null)
+                        : ask(nodes.stream().skip(1).toList()))
+                .thenRun(() -> checkMajority(view.voters()));
+    }
+
+    private CompletionStage<Void> ask(List<Replica> nodes) {
+        long untilNanos = context.readDeadline(deadlineNanos);
+        return Futures.all(nodes.stream()
+                .map(node -> node.persistent().claim(claim, untilNanos).whenComplete(this::count))
+                .toList());
+    }
+
+    /** A node of an earlier release cannot vote. It counts as a grant, so that changes work during an upgrade. */
+    private void count(@Nullable Boolean granted, @Nullable Throwable error) {
+        if (granted != null) {
+            (granted ? grants : refusals).incrementAndGet();
+        } else if (error != null && OlderNodes.lacksMethod(error)) {
+            grants.incrementAndGet();
+        }
+    }
+
+    private void checkMajority(int voters) {
+        if (grants.get() > voters / 2) {
+            return;
+        }
+        if (refusals.get() > 0) {
+            throw new StaleGeneration(
+                    "another request is changing instance " + claim.id() + "; retry the call", claim.generation());
+        }
+        throw new NotReady(
+                "only " + grants.get() + " of " + voters + " nodes responded, and this change needs a majority",
+                Optional.of(MajorityWrite.RETRY_AFTER));
+    }
+}
