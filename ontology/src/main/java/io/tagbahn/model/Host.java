@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * An IP address or host name in canonical form: IPv4 as a dotted quad, IPv6 as in RFC 5952 without brackets, a name in
- * lower case.
+ * lower case without a final dot.
  *
  * <p>An IPv4-mapped IPv6 address becomes the IPv4 address. A zone index ({@code %eth0}) is rejected because it is
  * meaningful on one machine only. This class never resolves names.
@@ -115,7 +115,7 @@ public final class Host {
     }
 
     private static Host ofName(String text) {
-        String name = text.toLowerCase(Locale.ROOT);
+        String name = (text.endsWith(".") ? text.substring(0, text.length() - 1) : text).toLowerCase(Locale.ROOT);
         if (name.length() > NAME_CHARS_MAX) {
             throw new InvalidArgument("host", "a host name must have at most " + NAME_CHARS_MAX + " characters");
         }

@@ -40,6 +40,10 @@ final class FormatDetector {
 
     private static final Pattern CONCEPTS_KEY = Pattern.compile("(?im)^[ \\t]*+[\"']?+concepts[\"']?+[ \\t]*+:");
 
+    private static final Pattern BRACE = Pattern.compile("(---\\s++)?+\\{");
+    private static final Pattern CONCEPTS_OBJECT = Pattern.compile("(?i)[{,]\\s*+[\"']?+concepts[\"']?+\\s*+:\\s*+\\{");
+    private static final Pattern JSON_LD_KEY = Pattern.compile("\"@(context|graph|id|type)\"\\s*+:");
+
     private final String text;
     private final int start;
 
@@ -57,10 +61,14 @@ final class FormatDetector {
         return new FormatDetector(text).format();
     }
 
-    /** Returns whether the text is a taxonomy in YAML, and not OBO or Manchester Syntax, which start alike. */
+    /** Returns whether the text is a taxonomy, and not OBO, Manchester Syntax or JSON-LD, which start alike. */
     static boolean isTaxonomy(String text) {
-        return new FormatDetector(text).startsWith(YAML)
-                && CONCEPTS_KEY.matcher(text).find();
+        FormatDetector detector = new FormatDetector(text);
+        if (detector.startsWith(BRACE)) {
+            return !JSON_LD_KEY.matcher(text).find()
+                    && CONCEPTS_OBJECT.matcher(text).find();
+        }
+        return detector.startsWith(YAML) && CONCEPTS_KEY.matcher(text).find();
     }
 
     /** Returns whether the text starts as only RDF does, whatever its name or media type says. */

@@ -38,6 +38,11 @@ public final class OntologyParser {
      * @throws IllegalStateException if Jena is not on the class path
      */
     public Ontology parse(Iri iri, RdfFormat format, byte[] document) {
+        return parse(iri, format, document, List.of());
+    }
+
+    /** @param warnings those about the file that the document was compiled from */
+    Ontology parse(Iri iri, RdfFormat format, byte[] document, List<String> warnings) {
         if (document.length > limits.bytesMax()) {
             throw tooLarge();
         }
@@ -45,7 +50,7 @@ public final class OntologyParser {
         try {
             return ParserStack.run(
                     limits,
-                    () -> RdfDocument.strict(iri, format, document, limits).toOntology(iri, document, List.of()));
+                    () -> RdfDocument.strict(iri, format, document, limits).toOntology(iri, document, warnings));
         } catch (BadDocument e) {
             throw e.asInvalidArgument();
         }

@@ -179,7 +179,8 @@ public final class OntologyReader {
     private StorableOntology compile(Taxonomy taxonomy) throws BadTextFile {
         byte[] turtle = taxonomy.compile(loaded.orElseGet(Closure::empty), limits.bytesMax())
                 .getBytes(StandardCharsets.UTF_8);
-        Ontology ontology = new OntologyParser(limits).parse(iri.orElse(taxonomy.iri()), RdfFormat.TURTLE, turtle);
+        Ontology ontology = new OntologyParser(limits)
+                .parse(iri.orElse(taxonomy.iri()), RdfFormat.TURTLE, turtle, taxonomy.warnings());
         return new StorableOntology(ontology, RdfFormat.TURTLE, turtle, false);
     }
 

@@ -8,6 +8,7 @@ import io.tagbahn.model.ServiceName;
 import io.tagbahn.text.BadTextFile;
 import io.tagbahn.text.Suggestions;
 import io.tagbahn.text.TextFile;
+import io.tagbahn.text.yaml.YamlFormat;
 import io.tagbahn.text.yaml.YamlValue;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -45,6 +46,7 @@ final class Taxonomy {
     /** The namespace of {@code schema:} if neither the file nor a loaded ontology declares that prefix. */
     private static final String SCHEMA_ORG = "https://schema.org/";
 
+    private final YamlValue document;
     private final YamlValue.Fields root;
     private final Iri iri;
     private final String namespace;
@@ -65,7 +67,8 @@ final class Taxonomy {
         if (file.text().length() > CHARS_MAX) {
             throw file.error("a taxonomy may have at most " + CHARS_MAX + " characters; split it, or use Turtle");
         }
-        root = YamlValue.parse(file).fields("ontology", "prefix", "prefixes", "concepts");
+        document = YamlValue.parse(file, YamlFormat.TAXONOMY);
+        root = document.fields("ontology", "prefix", "prefixes", "concepts");
         YamlValue declared = root.get("ontology");
         if (declared.isAbsent() && given.isEmpty()) {
             throw declared.error("an IRI is required, such as https://shop.example/ns");
@@ -93,6 +96,13 @@ final class Taxonomy {
 
     Iri iri() {
         return iri;
+    }
+
+    /** Returns the likely mistakes that {@link #compile} has found, each starting with its line. */
+    List<String> warnings() {
+        return document.warnings().stream()
+                .map(warning -> warning.replaceFirst("^[^:]*+:", "line "))
+                .toList();
     }
 
     private static Iri iri(YamlValue value, String text) throws BadTextFile {
@@ -148,10 +158,10 @@ final class Taxonomy {
         if (fields.get("synonyms").items().size() > ConceptNotes.SYNONYMS_MAX) {
             throw fields.get("synonyms").error("at most " + ConceptNotes.SYNONYMS_MAX + " are allowed");
         }
-        for (YamlValue synonym : fields.get("synonyms").items()) {
+        for (YamlValue synonym : fields.get("synonyms").phrases()) {
             turtle.append(" ;\n  skos:altLabel ").append(literal(synonym));
         }
-        for (YamlValue parent : fields.get("is-a").items()) {
+        for (YamlValue parent : fields.get("is-a").names()) {
             String other = reference(parent, loaded);
             turtle.append(" ;\n  rdfs:subClassOf <").append(other).append('>');
             if (other.startsWith(namespace)) {
@@ -159,16 +169,16 @@ final class Taxonomy {
                         .put(other.substring(namespace.length()), parent);
             }
         }
-        for (YamlValue same : fields.get("same-as").items()) {
+        for (YamlValue same : fields.get("same-as").names()) {
             turtle.append(" ;\n  owl:equivalentClass <")
                     .append(reference(same, loaded))
                     .append('>');
         }
         turtle.append(" .\n");
-        for (YamlValue service : fields.get("services").items()) {
+        for (YamlValue service : fields.get("services").names()) {
             place(PlainNames.serviceTerm(plainName(service)), term);
         }
-        for (YamlValue tag : fields.get("tags").items()) {
+        for (YamlValue tag : fields.get("tags").names()) {
             place(PlainNames.tagTerm(plainName(tag)), term);
         }
     }

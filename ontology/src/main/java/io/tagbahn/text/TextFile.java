@@ -184,6 +184,11 @@ public final class TextFile {
 
     /** Returns the exception that rejects a line, counted from 1. */
     public BadTextFile error(int line, String reason) {
-        return new BadTextFile(name + ":" + line, reason);
+        return new BadTextFile(location(line), reason);
+    }
+
+    /** Returns {@code FILE:LINE}. */
+    public String location(int line) {
+        return name + ":" + line;
     }
 }

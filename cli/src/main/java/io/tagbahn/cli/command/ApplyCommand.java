@@ -85,7 +85,8 @@ public final class ApplyCommand implements Callable<Integer> {
             return InstancesReader.read(
                     file.toString().equals("-")
                             ? TextFile.read("standard input", environment.in(), InstancesReader.BYTES_MAX)
-                            : TextFile.read(file, InstancesReader.BYTES_MAX));
+                            : TextFile.read(file, InstancesReader.BYTES_MAX),
+                    environment::printWarning);
         } catch (BadTextFile e) {
             throw new InvalidArgument(e.location(), e.reason());
         }

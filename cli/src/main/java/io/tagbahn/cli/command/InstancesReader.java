@@ -15,6 +15,7 @@ import io.tagbahn.model.ServiceName;
 import io.tagbahn.model.Tag;
 import io.tagbahn.text.BadTextFile;
 import io.tagbahn.text.TextFile;
+import io.tagbahn.text.yaml.YamlFormat;
 import io.tagbahn.text.yaml.YamlValue;
 import io.tagbahn.text.yaml.YamlValue.Fields;
 import java.time.Duration;
@@ -25,6 +26,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /** Reads the YAML file of {@code apply}. Its keys are those of a registration over HTTP. */
@@ -33,12 +35,24 @@ final class InstancesReader {
     static final int BYTES_MAX = 128 << 20;
 
     private static final int PORT_MAX = 65_535;
+    private static final String ONLY_PERSISTENT =
+            "'apply' writes persistent registrations, and 'tagbahn register' leased ones";
 
     private InstancesReader() {}
 
-    /** Returns the file's registrations, with their tags sorted and distinct. */
+    /** Reads a file that {@link InstancesWriter} wrote, which gives no cause for warnings. */
     static List<RegisterRequest> read(TextFile file) throws BadTextFile {
-        YamlValue instances = YamlValue.parse(file).fields("instances").get("instances");
+        return read(file, warning -> {});
+    }
+
+    /**
+     * Returns the file's registrations, with their tags sorted and distinct.
+     *
+     * @param warnings receives the likely mistakes of a valid file
+     */
+    static List<RegisterRequest> read(TextFile file, Consumer<String> warnings) throws BadTextFile {
+        YamlValue document = YamlValue.parse(file, YamlFormat.INSTANCES);
+        YamlValue instances = document.fields("instances").get("instances");
         if (instances.isAbsent()) {
             throw instances.error("a list is required; write 'instances: []' for none");
         }
@@ -52,6 +66,7 @@ final class InstancesReader {
             }
             requests.add(request);
         }
+        document.warnings().forEach(warnings);
         return requests;
     }
 
@@ -86,7 +101,16 @@ final class InstancesReader {
                 "weight",
                 "metadata",
                 "status",
-                "check");
+                "check",
+                "persistent",
+                "leaseMillis");
+        if (fields.has("persistent") && !fields.get("persistent").bool()) {
+            throw fields.get("persistent").error("must be true; " + ONLY_PERSISTENT);
+        }
+        if (fields.has("leaseMillis")) {
+            throw fields.get("leaseMillis").error("remove it; " + ONLY_PERSISTENT);
+        }
+        fields.get("service").warnIfSeveral();
         ServiceName service = parsed(fields.get("service"), ServiceName::new);
         Host host = parsed(fields.get("host"), Host::parse);
         int port = fields.get("port").integer(1, PORT_MAX);
@@ -114,7 +138,7 @@ final class InstancesReader {
                         ? Optional.of(valid(fields.get("check"), () -> check(fields.get("check"))))
                         : Optional.empty());
         Map<String, Tag> tags = new TreeMap<>(Tag.SPELLING_ORDER);
-        for (YamlValue value : fields.get("tags").items()) {
+        for (YamlValue value : fields.get("tags").names()) {
             Tag tag = parsed(value, Tag::parse);
             tags.put(tag.spelling(), tag);
         }

@@ -62,7 +62,10 @@ public final class PlanCommand implements Callable<Integer> {
             TextFile text = file.toString().equals("-")
                     ? TextFile.read("standard input", environment.in(), Topology.BYTES_MAX)
                     : TextFile.read(file, Topology.BYTES_MAX);
-            environment.out().bytes(StackFile.of(Topology.parse(text), chosen).getBytes(StandardCharsets.UTF_8));
+            environment
+                    .out()
+                    .bytes(StackFile.of(Topology.parse(text, environment::printWarning), chosen)
+                            .getBytes(StandardCharsets.UTF_8));
             return ExitCode.DONE;
         } catch (BadTextFile e) {
             throw new InvalidArgument(e.location(), e.reason());

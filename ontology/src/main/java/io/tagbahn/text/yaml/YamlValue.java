@@ -3,6 +3,7 @@ package io.tagbahn.text.yaml;
 
 import io.tagbahn.text.BadTextFile;
 import io.tagbahn.text.Durations;
+import io.tagbahn.text.JoinedNames;
 import io.tagbahn.text.Suggestions;
 import io.tagbahn.text.TextFile;
 import java.time.Duration;
@@ -11,6 +12,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,7 +23,13 @@ public final class YamlValue {
 
     sealed interface Content {}
 
-    record Scalar(String text) implements Content {}
+    enum Style {
+        QUOTED,
+        PLAIN,
+        SEVERAL_LINES
+    }
+
+    record Scalar(String text, Style style, @Nullable OddSpace oddSpace) implements Content {}
 
     record Sequence(List<YamlValue> items) implements Content {}
 
@@ -49,12 +57,23 @@ public final class YamlValue {
         }
     }
 
-    private final TextFile file;
+    /** Compose's prefix for keys that only hold anchors or notes. */
+    private static final String EXTENSION = "x-";
+
+    private static final Pattern WORD = Pattern.compile("-?+[\\p{L}\\p{N}][\\p{L}\\p{M}\\p{N}_.:/=-]*+");
+    private static final Pattern BETWEEN_WORDS = Pattern.compile("[\\s,;]++");
+
+    /** Only so many words of a value are examined. */
+    private static final int WORDS_MAX = 16;
+
+    private static final int SHOWN_CHARS_MAX = 200;
+
+    private final YamlFile file;
     private final String name;
     private final int line;
     private final @Nullable Content content;
 
-    YamlValue(TextFile file, String name, int line, @Nullable Content content) {
+    YamlValue(YamlFile file, String name, int line, @Nullable Content content) {
         this.file = file;
         this.name = name;
         this.line = line;
@@ -64,10 +83,16 @@ public final class YamlValue {
     /**
      * Parses a file that holds one document.
      *
-     * @throws BadTextFile if it is empty, is not YAML, repeats a key or exceeds the limits on depth and aliases
+     * @throws BadTextFile if it is empty, is not YAML, repeats a key, exceeds the limits on depth and aliases, or has
+     *     another format
      */
-    public static YamlValue parse(TextFile file) throws BadTextFile {
-        return YamlParser.parse(file);
+    public static YamlValue parse(TextFile file, YamlFormat format) throws BadTextFile {
+        return YamlParser.parse(file, format);
+    }
+
+    /** Returns the first warnings about the whole file, as {@code FILE:LINE: key: cause}. Reading a value may add some. */
+    public List<String> warnings() {
+        return file.warnings();
     }
 
     YamlValue named(String newName, int newLine) {
@@ -132,6 +157,88 @@ public final class YamlValue {
         return isAbsent() ? List.of() : List.of(this);
     }
 
+    /**
+     * Returns the {@link #items} of a list of names or tags. Several words in place of a list, such as {@code a, b}, are
+     * ambiguous and rejected. Other items that look like several names get a warning, unless they are quoted in a list.
+     */
+    public List<YamlValue> names() throws BadTextFile {
+        if (content instanceof Scalar scalar && scalar.style() != Style.QUOTED) {
+            List<String> words = words(scalar);
+            if (words.size() > 1
+                    && (scalar.style() == Style.SEVERAL_LINES || joined(scalar).size() > 1)) {
+                throw error("'" + shown(scalar) + "' would be one name; write " + asList(words) + " for several, or [\""
+                        + shown(scalar) + "\"] for one");
+            } else if (words.size() > 1 && scalar.text().contains(" ")) {
+                warnOfOneItem(scalar, words);
+                return items();
+            }
+        }
+        for (YamlValue item : items()) {
+            if (item.content instanceof Scalar scalar && scalar.oddSpace() != null) {
+                throw item.error("not a name");
+            }
+        }
+        return phrases();
+    }
+
+    /** Returns the {@link #items} of a list of free text, and warns of those that look like several. */
+    public List<YamlValue> phrases() {
+        for (YamlValue item : items()) {
+            if (item.content instanceof Scalar scalar && !(isList() && scalar.style() == Style.QUOTED)) {
+                List<String> parts = joined(scalar);
+                if (!parts.isEmpty()) {
+                    item.warnOfOneItem(scalar, parts);
+                } else if (scalar.style() == Style.SEVERAL_LINES
+                        && words(scalar).size() > 1) {
+                    item.warnOfOneItem(scalar, words(scalar));
+                }
+            }
+        }
+        return items();
+    }
+
+    /** Warns if the value of a key that takes one name looks like several. */
+    public void warnIfSeveral() {
+        if (content instanceof Scalar scalar
+                && scalar.style() != Style.QUOTED
+                && joined(scalar).size() > 1) {
+            warn("'" + shown(scalar)
+                    + "' is read as one name, because this key takes only one; quote it if you mean that");
+        }
+    }
+
+    private static List<String> joined(Scalar scalar) {
+        return JoinedNames.split(scalar.text());
+    }
+
+    /** Returns nothing unless the text consists of simple names or IRIs. */
+    private static List<String> words(Scalar scalar) {
+        List<String> words = List.of(BETWEEN_WORDS.split(scalar.text().strip(), WORDS_MAX));
+        return words.stream()
+                        .limit(WORDS_MAX - 1)
+                        .allMatch(word -> word.isEmpty() || WORD.matcher(word).matches())
+                ? words.stream().filter(word -> !word.isEmpty()).toList()
+                : List.of();
+    }
+
+    private void warnOfOneItem(Scalar scalar, List<String> parts) {
+        warn("'" + shown(scalar) + "' is read as one item; write " + asList(parts) + " for separate items, or [\""
+                + shown(scalar) + "\"] for this one");
+    }
+
+    private static String asList(List<String> items) {
+        return "[" + JoinedNames.example(items, YamlValue::shown, ", ") + "]";
+    }
+
+    private static String shown(Scalar scalar) {
+        return shown(scalar.text());
+    }
+
+    private static String shown(String text) {
+        String head = text.length() > SHOWN_CHARS_MAX ? text.substring(0, SHOWN_CHARS_MAX) + "..." : text;
+        return head.replaceAll("[\\p{Cc}\\p{Cs}]", " ").strip();
+    }
+
     /** Returns the entries of a mapping whose keys the user chooses, in file order. An absent value has none. */
     public Map<String, YamlValue> entries() throws BadTextFile {
         if (content instanceof Mapping mapping) {
@@ -144,13 +251,17 @@ public final class YamlValue {
     }
 
     /**
-     * Returns the fields of a mapping. Keys match regardless of letter case, hyphens and underscores.
+     * Returns the fields of a mapping. Keys match regardless of letter case, hyphens and underscores. Keys that start
+     * with {@code x-} are ignored.
      *
      * @throws BadTextFile if the mapping has a key that is not among {@code names}
      */
     public Fields fields(String... names) throws BadTextFile {
         Map<String, YamlValue> byName = new HashMap<>();
         for (Map.Entry<String, YamlValue> entry : entries().entrySet()) {
+            if (entry.getKey().startsWith(EXTENSION)) {
+                continue;
+            }
             YamlValue value = entry.getValue();
             YamlValue first = byName.putIfAbsent(fieldName(entry.getKey(), value, List.of(names)), value);
             if (first != null) {
@@ -158,6 +269,18 @@ public final class YamlValue {
             }
         }
         return new Fields(this, byName);
+    }
+
+    /** Returns a field of what may be a mapping, whatever its other keys are. */
+    YamlValue field(String key) {
+        if (content instanceof Mapping mapping) {
+            for (Map.Entry<String, YamlValue> entry : mapping.entries().entrySet()) {
+                if (withoutSeparators(entry.getKey()).equalsIgnoreCase(key)) {
+                    return entry.getValue();
+                }
+            }
+        }
+        return new YamlValue(file, key, line, null);
     }
 
     private static String fieldName(String key, YamlValue value, List<String> names) throws BadTextFile {
@@ -186,6 +309,14 @@ public final class YamlValue {
 
     /** Returns the exception that rejects this value. */
     public BadTextFile error(String reason) {
+        if (content instanceof Scalar scalar && scalar.oddSpace() != null) {
+            return file.error(scalar.oddSpace().line(), scalar.oddSpace().reason());
+        }
         return file.error(line, name.isEmpty() ? reason : name + ": " + reason);
+    }
+
+    /** Adds to the file's {@link #warnings}. */
+    public void warn(String reason) {
+        file.warn(line, shown(name) + ": " + reason);
     }
 }

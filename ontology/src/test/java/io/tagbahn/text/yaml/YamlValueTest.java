@@ -9,8 +9,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.tagbahn.text.BadTextFile;
 import io.tagbahn.text.TextFile;
 import java.time.Duration;
+import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -29,13 +31,13 @@ class YamlValueTest {
             """;
 
     private static YamlValue parse(String text) throws BadTextFile {
-        return YamlValue.parse(TextFile.decode("f.yaml", text.getBytes(UTF_8)));
+        return YamlValue.parse(TextFile.decode("f.yaml", text.getBytes(UTF_8)), YamlFormat.INSTANCES);
     }
 
     @Test
     void readsAFileSavedOnWindows() throws BadTextFile {
         byte[] saved = ("\uFEFF" + SAMPLE.replace("\n", "\r\n")).getBytes(UTF_16LE);
-        YamlValue.Fields web = YamlValue.parse(TextFile.decode("f.yaml", saved))
+        YamlValue.Fields web = YamlValue.parse(TextFile.decode("f.yaml", saved), YamlFormat.INSTANCES)
                 .fields("defaults", "web")
                 .get("web")
                 .fields("port", "shared", "strip-prefix", "version", "timeout", "tags", "zone");
@@ -74,6 +76,70 @@ class YamlValueTest {
     }
 
     @Test
+    void tabsThatSeparateTokensAndEscapedSlashesAreRead() throws BadTextFile {
+        String text = """
+                a:\t"x\\/y\\\\/z"\t# note
+                \t
+                b: 'p\\/q'
+                c: [
+                \tone\ttwo,\t&k three
+                ]
+                *k : !!str null
+                """;
+        YamlValue.Fields fields = parse(text).fields("a", "b", "c", "three");
+
+        assertThat(fields.get("a").text()).isEqualTo("x/y\\/z");
+        assertThat(fields.get("b").text()).isEqualTo("p\\/q");
+        assertThat(fields.get("c").items().get(0).text()).isEqualTo("one\ttwo");
+        assertThat(fields.get("three").text()).isEqualTo("null");
+        assertThat(parse("a: |\n  \tx\n  \t# y\n").fields("a").get("a").text()).isEqualTo("\tx\n\t# y\n");
+    }
+
+    @Test
+    void anyJsonStringKeepsItsValue() throws BadTextFile {
+        Random random = new Random(2);
+        int[] alphabet = "a /\\\"'#:,[{&*\t\n\u007f\u0085\u00a0\u2028\ufeff\uffff\ud83d\ude00"
+                .codePoints()
+                .toArray();
+        for (int round = 0; round < 500; round++) {
+            StringBuilder value = new StringBuilder();
+            random.ints(round % 50 == 0 ? 3_000 : random.nextInt(8), 0, alphabet.length)
+                    .forEach(pick -> value.appendCodePoint(alphabet[pick]));
+            String quoted = '"'
+                    + value.toString()
+                            .replaceAll("[\\\\\"/]", "\\\\$0")
+                            .replace("\t", "\\t")
+                            .replace("\n", "\\n")
+                    + '"';
+            String gap = List.of("", "\t", "\n\t\t", " ").get(random.nextInt(4));
+            String json = String.join(gap, "", "{", quoted, ":", quoted, "}", "");
+
+            assertThat(parse(json)
+                            .fields(value.toString())
+                            .get(value.toString())
+                            .text())
+                    .as(json)
+                    .isEqualTo(value.toString());
+        }
+    }
+
+    @Test
+    @Timeout(60)
+    void oneLongWordTakesLinearTime() throws BadTextFile {
+        String word = "x".repeat(24 << 20);
+
+        assertThat(parse("a: " + word).fields("a").get("a").text()).hasSameSizeAs(word);
+    }
+
+    @Test
+    void warningsAreLimited() throws BadTextFile {
+        YamlValue list = parse("- a, b\n".repeat(YamlFile.WARNINGS_MAX + 1));
+
+        assertThat(list.names()).hasSize(YamlFile.WARNINGS_MAX + 1);
+        assertThat(list.warnings()).hasSize(YamlFile.WARNINGS_MAX);
+    }
+
+    @Test
     void depthAndAliasesAreLimited() {
         assertThatThrownBy(() -> parse("[".repeat(100_000))).hasMessageContaining("levels deep");
 
@@ -87,7 +153,7 @@ class YamlValueTest {
     @Test
     void aDamagedFileIsReadOrRejectedByName() {
         Random random = new Random(1);
-        String syntax = "[]{}:,-&*!|>'\"%@`#\\\n\t ?<xU0";
+        String syntax = "[]{}:,-&*!|>'\"%@`#\\\n\t ?<xU0/$\u00a0";
         int rejected = 0;
         for (int round = 0; round < 5_000; round++) {
             StringBuilder text = new StringBuilder(SAMPLE);
@@ -95,7 +161,9 @@ class YamlValueTest {
                 text.setCharAt(random.nextInt(text.length()), syntax.charAt(random.nextInt(syntax.length())));
             }
             try {
-                parse(text.toString());
+                for (YamlValue value : parse(text.toString()).entries().values()) {
+                    value.names();
+                }
             } catch (BadTextFile e) {
                 assertThat(e).hasMessageStartingWith("f.yaml");
                 rejected++;

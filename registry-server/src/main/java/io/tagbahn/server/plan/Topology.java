@@ -3,6 +3,7 @@ package io.tagbahn.server.plan;
 
 import io.tagbahn.text.BadTextFile;
 import io.tagbahn.text.TextFile;
+import io.tagbahn.text.yaml.YamlFormat;
 import io.tagbahn.text.yaml.YamlValue;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
@@ -11,6 +12,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /**
  * A pipeline of services, and the machines that each run a copy of it. {@link TopologyReader} checks all values.
@@ -76,9 +78,16 @@ public record Topology(String entry, Map<String, Service> services, List<Machine
         }
     }
 
-    /** Reads a topology file, in YAML or JSON. */
-    public static Topology parse(TextFile file) throws BadTextFile {
-        return TopologyReader.read(YamlValue.parse(file));
+    /**
+     * Reads a topology file, in YAML or JSON.
+     *
+     * @param warnings receives the likely mistakes of a valid file
+     */
+    public static Topology parse(TextFile file, Consumer<String> warnings) throws BadTextFile {
+        YamlValue document = YamlValue.parse(file, YamlFormat.TOPOLOGY);
+        Topology topology = TopologyReader.read(document);
+        document.warnings().forEach(warnings);
+        return topology;
     }
 
     Service service(String name) {

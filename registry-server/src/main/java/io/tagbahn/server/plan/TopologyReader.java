@@ -93,7 +93,7 @@ final class TopologyReader {
             throw fields.get("calls").error("list at most " + SERVICES_MAX + " services");
         }
         Set<String> calls = new LinkedHashSet<>();
-        for (YamlValue call : fields.get("calls").items()) {
+        for (YamlValue call : fields.get("calls").names()) {
             calls.add(reference(call));
         }
         boolean shared = fields.has("shared") && fields.get("shared").bool();

@@ -33,7 +33,7 @@ final class PlannerTest {
             """;
 
     private static Topology parse(String text) throws BadTextFile {
-        return Topology.parse(TextFile.decode("topology.yaml", text.getBytes(StandardCharsets.UTF_8)));
+        return Topology.parse(TextFile.decode("topology.yaml", text.getBytes(StandardCharsets.UTF_8)), warning -> {});
     }
 
     private static JsonNode tree(String yaml) {

@@ -52,7 +52,7 @@ public final class RoutesFile implements AutoCloseable {
         RoutesFile routes = new RoutesFile(file, dispatcher, listener);
         try {
             TextFile text = TextFile.read(file, BYTES_MAX);
-            listener.accept(routes.parser.parse(text));
+            listener.accept(routes.parser.parse(text, log::warn));
             routes.handled = text.text();
         } catch (BadTextFile e) {
             throw new InvalidArgument(e.location(), e.reason());
@@ -74,7 +74,7 @@ public final class RoutesFile implements AutoCloseable {
         }
         if (isNewAndStable(text.text())) {
             try {
-                List<Route> routes = parser.parse(text);
+                List<Route> routes = parser.parse(text, log::warn);
                 listener.accept(routes);
                 log.info("reloaded {}; routes: {}", file, routes.size());
             } catch (BadTextFile e) {

@@ -9,6 +9,7 @@ import io.tagbahn.router.RateLimiter;
 import io.tagbahn.router.Targets;
 import io.tagbahn.text.BadTextFile;
 import io.tagbahn.text.TextFile;
+import io.tagbahn.text.yaml.YamlFormat;
 import io.tagbahn.text.yaml.YamlValue;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -16,7 +17,9 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Parses a routes file. */
@@ -28,6 +31,11 @@ final class RoutesParser {
     private static final Duration TIMEOUT_MAX = Duration.ofHours(1);
     private static final Pattern HOST = Pattern.compile("\\*|(\\*\\.)?[a-z0-9_][a-z0-9_.-]*|\\[[0-9a-f:.]+]");
     private static final Pattern PREFIX = Pattern.compile("/[!-~&&[^?#*]]*");
+    private static final Pattern TEMPLATE = Pattern.compile("\\{[^{}]++}");
+
+    /** Other routers' parameters and regular expressions, which are also valid as literal paths. */
+    private static final Pattern LIKE_A_PATTERN = Pattern.compile("/:[A-Za-z_]|[<\\[|^\\\\]|\\.\\+|\\$$");
+
     private static final List<String> KINDS = List.of("service", "tag", "concept", "statement", "query");
 
     private final RateLimit defaultLimit;
@@ -38,8 +46,10 @@ final class RoutesParser {
         this.nanos = nanos;
     }
 
-    List<Route> parse(TextFile file) throws BadTextFile {
-        YamlValue rules = YamlValue.parse(file).fields("routes").get("routes");
+    /** @param warnings receives the likely mistakes of a valid file */
+    List<Route> parse(TextFile file, Consumer<String> warnings) throws BadTextFile {
+        YamlValue document = YamlValue.parse(file, YamlFormat.ROUTES);
+        YamlValue rules = document.fields("routes").get("routes");
         if (rules.isAbsent()) {
             throw rules.error("a list is required; write 'routes: []' for none");
         }
@@ -51,6 +61,7 @@ final class RoutesParser {
         for (YamlValue rule : rules.items()) {
             routes.add(route(rule));
         }
+        document.warnings().forEach(warnings);
         return List.copyOf(routes);
     }
 
@@ -83,7 +94,20 @@ final class RoutesParser {
             throw value.error(
                     "'" + prefix + "' must be a percent-encoded path without a query or wildcard, such as /pay");
         }
+        Matcher template = TEMPLATE.matcher(prefix);
+        if (template.find()) {
+            throw value.error("'" + prefix + "' has a parameter, but " + literalPrefix(prefix, template.start()));
+        }
+        Matcher pattern = LIKE_A_PATTERN.matcher(prefix);
+        if (pattern.find()) {
+            value.warn("'" + prefix + "' looks like a pattern, but " + literalPrefix(prefix, pattern.start()));
+        }
         return withoutTrailing('/', prefix);
+    }
+
+    private static String literalPrefix(String prefix, int patternStart) {
+        return "a prefix is literal text; '" + prefix.substring(0, Math.max(1, prefix.lastIndexOf('/', patternStart)))
+                + "' matches every path below it";
     }
 
     private static String withoutTrailing(char last, String text) {
@@ -115,6 +139,7 @@ final class RoutesParser {
             throw to.error("needs exactly one of " + String.join(", ", KINDS) + ", as in 'to: {service: orders}'");
         }
         YamlValue value = fields.get(given.get(0));
+        value.warnIfSeveral();
         try {
             return switch (given.get(0)) {
                 case "service" -> Targets.service(value.text().strip());
@@ -143,6 +168,7 @@ final class RoutesParser {
                                 : InstanceQuery.LIMIT_DEFAULT);
         for (Map.Entry<String, YamlValue> condition :
                 fields.get("where").entries().entrySet()) {
+            condition.getValue().warnIfSeveral();
             query.where(condition.getKey(), condition.getValue().text());
         }
         return CallTarget.query(query.build());
@@ -150,7 +176,7 @@ final class RoutesParser {
 
     private static List<String> terms(YamlValue list) throws BadTextFile {
         List<String> terms = new ArrayList<>();
-        for (YamlValue term : list.items()) {
+        for (YamlValue term : list.names()) {
             terms.add(term.text().strip());
         }
         return terms;

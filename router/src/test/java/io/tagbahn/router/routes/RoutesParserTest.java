@@ -17,7 +17,7 @@ final class RoutesParserTest {
 
     private static List<Route> parse(String yaml) throws BadTextFile {
         return new RoutesParser(RateLimit.NONE, () -> 0)
-                .parse(TextFile.decode("routes.yaml", yaml.getBytes(StandardCharsets.UTF_8)));
+                .parse(TextFile.decode("routes.yaml", yaml.getBytes(StandardCharsets.UTF_8)), warning -> {});
     }
 
     @Test

@@ -15,11 +15,13 @@ import io.tagbahn.text.BadTextFile;
 import io.tagbahn.text.TextFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 
 /** The planner's route. It reads and changes nothing in the registry. */
 final class PlanRoutes {
@@ -37,18 +39,20 @@ final class PlanRoutes {
     private CompletionStage<HttpReply> plan(HttpCall call) {
         guard.checkReadScope(call.context());
         StackFormat format = StackFormat.parse("format", call.nonEmpty("format").orElse("swarm"));
-        Topology topology = read(call.request().body());
+        List<String> warnings = new ArrayList<>();
+        Topology topology = read(call.request().body(), warnings::add);
         return CompletableFuture.completedFuture(HttpReply.json(json -> {
             json.writeStartObject();
             json.writeStringField("stackFile", StackFile.of(topology, format));
             json.writeStringField("topologyFile", topology.toYaml());
             json.writeFieldName("topology");
             write(json, topology.toDocument());
+            JsonViews.texts(json, "warnings", warnings);
             json.writeEndObject();
         }));
     }
 
-    private static Topology read(ByteBuffer body) {
+    private static Topology read(ByteBuffer body, Consumer<String> warnings) {
         if (body.remaining() > Topology.BYTES_MAX) {
             throw new InvalidArgument(
                     JsonReader.BODY, "must be at most " + Topology.BYTES_MAX + " bytes, got " + body.remaining());
@@ -56,7 +60,7 @@ final class PlanRoutes {
         byte[] bytes = new byte[body.remaining()];
         body.duplicate().get(bytes);
         try {
-            return Topology.parse(TextFile.decode("topology", bytes));
+            return Topology.parse(TextFile.decode("topology", bytes), warnings);
         } catch (BadTextFile e) {
             throw new InvalidArgument(e.location(), e.reason());
         }
