@@ -16,6 +16,8 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiPredicate;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -24,7 +26,8 @@ import java.util.stream.Stream;
 /**
  * The permission required by each kind of request.
  *
- * <p>A limited token can read only the names and tags that its limits cover. To register, the service name must be
+ * <p>A limited token can read only the names and tags that its limits cover, and the plain names that an ontology places
+ * under its concepts. To register, the service name must be
  * within the token's name limits, if it has any, and all tags must be within its tag limits, if it has any. A tag that
  * is a plain name must be within the name limits, or within the tag limits if there are no name limits. A token without
  * name limits cannot register an instance without tags, because nothing would distinguish it from the instances of
@@ -33,6 +36,9 @@ import java.util.stream.Stream;
 public final class Permissions {
 
     private static final int SHOWN_CHARS_MAX = 200;
+
+    /** A denial names neither the id nor the entries of a stored registration, because the caller may not know them. */
+    private static final String AN_INSTANCE = "this instance";
 
     /** Matches the default id {@code serviceName/host:port} of {@link InstanceId#of}, but not a URL. */
     private static final Pattern USUAL_ID = Pattern.compile("(.*[^/])/[^/]+:\\d{1,5}");
@@ -118,11 +124,20 @@ public final class Permissions {
 
     /** Names and tags share one key space, so a lookup of a name that is spelled like an IRI also finds that tag. */
     private static boolean isTagWithin(TokenLimits limits, String name, Supplier<Closure> closure) {
-        return limits.isOfTags() && new TokenReach(limits, closure.get()).covers(Tag.parse(name));
+        return limits.isOfTags() && new TokenReach(limits, closure.get()).looksUp(Tag.parse(name));
     }
 
     /** Permits looking up the given tags by exact match. */
     public static Permission readTags(String field, List<String> tags) {
+        return readTags(field, tags, TokenReach::looksUp);
+    }
+
+    /** Permits narrowing a result to the instances that have the given tags. */
+    public static Permission selectByTags(List<String> tags) {
+        return readTags("tag", tags, TokenReach::alwaysShows);
+    }
+
+    private static Permission readTags(String field, List<String> tags, BiPredicate<TokenReach, Tag> isAllowed) {
         return (caller, closure) -> {
             caller.require(Scope.READ);
             if (caller.isUnlimited()) {
@@ -130,7 +145,7 @@ public final class Permissions {
             }
             TokenReach reach = new TokenReach(caller.limits(), closure.get());
             for (int i = 0; i < tags.size(); i++) {
-                if (!reach.reads(Tag.parse(tags.get(i)))) {
+                if (!isAllowed.test(reach, Tag.parse(tags.get(i)))) {
                     throw caller.denial("may not read " + field + "[" + i + "] " + abbreviate(tags.get(i))
                             + ": it is limited" + describe(caller.limits()));
                 }
@@ -161,8 +176,10 @@ public final class Permissions {
                     .flatMap(List::stream)
                     .filter(term -> !reach.readsTerm(term))
                     .findFirst()
-                    .or(() ->
-                            query.where().tag().filter(tag -> !reach.reads(tag)).map(Tag::spelling))
+                    .or(() -> query.where()
+                            .tag()
+                            .filter(tag -> !reach.looksUp(tag))
+                            .map(Tag::spelling))
                     .ifPresent(term -> {
                         throw caller.denial(
                                 "may not query " + abbreviate(term) + ": it is limited" + describe(caller.limits()));
@@ -182,12 +199,7 @@ public final class Permissions {
 
     private static Permission register(Instance instance, List<Tag> tags, boolean areAll) {
         return (caller, closure) -> {
-            caller.require(Scope.REGISTER);
-            if (isForeign(caller, instance.id())) {
-                throw caller.denial("may not register the id '" + instance.id()
-                        + "', which has the form of another service's default id: it is limited"
-                        + describe(caller.limits()));
-            }
+            registerId(instance.id()).check(caller, closure);
             if (!caller.isUnlimited()) {
                 outside(caller, instance, tags, areAll, closure).ifPresent(what -> {
                     throw caller.denial("may not register " + what + ": it is limited" + describe(caller.limits()));
@@ -196,13 +208,24 @@ public final class Permissions {
         };
     }
 
+    /** Permits registering under an id, whatever the name and the tags. */
+    public static Permission registerId(InstanceId id) {
+        return (caller, closure) -> {
+            caller.require(Scope.REGISTER);
+            if (isForeign(caller, id)) {
+                throw caller.denial(
+                        "may not register an id that has the form of another service's default id, name/host:port:"
+                                + " it is limited" + describe(caller.limits()));
+            }
+        };
+    }
+
     /** Permits modifying or removing a stored registration. */
     public static Permission modify(Instance stored, List<String> entries) {
         return (caller, closure) -> {
-            // Do not name the offending entry: this caller may not read it.
             if (outside(caller, stored, entries.stream().map(Tag::parse).toList(), true, closure)
                     .isPresent()) {
-                throw modifyDenial(caller, stored.id());
+                throw modifyDenial(caller, AN_INSTANCE);
             }
         };
     }
@@ -211,13 +234,27 @@ public final class Permissions {
     public static Permission modifyUnregistered(InstanceId id) {
         return (caller, closure) -> {
             if (isForeign(caller, id)) {
-                throw modifyDenial(caller, id);
+                throw modifyDenial(caller, AN_INSTANCE);
             }
         };
     }
 
-    private static Unauthorized modifyDenial(Principal caller, InstanceId id) {
-        return caller.denial("may not modify instance " + id + ": it is limited" + describe(caller.limits()));
+    /** Permits a change to an unknown instance of a service. A denial looks like that of {@link #modify}. */
+    public static Permission modifyService(String service) {
+        return (caller, closure) -> {
+            if (caller.limits().isOfNames() && !TokenReach.coversName(caller.limits(), service)) {
+                throw modifyDenial(caller, AN_INSTANCE);
+            }
+        };
+    }
+
+    /** Returns the denial for one lease of a batch. It names the id, which the caller has sent. */
+    public static Unauthorized renewalDenial(Principal caller, InstanceId id) {
+        return modifyDenial(caller, "instance " + id);
+    }
+
+    private static Unauthorized modifyDenial(Principal caller, String what) {
+        return caller.denial("may not modify " + what + ": it is limited" + describe(caller.limits()));
     }
 
     /** Requires that a registration is still within the caller's limits after the given tags are removed. */
@@ -266,24 +303,18 @@ public final class Permissions {
                 && !TokenReach.coversName(caller.limits(), usual.group(1));
     }
 
-    /** Returns whether a caller may see an entry (a tag or a service name) in a listing. */
+    /** Returns whether a caller may see an entry (a tag or a service name) in a listing of entries. */
     public static boolean mayRead(Principal caller, String entry, Supplier<Closure> closure) {
-        return caller.isUnlimited() || new TokenReach(caller.limits(), closure.get()).reads(Tag.parse(entry));
+        return caller.isUnlimited() || new TokenReach(caller.limits(), closure.get()).looksUp(Tag.parse(entry));
     }
 
-    /**
-     * Like {@link #mayRead}, for an instance that a semantic query found. A limit to a concept also covers the plain names
-     * that an ontology places under it. It grants no right to register them.
-     */
-    public static boolean mayReadMatch(Principal caller, String entry, Instance instance, Supplier<Closure> closure) {
-        if (caller.isUnlimited()) {
-            return true;
+    /** Returns a test of whether a limited caller may see that an instance of a given service has the entry. */
+    public static Predicate<String> mayReadOn(Principal caller, String entry, Closure closure) {
+        TokenReach reach = new TokenReach(caller.limits(), closure);
+        if (reach.alwaysShows(Tag.parse(entry))) {
+            return service -> true;
         }
-        Closure current = closure.get();
-        TokenReach reach = new TokenReach(caller.limits(), current);
-        return reach.reads(Tag.parse(entry))
-                || current.plainNames().terms(entry, instance.serviceName().value()).stream()
-                        .anyMatch(reach::covers);
+        return service -> entry.equals(service) && reach.showsService(service);
     }
 
     /** Returns true if the caller may see every instance under a concept. A tag prefix does not cover narrower tags. */

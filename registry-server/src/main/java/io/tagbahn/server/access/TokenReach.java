@@ -57,15 +57,36 @@ final class TokenReach {
                 || (isNameLike(tag) && coversName(limits, tag.spelling()));
     }
 
+    /**
+     * Returns whether an entry may be looked up. That includes a plain name that an ontology places under a concept of the
+     * limits. If it places only the service of that name, the instances that have the name as a tag stay hidden.
+     */
+    boolean looksUp(Tag entry) {
+        return reads(entry) || coversAny(closure.plainNames().terms(entry.spelling()));
+    }
+
+    /** Returns whether an entry is visible on every instance that has it. */
+    boolean alwaysShows(Tag entry) {
+        return reads(entry) || coversAny(closure.plainNames().terms(entry.spelling(), ""));
+    }
+
+    /** Returns whether the instances of a service are visible by their name. */
+    boolean showsService(String service) {
+        return coversName(limits, service) || looksUp(Tag.parse(service));
+    }
+
+    private boolean coversAny(List<Iri> terms) {
+        return terms.stream().anyMatch(this::coversTerm);
+    }
+
     /** Returns whether a term of a query over several terms is within the limits, as a name or as a concept. */
     boolean readsTerm(String term) {
         Optional<ServiceName> name = InstanceQuery.plainName(term);
         if (name.isPresent()) {
-            return reads(name.get())
-                    || closure.concepts().candidates(term).stream().anyMatch(this::coversTerm);
+            return looksUp(name.get()) || coversAny(closure.concepts().candidates(term));
         }
         TagPattern pattern = TagPattern.parse(term);
-        return covers(pattern) || (pattern instanceof TagPattern.Concept concept && reads(concept.concept()));
+        return covers(pattern) || (pattern instanceof TagPattern.Concept concept && looksUp(concept.concept()));
     }
 
     /** Returns whether a tag is a plain name, or parses as an IRI only because of a colon, like {@code payments:v1}. */

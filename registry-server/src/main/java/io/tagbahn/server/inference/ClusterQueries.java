@@ -49,8 +49,9 @@ public final class ClusterQueries {
     private CompletionStage<QueryLookupResult> query(
             InstanceQuery query, Visibility visibility, int restartsLeft, long deadlineNanos) {
         Closure closure = inference.closure();
-        Supplier<TermReads> reads = () -> new TermReads(cluster, inference, closure.version(), deadlineNanos);
-        return new QueryLookup(QueryPlan.of(query, closure), visibility, inference.engine(), reads, deadlineNanos)
+        Supplier<TermReads> reads =
+                () -> new TermReads(cluster, inference, visibility, closure.version(), deadlineNanos);
+        return new QueryLookup(QueryPlan.of(query, closure), inference.engine(), reads, deadlineNanos)
                 .find()
                 .thenCompose(result -> {
                     if (result.isPresent()) {
@@ -63,15 +64,33 @@ public final class ClusterQueries {
                 });
     }
 
-    /** Like {@link ClusterInference#match}, for the selected instances only. The limit applies after the selector. */
-    public CompletionStage<SemanticLookupResult> match(MatchQuery query, Selector selector, long deadlineNanos) {
-        if (selector.isNone()) {
-            return inference.match(query, deadlineNanos);
+    /** Like {@link ClusterInference#match}, for the visible and selected instances only. The limit counts only those. */
+    public CompletionStage<SemanticLookupResult> match(
+            MatchQuery query, Selector selector, Visibility visibility, long deadlineNanos) {
+        if (!selector.isNone()) {
+            return matchAndFilter(query, selector, visibility, deadlineNanos);
         }
+        CompletionStage<SemanticLookupResult> best = inference.match(query, deadlineNanos);
+        if (!visibility.isLimited()) {
+            return best;
+        }
+        return best.thenCompose(found -> {
+            SemanticLookupResult visible = visibility.visible(found);
+            boolean hiddenTookPlaces =
+                    found.found().size() == query.limit() && visible.found().size() < query.limit();
+            return hiddenTookPlaces
+                    ? matchAndFilter(query, selector, visibility, deadlineNanos)
+                    : CompletableFuture.completedFuture(visible);
+        });
+    }
+
+    private CompletionStage<SemanticLookupResult> matchAndFilter(
+            MatchQuery query, Selector selector, Visibility visibility, long deadlineNanos) {
         MatchQuery unexplained = new MatchQuery(query.pattern(), query.mode(), query.subjects(), false, query.limit());
         CompletionStage<LookupResult> tagged = cluster.find(selector.entries(), deadlineNanos);
         return inference
                 .matchAll(unexplained, deadlineNanos)
+                .thenApply(visibility::visible)
                 .thenCompose(all -> tagged.thenCompose(required -> inference
                         .engine()
                         .submit(deadlineNanos, () -> selected(query, all, selector.where(), required))));

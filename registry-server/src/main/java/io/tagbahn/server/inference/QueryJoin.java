@@ -89,14 +89,12 @@ final class QueryJoin {
     private final QueryPlan plan;
     private final List<List<Hit>> hits;
     private final List<Hit> excluded;
-    private final Visibility visibility;
 
     /** @param hits for each term of the plan */
-    QueryJoin(QueryPlan plan, List<List<Hit>> hits, List<Hit> excluded, Visibility visibility) {
+    QueryJoin(QueryPlan plan, List<List<Hit>> hits, List<Hit> excluded) {
         this.plan = plan;
         this.hits = hits;
         this.excluded = excluded;
-        this.visibility = visibility;
     }
 
     /** Returns the instances that meet the clauses, the conditions and no excluded term, in no particular order. */
@@ -139,7 +137,7 @@ final class QueryJoin {
             for (Hit hit : hits.get(term)) {
                 for (InstanceView peer : hit.peers()) {
                     Instance instance = peer.instance();
-                    if (where.accepts(instance) && visibility.allows(hit.match().tag(), instance)) {
+                    if (where.accepts(instance)) {
                         byId.computeIfAbsent(instance.id(), id -> new Row(peer, hits.size()))
                                 .offer(term, hit);
                     }
@@ -153,7 +151,7 @@ final class QueryJoin {
         for (Hit hit : hits.get(term)) {
             for (InstanceView peer : hit.peers()) {
                 Row row = byId.get(peer.instance().id());
-                if (row != null && visibility.allows(hit.match().tag(), peer.instance())) {
+                if (row != null) {
                     row.offer(term, hit);
                 }
             }

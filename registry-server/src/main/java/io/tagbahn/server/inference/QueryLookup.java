@@ -39,7 +39,6 @@ final class QueryLookup {
     private static final int BRIEF_JOIN_MAX = 256;
 
     private final QueryPlan plan;
-    private final Visibility visibility;
     private final InferenceEngine engine;
     private final TermReads reads;
     private final TermReads exclusionReads;
@@ -50,14 +49,8 @@ final class QueryLookup {
     private final List<Hit> excluded = new ArrayList<>();
     private final List<String> unmet = new ArrayList<>();
 
-    QueryLookup(
-            QueryPlan plan,
-            Visibility visibility,
-            InferenceEngine engine,
-            Supplier<TermReads> reads,
-            long deadlineNanos) {
+    QueryLookup(QueryPlan plan, InferenceEngine engine, Supplier<TermReads> reads, long deadlineNanos) {
         this.plan = plan;
-        this.visibility = visibility;
         this.engine = engine;
         this.reads = reads.get();
         this.exclusionReads = reads.get();
@@ -89,7 +82,7 @@ final class QueryLookup {
     }
 
     private List<QueryJoin.Row> rows(List<QueryPlan.Clause> clauses) {
-        return new QueryJoin(plan, hits, excluded, visibility).rows(clauses);
+        return new QueryJoin(plan, hits, excluded).rows(clauses);
     }
 
     private long size() {
@@ -197,8 +190,7 @@ final class QueryLookup {
         }
         Set<String> diagnostics = reads.diagnostics();
         diagnostics.addAll(exclusionReads.diagnostics());
-        // Suggestions for unknown terms may name what a limited caller must not see.
-        List<String> hints = new ArrayList<>(visibility.equals(Visibility.ALL) ? diagnostics : Set.of());
+        List<String> hints = new ArrayList<>(diagnostics);
         hints.addAll(unmet);
         Set<String> by = new HashSet<>(reads.by());
         by.addAll(exclusionReads.by());

@@ -22,13 +22,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 
-/** Reads the hits of one query's terms from the cluster, and tracks how far they can be trusted. Thread-safe. */
+/** Reads the hits of one query's terms that the caller may see, and tracks how far they can be trusted. Thread-safe. */
 final class TermReads {
 
     private static final Duration RETRY_AFTER = Duration.ofSeconds(1);
 
     private final Cluster cluster;
     private final ClusterInference inference;
+    private final Visibility visibility;
     private final String ontologyVersion;
     private final long deadlineNanos;
 
@@ -38,9 +39,15 @@ final class TermReads {
     private DegradedReason degradedReason = DegradedReason.NONE;
     private boolean outdated;
 
-    TermReads(Cluster cluster, ClusterInference inference, String ontologyVersion, long deadlineNanos) {
+    TermReads(
+            Cluster cluster,
+            ClusterInference inference,
+            Visibility visibility,
+            String ontologyVersion,
+            long deadlineNanos) {
         this.cluster = cluster;
         this.inference = inference;
+        this.visibility = visibility;
         this.ontologyVersion = ontologyVersion;
         this.deadlineNanos = deadlineNanos;
     }
@@ -66,7 +73,8 @@ final class TermReads {
         return cluster.find(List.of(entry), deadlineNanos).thenApply(found -> {
             record(found, found.by(), ontologyVersion, List.of());
             Match exact = new Match(entry, Degree.EXACT, 0, List.of());
-            return List.of(new Hit(exact, found.peers().get(0), Optional.empty(), Optional.empty()));
+            return List.of(new Hit(
+                    exact, visibility.visible(entry, found.peers().get(0)), Optional.empty(), Optional.empty()));
         });
     }
 
@@ -81,7 +89,10 @@ final class TermReads {
             }
             record(found, found.by(), found.ontologyVersion(), found.diagnostics());
             List<Hit> hits = new ArrayList<>(found.found().size());
-            found.found().forEach(each -> hits.add(new Hit(each.match(), each.peers(), source, ancestor)));
+            visibility
+                    .visible(found)
+                    .found()
+                    .forEach(each -> hits.add(new Hit(each.match(), each.peers(), source, ancestor)));
             return hits;
         });
     }
@@ -124,8 +135,9 @@ final class TermReads {
         return Set.copyOf(by);
     }
 
+    /** A limited caller gets none, because suggestions for unknown terms may name what it must not see. */
     synchronized Set<String> diagnostics() {
-        return new TreeSet<>(diagnostics);
+        return new TreeSet<>(visibility.isLimited() ? Set.of() : diagnostics);
     }
 
     synchronized DegradedReason degradedReason() {

@@ -1,12 +1,45 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.inference;
 
-import io.tagbahn.model.Instance;
+import io.tagbahn.server.cluster.read.LookupResult;
+import io.tagbahn.server.store.InstanceView;
+import java.util.List;
+import java.util.stream.IntStream;
 
-/** Decides which matches a caller may see. Watches whose visibilities are equal share their results. */
+/** Decides which results of a lookup a caller may see. Watches whose visibilities are equal share their results. */
 public interface Visibility {
 
-    Visibility ALL = (tag, instance) -> true;
+    Visibility ALL = (entry, peers) -> peers;
 
-    boolean allows(String tag, Instance instance);
+    /** Returns the instances that the caller may find under a tag or service name, as it may see them. */
+    List<InstanceView> visible(String entry, List<InstanceView> peers);
+
+    /** Returns the result of a lookup of the entries, as the caller may see it. */
+    default LookupResult visible(List<String> entries, LookupResult found) {
+        if (!isLimited()) {
+            return found;
+        }
+        return found.withPeers(IntStream.range(0, entries.size())
+                .mapToObj(i -> visible(entries.get(i), found.peers().get(i)))
+                .toList());
+    }
+
+    /** Returns the matches that the caller may see. Diagnostics are left out, because they name near misses. */
+    default SemanticLookupResult visible(SemanticLookupResult found) {
+        if (!isLimited()) {
+            return found;
+        }
+        List<SemanticLookupResult.Found> matches = found.found().stream()
+                .map(each -> new SemanticLookupResult.Found(
+                        each.match(), visible(each.match().tag(), each.peers())))
+                .filter(each -> !each.peers().isEmpty())
+                .toList();
+        return new SemanticLookupResult(
+                matches, found.ontologyVersion(), found.degradedReason(), List.of(), found.by());
+    }
+
+    /** Returns true if anything may be hidden. */
+    default boolean isLimited() {
+        return false;
+    }
 }

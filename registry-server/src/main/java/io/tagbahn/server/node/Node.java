@@ -259,7 +259,7 @@ public final class Node implements AutoCloseable {
                 new DiscoveryService(guard, store, this::cluster, limits),
                 new RegistrationsService(guard, this::cluster),
                 access.backup(guard, this::cluster),
-                new SemanticService(guard, joined::inference),
+                new SemanticService(guard, this::cluster, joined::inference),
                 new OntologyService(guard, this::cluster, joined::ontologies, limits),
                 new WatchService(guard, this::cluster, joined::watches, limits, sources.ticker()),
                 access.service(guard, limits));

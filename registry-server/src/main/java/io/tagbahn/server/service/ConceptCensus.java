@@ -137,7 +137,7 @@ final class ConceptCensus {
             reason = reason.worst(page.degradedReason());
             scanned += page.records().size();
             for (Change.RecordCopy record : page.records()) {
-                if (RegistrationView.of(record, tag -> false).status() == InstanceStatus.UP) {
+                if (RegistrationView.of(record).status() == InstanceStatus.UP) {
                     String service = record.instance().serviceName().value();
                     byTerms.merge(concepts.advertisedTerms(service, record.entries()), 1, Integer::sum);
                 }

@@ -25,6 +25,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ForkJoinPool;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -40,7 +41,7 @@ public final class DiscoveryService {
     /** The encoding overhead of a string or list, in any protocol. */
     static final int HEADER_BYTES = 8;
 
-    /** A page ends after skipping this many entries that a limited token may not read. */
+    /** A page that is not empty ends after skipping this many entries that a limited token may not read. */
     static final int HIDDEN_PER_PAGE_MAX = 10_000;
 
     /** The minimum batch fetched from other nodes for a limited token, however small the page. */
@@ -58,26 +59,27 @@ public final class DiscoveryService {
         this.limits = limits;
     }
 
-    Cluster cluster() {
-        return cluster.get();
-    }
-
     /**
      * Returns the live instances of a service.
      *
      * @return fails with {@link NoPeersAvailable} or {@link InvalidServiceName}
      */
     public CompletionStage<DiscoverResult> discover(String serviceName, CallContext context) {
-        return guard.read(context, Permissions.readName(serviceName), deadlineNanos -> {
+        return guard.read(context, Permissions.readName(serviceName), (deadlineNanos, caller) -> {
+            TokenVisibility visibility = guard.visibility(caller);
             String name = new ServiceName(serviceName).value();
             if (!cluster.get().isAlone()) {
                 return cluster.get()
                         .find(List.of(name), deadlineNanos)
-                        .thenApply(found -> peers(name, found.peers().get(0), found.degradedReason(), found.gap()));
+                        .thenApply(found -> peers(
+                                name,
+                                visibility.visible(name, found.peers().get(0)),
+                                found.degradedReason(),
+                                found.gap()));
             }
             List<InstanceView> peers = new ArrayList<>(1);
             store.forEachInstance(name, peers::add);
-            return completed(peers(name, peers, localReason(), Optional.empty()));
+            return completed(peers(name, visibility.visible(name, peers), localReason(), Optional.empty()));
         });
     }
 
@@ -110,29 +112,40 @@ public final class DiscoveryService {
      *     malformed
      */
     public CompletionStage<PeersByTag> tagDiscover(List<String> tags, CallContext context) {
-        return guard.read(context, Permissions.readTags("serviceTags", tags), deadlineNanos -> {
+        return guard.read(context, Permissions.readTags("serviceTags", tags), (deadlineNanos, caller) -> {
             if (tags.isEmpty() || tags.size() > limits.tagsPerQueryMax()) {
                 throw new InvalidArgument(
                         "serviceTags",
                         "must contain between 1 and " + limits.tagsPerQueryMax() + " tags, got " + tags.size());
             }
-            return cluster.get().isAlone() ? completed(lookUpLocally(tags)) : lookUpInCluster(tags, deadlineNanos);
+            TokenVisibility visibility = guard.visibility(caller);
+            return cluster.get().isAlone()
+                    ? completed(lookUpLocally(tags, visibility))
+                    : lookUpInCluster(tags, visibility, deadlineNanos);
         });
     }
 
-    private PeersByTag lookUpLocally(List<String> tags) {
+    private PeersByTag lookUpLocally(List<String> tags, TokenVisibility visibility) {
         ResponseSize size = new ResponseSize(limits.answerBytesMax());
         Map<String, List<InstanceView>> found = new LinkedHashMap<>(2 * tags.size());
         for (int i = 0; i < tags.size(); i++) {
             String tag = tags.get(i);
             if (!found.containsKey(tag)) {
-                put(found, tag, peers(i, tag, size), size);
+                List<InstanceView> peers = peers(i, tag, size);
+                put(
+                        found,
+                        tag,
+                        visibility.isLimited()
+                                ? visibility.visible(Tag.parse(tag).spelling(), peers)
+                                : peers,
+                        size);
             }
         }
         return checked(found, tags, size, localReason(), Optional.empty());
     }
 
-    private CompletionStage<PeersByTag> lookUpInCluster(List<String> tags, long deadlineNanos) {
+    private CompletionStage<PeersByTag> lookUpInCluster(
+            List<String> tags, TokenVisibility visibility, long deadlineNanos) {
         List<String> entries = new ArrayList<>(tags.size());
         for (int i = 0; i < tags.size(); i++) {
             String tag = tags.get(i);
@@ -145,7 +158,8 @@ public final class DiscoveryService {
             for (int i = 0; i < tags.size(); i++) {
                 String tag = tags.get(i);
                 if (!found.containsKey(tag)) {
-                    List<InstanceView> peers = lookup.peers().get(i);
+                    List<InstanceView> peers =
+                            visibility.visible(entries.get(i), lookup.peers().get(i));
                     for (InstanceView peer : peers) {
                         size.add(peer.encodedBytesMax());
                     }
@@ -213,7 +227,7 @@ public final class DiscoveryService {
 
     /**
      * Returns a page of entries (service names and tags) in UTF-8 byte order. A limited token gets only the entries
-     * that it may read, so a page may be short or empty without being the last.
+     * that it may read, so a page may be short without being the last.
      */
     public CompletionStage<NamesPage> serviceNames(NamesQuery query, CallContext context) {
         return guard.admitted(
@@ -231,17 +245,19 @@ public final class DiscoveryService {
                             .map(text -> NamesCursor.parse(text).after());
                     // Reserve space for the next cursor, which is one entry in base64.
                     PageBuilder page = new PageBuilder(
-                            limit, limits.answerBytesMax() - 2 * Tag.BYTES_MAX, entry -> guard.mayRead(caller, entry));
-                    if (cluster.get().isAlone()) {
+                            limit, limits.answerBytesMax() - 2 * Tag.BYTES_MAX, guard.visibility(caller)::lists);
+                    if (cluster.get().isAlone() && caller.isUnlimited()) {
                         store.visitEntries(query.prefix(), after, page);
                         return completed(page.build(false, localReason()));
                     }
                     int batch = caller.isUnlimited() ? limit : Math.max(limit, FILTERED_BATCH_MIN);
-                    return fillPage(
-                            page,
-                            after,
-                            DegradedReason.NONE,
-                            from -> cluster.get().list(query.prefix(), from, batch, deadlineNanos));
+                    long untilNanos = caller.isUnlimited() || context.deadline().isPresent()
+                            ? deadlineNanos
+                            : guard.nanoTime() + RequestGuard.SCAN_DEADLINE_DEFAULT.toNanos();
+                    return fillPage(page, after, DegradedReason.NONE, from -> {
+                        guard.checkDeadline(untilNanos);
+                        return cluster.get().list(query.prefix(), from, batch, untilNanos);
+                    });
                 });
     }
 
@@ -260,7 +276,9 @@ public final class DiscoveryService {
             }
             DegradedReason reason = reasonSoFar.worst(found.degradedReason());
             return found.more() && !read.isEmpty() && page.needsFirstEntry()
-                    ? fillPage(page, Optional.of(read.get(read.size() - 1)), reason, entries)
+                    // On another thread, because a single node answers at once and would hold up its event loop.
+                    ? completed(Optional.of(read.get(read.size() - 1)))
+                            .thenComposeAsync(last -> fillPage(page, last, reason, entries), ForkJoinPool.commonPool())
                     : completed(page.build(found.more(), reason));
         });
     }

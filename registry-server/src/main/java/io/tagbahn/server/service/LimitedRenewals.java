@@ -104,7 +104,8 @@ final class LimitedRenewals {
                 Unauthorized denial = denied.get(lease);
                 if (denial != null) {
                     guard.denials().count(denial.reason());
-                    return CompletableFuture.failedFuture(denial);
+                    return CompletableFuture.failedFuture(
+                            leases.size() == 1 ? denial : Permissions.renewalDenial(caller, lease.instanceId()));
                 }
             }
             return unread.isEmpty()

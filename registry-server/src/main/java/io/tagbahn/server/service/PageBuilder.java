@@ -28,11 +28,8 @@ final class PageBuilder implements Predicate<String> {
     @Override
     public boolean test(String entry) {
         if (!visible.test(entry)) {
-            more = ++hidden > DiscoveryService.HIDDEN_PER_PAGE_MAX;
-            // Callers can decode a cursor, so it names a hidden entry only if the listing cannot advance otherwise.
-            if (!more && names.isEmpty()) {
-                last = Optional.of(entry);
-            }
+            // Callers can decode a cursor, so a page cannot end before it has a visible entry to continue from.
+            more = !names.isEmpty() && ++hidden > DiscoveryService.HIDDEN_PER_PAGE_MAX;
             return !more;
         }
         bytesLeft -= Utf8.length(entry) + DiscoveryService.HEADER_BYTES;

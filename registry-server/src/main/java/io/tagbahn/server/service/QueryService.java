@@ -9,7 +9,6 @@ import io.tagbahn.model.Selector;
 import io.tagbahn.semantics.MatchQuery;
 import io.tagbahn.server.access.Permission;
 import io.tagbahn.server.access.Permissions;
-import io.tagbahn.server.inference.ClusterQueries;
 import io.tagbahn.server.inference.QueryLookupResult;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -18,17 +17,11 @@ import java.util.concurrent.CompletionStage;
 public final class QueryService {
 
     private final RequestGuard guard;
-    private final DiscoveryService discovery;
     private final SemanticService semantic;
 
-    QueryService(RequestGuard guard, DiscoveryService discovery, SemanticService semantic) {
+    QueryService(RequestGuard guard, SemanticService semantic) {
         this.guard = guard;
-        this.discovery = discovery;
         this.semantic = semantic;
-    }
-
-    private ClusterQueries queries() {
-        return new ClusterQueries(discovery.cluster(), semantic.inference());
     }
 
     /** Returns the live instances that match a query, best first. */
@@ -37,8 +30,8 @@ public final class QueryService {
                 context,
                 Permissions.readQuery(query),
                 RequestGuard.READ_DEADLINE_DEFAULT,
-                (deadlineNanos, caller) -> queries()
-                        .query(query, TokenVisibility.of(guard, caller), deadlineNanos)
+                (deadlineNanos, caller) -> semantic.queries()
+                        .query(query, guard.visibility(caller), deadlineNanos)
                         .thenApply(QueryLookupResult::result));
     }
 
@@ -49,12 +42,12 @@ public final class QueryService {
             return semantic.semanticDiscover(query, near, context);
         }
         Permission permission =
-                Permissions.readPattern(query.pattern()).and(Permissions.readTags("tag", selector.entries()));
+                Permissions.readPattern(query.pattern()).and(Permissions.selectByTags(selector.entries()));
         return guard.admitted(context, permission, RequestGuard.READ_DEADLINE_DEFAULT, (deadlineNanos, caller) -> {
             guard.checkResolves(query.pattern());
-            return queries()
-                    .match(query, selector, deadlineNanos)
-                    .thenApply(found -> SemanticService.ordered(found, near, guard, caller));
+            return semantic.queries()
+                    .match(query, selector, guard.visibility(caller), deadlineNanos)
+                    .thenApply(found -> SemanticService.ordered(found, near));
         });
     }
 }

@@ -9,7 +9,6 @@ import io.tagbahn.server.protocol.NamedChecks;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Predicate;
 
 /**
  * A registration as stored on its homes.
@@ -36,15 +35,12 @@ public record RegistrationView(
         tags = List.copyOf(tags);
     }
 
-    /** @param mayRead selects the tags to include */
-    static RegistrationView of(Change.RecordCopy record, Predicate<String> mayRead) {
+    static RegistrationView of(Change.RecordCopy record) {
         String name = record.instance().serviceName().value();
         boolean overridden = record.override().status() != InstanceStatus.UP;
         return new RegistrationView(
                 record.instance(),
-                record.entries().stream()
-                        .filter(entry -> !entry.equals(name) && mayRead.test(entry))
-                        .toList(),
+                record.entries().stream().filter(entry -> !entry.equals(name)).toList(),
                 record.generation(),
                 record.isPersistent() ? Duration.ZERO : Duration.ofMillis(record.leaseMillis()),
                 record.isPersistent() ? Duration.ZERO : Duration.ofMillis(record.leftMillis()),
@@ -57,8 +53,12 @@ public record RegistrationView(
 
     /** Returns a copy that uses the given list of equal tags, so that views can share strings. */
     public RegistrationView withTags(List<String> equal) {
+        return with(instance, equal);
+    }
+
+    RegistrationView with(Instance newInstance, List<String> newTags) {
         return new RegistrationView(
-                instance, equal, generation, lease, remaining, operatorStatus, operatorReason, health);
+                newInstance, newTags, generation, lease, remaining, operatorStatus, operatorReason, health);
     }
 
     /** Returns true if the registration has no lease and lasts until it is deregistered. */

@@ -10,7 +10,6 @@ import io.tagbahn.model.NotFound;
 import io.tagbahn.model.ServicesPage;
 import io.tagbahn.model.ServicesQuery;
 import io.tagbahn.server.access.Permissions;
-import io.tagbahn.server.access.Principal;
 import io.tagbahn.server.cluster.Cluster;
 import io.tagbahn.server.cluster.read.RecordList;
 import io.tagbahn.server.cluster.read.ServiceCensus;
@@ -33,9 +32,6 @@ public final class RegistrationsService {
 
     /** The factor by which the batch grows if a limited token may see none of the previous batch. */
     private static final int READ_GROWTH = 4;
-
-    /** The default timeout of requests that may scan all registrations. */
-    private static final Duration SCAN_DEADLINE_DEFAULT = Duration.ofSeconds(10);
 
     private final RequestGuard guard;
     private final Supplier<Cluster> cluster;
@@ -70,7 +66,7 @@ public final class RegistrationsService {
                 (from, size, deadlineNanos) -> cluster.get().select(selector, from, size, deadlineNanos),
                 cursor,
                 limit,
-                SCAN_DEADLINE_DEFAULT,
+                RequestGuard.SCAN_DEADLINE_DEFAULT,
                 context);
     }
 
@@ -80,12 +76,13 @@ public final class RegistrationsService {
      * @return fails with {@link InvalidArgument}
      */
     public CompletionStage<ServicesPage> services(ServicesQuery query, CallContext context) {
-        return guard.admitted(context, Permissions.READ, SCAN_DEADLINE_DEFAULT, (deadlineNanos, caller) -> {
-            ServiceRanking ranking = new ServiceRanking(query);
-            ServiceCensus census = cluster.get().census(deadlineNanos);
-            return (caller.isUnlimited() ? census.countAll() : census.count(record -> maySee(caller, record)))
-                    .thenApply(ranking::page);
-        });
+        return guard.admitted(
+                context, Permissions.READ, RequestGuard.SCAN_DEADLINE_DEFAULT, (deadlineNanos, caller) -> {
+                    ServiceRanking ranking = new ServiceRanking(query);
+                    ServiceCensus census = cluster.get().census(deadlineNanos);
+                    return (caller.isUnlimited() ? census.countAll() : census.count(guard.visibility(caller)::shows))
+                            .thenApply(ranking::page);
+                });
     }
 
     private interface Records {
@@ -102,14 +99,15 @@ public final class RegistrationsService {
             }
             ScanCursor from = cursor.map(text -> RegistrationsCursor.parse(text).position())
                     .orElse(ScanCursor.START);
-            return page(records, caller, from, pageSize, pageSize, DegradedReason.NONE, deadlineNanos);
+            return page(
+                    records, guard.visibility(caller), from, pageSize, pageSize, DegradedReason.NONE, deadlineNanos);
         });
     }
 
     /** Builds a page. Callers can decode a cursor, so it never names an instance that the caller may not see. */
     private CompletionStage<RegistrationsPage> page(
             Records records,
-            Principal caller,
+            TokenVisibility visibility,
             ScanCursor from,
             int pageSize,
             int batchSize,
@@ -117,17 +115,16 @@ public final class RegistrationsService {
             long deadlineNanos) {
         return records.read(from, batchSize, deadlineNanos).thenCompose(found -> {
             DegradedReason reason = reasonSoFar.worst(found.degradedReason());
-            List<Change.RecordCopy> visible = found.records().stream()
-                    .filter(record -> maySee(caller, record))
-                    .toList();
+            List<Change.RecordCopy> visible =
+                    found.records().stream().filter(visibility::shows).toList();
             List<Change.RecordCopy> returned = visible.subList(0, Math.min(pageSize, visible.size()));
             Optional<ScanCursor> next = found.next();
-            if (!caller.isUnlimited() && (next.isPresent() || visible.size() > pageSize)) {
+            if (visibility.isLimited() && (next.isPresent() || visible.size() > pageSize)) {
                 if (returned.isEmpty()
                         && (batchSize < REGISTRATIONS_PER_PAGE_MAX
                                 || next.orElseThrow().bucket() == from.bucket())) {
                     int more = Math.min(REGISTRATIONS_PER_PAGE_MAX, READ_GROWTH * batchSize);
-                    return page(records, caller, next.orElseThrow(), pageSize, more, reason, deadlineNanos);
+                    return page(records, visibility, next.orElseThrow(), pageSize, more, reason, deadlineNanos);
                 }
                 next = Optional.of(
                         returned.isEmpty()
@@ -135,7 +132,9 @@ public final class RegistrationsService {
                                 : cursorAfter(returned.get(returned.size() - 1).id()));
             }
             return CompletableFuture.completedFuture(new RegistrationsPage(
-                    returned.stream().map(record -> viewFor(caller, record)).toList(),
+                    returned.stream()
+                            .flatMap(record -> visibility.visible(RegistrationView.of(record)).stream())
+                            .toList(),
                     next.map(place -> new RegistrationsCursor(place).encode()),
                     reason));
         });
@@ -157,17 +156,8 @@ public final class RegistrationsService {
                 RequestGuard.READ_DEADLINE_DEFAULT,
                 (deadlineNanos, caller) -> cluster.get()
                         .record(id, deadlineNanos)
-                        .thenApply(record -> record.filter(found -> maySee(caller, found))
-                                .map(visible -> viewFor(caller, visible))
+                        .thenApply(record -> record.map(RegistrationView::of)
+                                .flatMap(guard.visibility(caller)::visible)
                                 .orElseThrow(() -> new NotFound("instance " + id + " is not registered"))));
-    }
-
-    private RegistrationView viewFor(Principal caller, Change.RecordCopy record) {
-        return RegistrationView.of(record, tag -> guard.mayRead(caller, tag));
-    }
-
-    /** An instance is visible if the caller may read its service name or one of its tags. */
-    private boolean maySee(Principal caller, Change.RecordCopy record) {
-        return caller.isUnlimited() || record.entries().stream().anyMatch(entry -> guard.mayRead(caller, entry));
     }
 }

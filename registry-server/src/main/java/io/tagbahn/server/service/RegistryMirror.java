@@ -91,9 +91,8 @@ public final class RegistryMirror implements AutoCloseable {
     }
 
     private void changed(List<Change.RecordCopy> updated, List<InstanceId> removed) {
-        List<RegistrationView> views = updated.stream()
-                .map(record -> RegistrationView.of(record, tag -> true))
-                .toList();
+        List<RegistrationView> views =
+                updated.stream().map(RegistrationView::of).toList();
         views.forEach(view -> registrations.put(view.instance().id(), view));
         removed.forEach(registrations::remove);
         Closure closure = applied;
@@ -103,13 +102,16 @@ public final class RegistryMirror implements AutoCloseable {
     }
 
     private void publish(Closure closure, Collection<RegistrationView> views, List<InstanceId> removed) {
-        List<MirroredInstance> updated = views.stream()
-                .map(view -> new MirroredInstance(
-                        view,
-                        closure.concepts()
-                                .shortNamesOffered(view.instance().serviceName().value(), view.tags())))
-                .toList();
+        List<MirroredInstance> updated =
+                views.stream().map(view -> withConcepts(view, closure)).toList();
         listeners.forEach(listener -> listener.changed(updated, removed));
+    }
+
+    private static MirroredInstance withConcepts(RegistrationView view, Closure closure) {
+        return new MirroredInstance(
+                view,
+                closure.concepts()
+                        .shortNamesOffered(view.instance().serviceName().value(), view.tags()));
     }
 
     /**
@@ -181,19 +183,24 @@ public final class RegistryMirror implements AutoCloseable {
             return caller.isUnlimited() ? Optional.empty() : Optional.of(caller.id());
         }
 
+        /**
+         * Returns an instance with the tags that the token may see and the concepts that follow from them, or empty if the
+         * token may not see the instance.
+         *
+         * @param ownPrefix starts the metadata keys of the calling API, which must filter their values by the returned tags
+         */
+        public Optional<MirroredInstance> visible(MirroredInstance instance, String ownPrefix) {
+            RegistrationView whole = instance.registration();
+            return guard.visibility(caller)
+                    .visible(whole, key -> key.startsWith(ownPrefix))
+                    .map(view -> view.tags().size() == whole.tags().size()
+                            ? new MirroredInstance(view, instance.concepts())
+                            : withConcepts(view, closures.get()));
+        }
+
         /** Returns a registration with the tags that the token may read, or empty if the token may not see it. */
         public Optional<RegistrationView> visible(RegistrationView view) {
-            if (caller.isUnlimited()) {
-                return Optional.of(view);
-            }
-            List<String> tags = view.tags().stream()
-                    .filter(tag -> guard.mayRead(caller, tag))
-                    .toList();
-            return !tags.isEmpty()
-                            || guard.mayRead(
-                                    caller, view.instance().serviceName().value())
-                    ? Optional.of(view.withTags(tags))
-                    : Optional.empty();
+            return guard.visibility(caller).visible(view, key -> key.startsWith("consul."));
         }
 
         /** @throws io.tagbahn.model.Unauthorized if the token was revoked or has expired during a long poll */

@@ -3,7 +3,6 @@ package io.tagbahn.server.service;
 
 import io.tagbahn.concurrent.Futures;
 import io.tagbahn.model.CallContext;
-import io.tagbahn.model.Instance;
 import io.tagbahn.model.NotReady;
 import io.tagbahn.model.Overloaded;
 import io.tagbahn.model.RegistryException;
@@ -35,6 +34,9 @@ public final class RequestGuard {
 
     static final Duration READ_DEADLINE_DEFAULT = Duration.ofSeconds(1);
     static final Duration WRITE_DEADLINE_DEFAULT = Duration.ofSeconds(10);
+    /** The default timeout of requests that may scan all registrations or entries. */
+    static final Duration SCAN_DEADLINE_DEFAULT = Duration.ofSeconds(10);
+
     static final Duration NOT_READY_RETRY = Duration.ofSeconds(1);
 
     private final Access access;
@@ -86,6 +88,10 @@ public final class RequestGuard {
     // ------------------------------------------------------------ starting requests
 
     <T> CompletionStage<T> read(CallContext context, Permission permission, Call<T> call) {
+        return admitted(context, permission, READ_DEADLINE_DEFAULT, call);
+    }
+
+    <T> CompletionStage<T> read(CallContext context, Permission permission, AuthenticatedCall<T> call) {
         return admitted(context, permission, READ_DEADLINE_DEFAULT, call);
     }
 
@@ -198,14 +204,9 @@ public final class RequestGuard {
         });
     }
 
-    /** Returns true if the caller may see the entry in a listing. */
-    boolean mayRead(Principal caller, String entry) {
-        return Permissions.mayRead(caller, entry, closure);
-    }
-
-    /** Returns true if the caller may see an instance that a semantic query found under the entry. */
-    boolean mayReadMatch(Principal caller, String entry, Instance instance) {
-        return Permissions.mayReadMatch(caller, entry, instance, closure);
+    /** Returns what the caller may see. */
+    TokenVisibility visibility(Principal caller) {
+        return new TokenVisibility(caller, closure);
     }
 
     /** @throws io.tagbahn.model.InvalidArgument if the pattern is a short name that is unknown or ambiguous */

@@ -3,12 +3,14 @@ package io.tagbahn.server.service;
 
 import io.tagbahn.model.CallContext;
 import io.tagbahn.model.Locality;
+import io.tagbahn.model.Selector;
 import io.tagbahn.semantics.Closure;
 import io.tagbahn.semantics.Concepts;
 import io.tagbahn.semantics.MatchQuery;
 import io.tagbahn.server.access.Permissions;
-import io.tagbahn.server.access.Principal;
+import io.tagbahn.server.cluster.Cluster;
 import io.tagbahn.server.inference.ClusterInference;
+import io.tagbahn.server.inference.ClusterQueries;
 import io.tagbahn.server.inference.SemanticLookupResult;
 import io.tagbahn.server.store.InstanceView;
 import java.util.ArrayList;
@@ -23,15 +25,17 @@ import java.util.function.Supplier;
 public final class SemanticService {
 
     private final RequestGuard guard;
+    private final Supplier<Cluster> cluster;
     private final Supplier<ClusterInference> inference;
 
-    public SemanticService(RequestGuard guard, Supplier<ClusterInference> inference) {
+    public SemanticService(RequestGuard guard, Supplier<Cluster> cluster, Supplier<ClusterInference> inference) {
         this.guard = guard;
+        this.cluster = cluster;
         this.inference = inference;
     }
 
-    ClusterInference inference() {
-        return inference.get();
+    ClusterQueries queries() {
+        return new ClusterQueries(cluster.get(), inference.get());
     }
 
     /**
@@ -49,13 +53,16 @@ public final class SemanticService {
                 (deadlineNanos, caller) -> {
                     Concepts concepts = inference.get().closure().concepts();
                     concepts.resolve(query.pattern());
-                    return inference.get().match(query, deadlineNanos).thenApply(found -> {
-                        if (found.found().isEmpty()) {
-                            // An ambiguous prefix is an error only now, because a tag may have that very spelling.
-                            concepts.find(query.pattern().spelling());
-                        }
-                        return ordered(found, near, guard, caller);
-                    });
+                    return queries()
+                            .match(query, Selector.NONE, guard.visibility(caller), deadlineNanos)
+                            .thenApply(found -> {
+                                if (found.found().isEmpty()) {
+                                    // An ambiguous prefix is an error only now, because a tag may have that very
+                                    // spelling.
+                                    concepts.find(query.pattern().spelling());
+                                }
+                                return ordered(found, near);
+                            });
                 });
     }
 
@@ -77,21 +84,12 @@ public final class SemanticService {
                         CompletableFuture.completedFuture(inference.get().closure()));
     }
 
-    /**
-     * Sorts instances by distance and drops matches that the caller may not read: a broader tag can be outside the
-     * token's limits.
-     */
-    static SemanticDiscoverResult ordered(
-            SemanticLookupResult found, Optional<Locality> near, RequestGuard guard, Principal caller) {
+    /** Sorts each match's instances by distance. */
+    static SemanticDiscoverResult ordered(SemanticLookupResult found, Optional<Locality> near) {
         List<SemanticDiscoverResult.Found> matches =
                 new ArrayList<>(found.found().size());
         for (SemanticLookupResult.Found each : found.found()) {
-            String tag = each.match().tag();
-            List<InstanceView> peers = guard.mayRead(caller, tag)
-                    ? each.peers()
-                    : each.peers().stream()
-                            .filter(peer -> guard.mayReadMatch(caller, tag, peer.instance()))
-                            .toList();
+            List<InstanceView> peers = each.peers();
             if (peers.isEmpty()) {
                 continue;
             }
@@ -102,8 +100,7 @@ public final class SemanticService {
             }
             matches.add(new SemanticDiscoverResult.Found(each.match(), peers));
         }
-        // Diagnostics name near misses, which may be outside the token's limits.
-        List<String> diagnostics = caller.isUnlimited() ? found.diagnostics() : List.of();
-        return new SemanticDiscoverResult(matches, found.ontologyVersion(), found.degradedReason(), diagnostics);
+        return new SemanticDiscoverResult(
+                matches, found.ontologyVersion(), found.degradedReason(), found.diagnostics());
     }
 }

@@ -15,6 +15,6 @@ public record Services(
 
     /** Returns the service for queries that combine exact and semantic lookups. It has no state of its own. */
     public QueryService queries() {
-        return new QueryService(guard, discovery, semantic);
+        return new QueryService(guard, semantic);
     }
 }

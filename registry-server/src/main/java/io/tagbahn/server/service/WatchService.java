@@ -113,7 +113,8 @@ public final class WatchService {
             for (int i = 0; i < tags.size(); i++) {
                 entryOf.put(tags.get(i), canonical("target.serviceTags[" + i + "]", tags.get(i)));
             }
-            WatchTarget target = new WatchTarget.Entries(List.copyOf(entryOf.values()), where);
+            WatchTarget target =
+                    new WatchTarget.Entries(List.copyOf(entryOf.values()), where, guard.visibility(caller));
             return poll(target, token, time, deadlineNanos, caller)
                     .thenApply(update -> new Update(
                             update.token(),
@@ -187,16 +188,21 @@ public final class WatchService {
             CallContext context) {
         Duration time = wait(wait, WATCH_WAIT_DEFAULT);
         Permission permission =
-                Permissions.readPattern(query.pattern()).and(Permissions.readTags("tag", selector.entries()));
+                Permissions.readPattern(query.pattern()).and(Permissions.selectByTags(selector.entries()));
         return guard.admitted(context, permission, time.plus(DEADLINE_MARGIN), (deadlineNanos, caller) -> {
             if (token.isEmpty()) {
                 guard.checkResolves(query.pattern()); // a running watch outlives its concept
             }
-            return poll(new WatchTarget.Semantic(query, selector), token, time, deadlineNanos, caller)
+            return poll(
+                            new WatchTarget.Semantic(query, selector, guard.visibility(caller)),
+                            token,
+                            time,
+                            deadlineNanos,
+                            caller)
                     .thenApply(update -> new Update(
                             update.token(),
                             Optional.empty(),
-                            update.answer().map(answer -> semanticResult(answer, near, caller)),
+                            update.answer().map(answer -> semanticResult(answer, near)),
                             Optional.empty()));
         });
     }
@@ -207,7 +213,7 @@ public final class WatchService {
         Duration time = wait(wait, WATCH_WAIT_DEFAULT);
         Permission permission = Permissions.readQuery(query);
         return guard.admitted(context, permission, time.plus(DEADLINE_MARGIN), (deadlineNanos, caller) -> {
-            WatchTarget target = new WatchTarget.Query(query, TokenVisibility.of(guard, caller));
+            WatchTarget target = new WatchTarget.Query(query, guard.visibility(caller));
             return poll(target, token, time, deadlineNanos, caller)
                     .thenApply(update -> new Update(
                             update.token(),
@@ -220,9 +226,9 @@ public final class WatchService {
         });
     }
 
-    private SemanticDiscoverResult semanticResult(WatchAnswer answer, Optional<Locality> near, Principal caller) {
+    private static SemanticDiscoverResult semanticResult(WatchAnswer answer, Optional<Locality> near) {
         if (answer instanceof WatchAnswer.Semantic matched) {
-            return SemanticService.ordered(matched.found(), near, guard, caller);
+            return SemanticService.ordered(matched.found(), near);
         }
         throw new IllegalArgumentException("unexpected result for a semantic watch: " + answer);
     }

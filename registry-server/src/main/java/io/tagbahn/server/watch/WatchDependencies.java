@@ -28,7 +28,8 @@ final class WatchDependencies {
     /** Sets a new closure, and returns the queries whose results may change with it. */
     List<WatchTarget> closure(Closure now) {
         List<WatchTarget> inferred = partsOf.keySet().stream()
-                .filter(target -> !(target instanceof WatchTarget.Entries))
+                .filter(target -> !(target instanceof WatchTarget.Entries entries)
+                        || entries.visibility().isLimited())
                 .toList();
         inferred.forEach(this::remove);
         closure = now;

@@ -415,10 +415,12 @@ public final class WatchHub implements AutoCloseable {
     private CompletionStage<WatchAnswer> execute(WatchTarget target, long deadlineNanos) {
         if (target instanceof WatchTarget.Entries entries) {
             return cluster.find(entries.entries(), feed.followed(), deadlineNanos)
-                    .thenApply(found -> WatchAnswer.of(found.where(entries.where())));
+                    .thenApply(found -> WatchAnswer.of(entries.visibility()
+                            .visible(entries.entries(), found)
+                            .where(entries.where())));
         }
         if (target instanceof WatchTarget.Semantic semantic) {
-            return queries.match(semantic.query(), semantic.selector(), deadlineNanos)
+            return queries.match(semantic.query(), semantic.selector(), semantic.visibility(), deadlineNanos)
                     .thenApply(WatchAnswer::of);
         }
         if (target instanceof WatchTarget.Query query) {

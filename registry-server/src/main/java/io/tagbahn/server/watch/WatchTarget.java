@@ -9,7 +9,7 @@ import io.tagbahn.server.inference.Visibility;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** A watched query. Equal queries run once for all of their readers. */
+/** A watched query, as one kind of caller sees it. Equal queries run once for all of their readers. */
 public sealed interface WatchTarget {
 
     /** Estimated memory overhead per query and per entry, excluding the text. */
@@ -24,9 +24,9 @@ public sealed interface WatchTarget {
      * @param entries in canonical spelling
      * @param where selects the instances
      */
-    record Entries(List<String> entries, Where where) implements WatchTarget {
+    record Entries(List<String> entries, Where where, Visibility visibility) implements WatchTarget {
         public Entries(List<String> entries) {
-            this(entries, Where.NONE);
+            this(entries, Where.NONE, Visibility.ALL);
         }
 
         public Entries {
@@ -44,9 +44,9 @@ public sealed interface WatchTarget {
     }
 
     /** A semantic query. */
-    record Semantic(MatchQuery query, Selector selector) implements WatchTarget {
+    record Semantic(MatchQuery query, Selector selector, Visibility visibility) implements WatchTarget {
         public Semantic(MatchQuery query) {
-            this(query, Selector.NONE);
+            this(query, Selector.NONE, Visibility.ALL);
         }
 
         @Override
@@ -56,7 +56,7 @@ public sealed interface WatchTarget {
         }
     }
 
-    /** A query over several terms, as one kind of caller sees it. */
+    /** A query over several terms. */
     record Query(InstanceQuery query, Visibility visibility) implements WatchTarget {
         @Override
         public long bytes() {

@@ -210,7 +210,7 @@ class PermissionsTest {
         Instance stored = Instance.of(new ServiceName("payments"), HostPort.parse("10.0.0.1:80"));
         assertThatThrownBy(() -> Permissions.modify(stored, List.of("payments")).check(SHOP, () -> CLOSURE))
                 .isInstanceOf(Unauthorized.class)
-                .hasMessageContaining("payments/10.0.0.1:80");
+                .hasMessageNotContaining("payments");
         assertThatThrownBy(() -> Permissions.modify(stored, List.of(NS + "Payment", "payments"))
                         .check(BOOKS, () -> CLOSURE))
                 .isInstanceOf(Unauthorized.class);

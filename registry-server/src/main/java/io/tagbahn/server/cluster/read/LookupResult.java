@@ -37,6 +37,10 @@ public record LookupResult(
                         .filter(peer -> where.accepts(peer.instance()))
                         .toList())
                 .toList();
+        return withPeers(selected);
+    }
+
+    public LookupResult withPeers(List<List<InstanceView>> selected) {
         return new LookupResult(selected, gap, expiryPaused, answered, by);
     }
 }

@@ -7,7 +7,6 @@ import io.tagbahn.server.edge.eureka.EurekaInstance.Action;
 import io.tagbahn.server.service.MirroredInstance;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -19,6 +18,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 
 /**
  * The registry's instances, and the log of recent changes from which deltas are served. Thread-safe; only the
@@ -55,7 +55,7 @@ final class EurekaIndex {
 
     private final Map<InstanceId, EurekaInstance> instances = new ConcurrentHashMap<>();
 
-    private final Map<String, Integer> appSizes = new HashMap<>();
+    private final Map<String, Integer> appSizes = new ConcurrentHashMap<>();
 
     /** Oldest first. */
     private final Map<Key, Change> log = new LinkedHashMap<>();
@@ -180,6 +180,13 @@ final class EurekaIndex {
 
     Optional<EurekaInstance> get(InstanceId id) {
         return Optional.ofNullable(instances.get(id));
+    }
+
+    /** Returns the instances of an application. It scans all instances, but only if the application exists. */
+    Stream<EurekaInstance> instancesOf(String app) {
+        return appSizes.containsKey(app)
+                ? instances.values().stream().filter(each -> each.app().equals(app))
+                : Stream.empty();
     }
 
     /** Finds an instance by the names that Eureka's clients know it by. */

@@ -44,10 +44,15 @@ record EurekaInstance(MirroredInstance mirrored, String app, List<String> concep
                 mirrored.registration().instance().serviceName().value());
     }
 
-    /** Returns this instance as a reader may see it. */
-    Optional<EurekaInstance> visibleTo(RegistryMirror.Viewer viewer) {
-        return viewer.visible(registration())
-                .map(view -> new EurekaInstance(new MirroredInstance(view, mirrored.concepts()), app, conceptVips));
+    /**
+     * Returns this instance as a reader may see it.
+     *
+     * @param isApp whether the reader can see an application of that name
+     */
+    Optional<EurekaInstance> visibleTo(RegistryMirror.Viewer viewer, Predicate<String> isApp) {
+        return viewer.limitedToken().isEmpty()
+                ? Optional.of(this)
+                : viewer.visible(mirrored, EurekaKeys.PREFIX).map(visible -> of(visible, isApp));
     }
 
     RegistrationView registration() {

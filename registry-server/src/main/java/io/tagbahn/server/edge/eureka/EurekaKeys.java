@@ -10,7 +10,7 @@ import java.util.stream.Stream;
 /** The metadata keys that hold the fields which only Eureka has. A key is {@code eureka.} and the field's name. */
 final class EurekaKeys {
 
-    private static final String PREFIX = "eureka.";
+    static final String PREFIX = "eureka.";
 
     /** The optional text fields, which are returned as they were registered. */
     static final List<String> TEXT_FIELDS = List.of(

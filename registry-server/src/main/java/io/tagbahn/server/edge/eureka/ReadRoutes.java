@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.edge.eureka;
 
+import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.NotFound;
 import io.tagbahn.server.edge.Operation;
 import io.tagbahn.server.edge.eureka.EurekaInstance.Action;
@@ -13,6 +14,7 @@ import io.tagbahn.server.service.RegistryMirror;
 import io.tagbahn.server.service.RegistryMirror.Viewer;
 import java.util.Comparator;
 import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -38,7 +40,12 @@ record ReadRoutes(RegistryMirror mirror, EurekaIndex index, WarmUp warmUp, Respo
     }
 
     /** An instance in a response. */
-    private record Listed(EurekaInstance instance, Action action) {}
+    private record Listed(EurekaInstance instance, Action action) {
+
+        static Listed added(EurekaInstance instance) {
+            return new Listed(instance, Action.ADDED);
+        }
+    }
 
     List<Route> routes() {
         return List.of(
@@ -87,21 +94,40 @@ record ReadRoutes(RegistryMirror mirror, EurekaIndex index, WarmUp warmUp, Respo
                 viewer,
                 resource,
                 index::version,
-                representation -> representation.render(document.apply(visible(
-                        index.snapshot().instances().stream().filter(selected).sorted(BY_ID), viewer))));
+                representation ->
+                        representation.render(document.apply(visible(index.snapshot().instances().stream(), viewer)
+                                .filter(selected)
+                                .sorted(BY_ID)
+                                .map(Listed::added)
+                                .toList())));
     }
 
-    private static List<Listed> visible(Stream<EurekaInstance> instances, Viewer viewer) {
-        return instances
-                .flatMap(instance -> instance.visibleTo(viewer).stream())
-                .map(instance -> new Listed(instance, Action.ADDED))
-                .toList();
+    private Stream<EurekaInstance> visible(Stream<EurekaInstance> instances, Viewer viewer) {
+        Predicate<String> isApp = visibleApps(viewer);
+        return instances.flatMap(instance -> instance.visibleTo(viewer, isApp).stream());
+    }
+
+    /** An application that the reader cannot see must not take the VIP from the concept of the same name. */
+    private Predicate<String> visibleApps(Viewer viewer) {
+        Map<String, Boolean> known = new HashMap<>();
+        return name -> known.computeIfAbsent(
+                name,
+                app -> index.instancesOf(app)
+                        .anyMatch(each -> each.visibleTo(viewer, any -> false).isPresent()));
     }
 
     private CompletionStage<WebResponse> listing(
             HttpCall call, Viewer viewer, List<String> resource, Predicate<EurekaInstance> selected) {
+        refuseRegions(call);
         warmUp.check();
         return selection(call, viewer, resource, selected, all -> applications(all, all));
+    }
+
+    private static void refuseRegions(HttpCall call) {
+        if (call.nonEmpty("regions").isPresent()) {
+            throw new InvalidArgument(
+                    "regions", "remote regions are not supported; unset the client's fetchRemoteRegionsRegistry");
+        }
     }
 
     private CompletionStage<WebResponse> vip(HttpCall call, Viewer viewer, String key) {
@@ -114,6 +140,7 @@ record ReadRoutes(RegistryMirror mirror, EurekaIndex index, WarmUp warmUp, Respo
     }
 
     private CompletionStage<WebResponse> delta(HttpCall call, Viewer viewer) {
+        refuseRegions(call);
         warmUp.check();
         if (!index.isLogComplete()) {
             return CompletableFuture.completedFuture(NO_DELTA);
@@ -123,11 +150,20 @@ record ReadRoutes(RegistryMirror mirror, EurekaIndex index, WarmUp warmUp, Respo
             if (snapshot.changes().isEmpty()) {
                 return NO_DELTA;
             }
+            Predicate<String> isApp = visibleApps(viewer);
             List<Listed> changes = snapshot.changes().get().stream()
-                    .flatMap(change ->
-                            change.instance().visibleTo(viewer).map(seen -> new Listed(seen, change.action())).stream())
+                    .flatMap(
+                            change -> change
+                                    .instance()
+                                    .visibleTo(viewer, isApp)
+                                    .map(seen -> new Listed(seen, change.action()))
+                                    .stream())
                     .toList();
-            return representation.render(applications(changes, visible(snapshot.instances().stream(), viewer)));
+            return representation.render(applications(
+                    changes,
+                    visible(snapshot.instances().stream(), viewer)
+                            .map(Listed::added)
+                            .toList()));
         });
     }
 
@@ -143,8 +179,10 @@ record ReadRoutes(RegistryMirror mirror, EurekaIndex index, WarmUp warmUp, Respo
     }
 
     private CompletionStage<WebResponse> instanceOfApplication(HttpCall call, Viewer viewer) {
-        List<Listed> found =
-                visible(index.find(call.pathVariable(), call.pathVariables().get(1)).stream(), viewer);
+        List<Listed> found = visible(
+                        index.find(call.pathVariable(), call.pathVariables().get(1)).stream(), viewer)
+                .map(Listed::added)
+                .toList();
         return CompletableFuture.completedFuture(Representation.of(call).render(instance(found)));
     }
 
