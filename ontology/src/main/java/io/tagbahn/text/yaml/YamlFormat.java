@@ -61,8 +61,9 @@ public enum YamlFormat {
                     "run it with 'docker compose'. 'tagbahn plan' writes such a file from a topology, which has"
                             + " 'entry', 'services' and 'nodes'; see 'tagbahn help plan'");
         }
-        if (root.field("service").isMapping() || root.field("services").isList()) {
-            return this == TOPOLOGY && !has(root, "service") ? Optional.empty() : other(CONSUL, CONSUL_FIX);
+        if (has(root.field("service"), "name")
+                || root.field("services").items().stream().anyMatch(each -> has(each, "name") && !has(each, "image"))) {
+            return other(CONSUL, CONSUL_FIX);
         }
         if (has(root.field("instance"), "app") || has(root.field("applications"), "application")) {
             return other("a Eureka document", "copy a running Eureka with 'tagbahn import'");
