@@ -737,6 +737,8 @@ struct TokenIdQuery {
 struct PageQuery {
   /** The `nextCursor` of the previous page. */
   1: optional string cursor
+  /** For listPersistent: also return each registration's current `generation`. */
+  2: optional bool withGenerations
   10: optional CallContext context
 }
 

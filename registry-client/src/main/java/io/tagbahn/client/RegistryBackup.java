@@ -31,6 +31,16 @@ public final class RegistryBackup {
      * of the nodes and an unrestricted token.
      */
     public List<RegisterRequest> persistentRegistrations() {
+        return persistentRegistrationsWithGenerations().stream()
+                .map(request -> RegisterRequest.persistent(request.instance(), request.tags()))
+                .toList();
+    }
+
+    /**
+     * Like {@link #persistentRegistrations}, but each request has the registration's current generation, unless the node is
+     * too old to report it. Deregistering that generation spares a registration that has changed since.
+     */
+    public List<RegisterRequest> persistentRegistrationsWithGenerations() {
         return pages(cursor -> (node, context) -> node.backup().listPersistent(cursor, context)).stream()
                 .flatMap(List::stream)
                 .sorted(Comparator.comparing(request -> request.instance().id()))

@@ -19,7 +19,8 @@ record ThriftBackup(ThriftNode node) implements BackupNode {
     public CompletionStage<Page<List<RegisterRequest>>> listPersistent(Optional<String> cursor, CallContext context) {
         return node.call(
                 "listPersistent",
-                new Discovery.listPersistent_args(WireBackup.query(cursor, context)),
+                new Discovery.listPersistent_args(
+                        WireBackup.query(cursor, context).setWithGenerations(true)),
                 Discovery.listPersistent_result::new,
                 context,
                 result -> WireBackup.fromWire(ThriftNode.present(result.getSuccess())));

@@ -8,6 +8,7 @@ import io.tagbahn.model.Page;
 import io.tagbahn.model.RegisterRequest;
 import io.tagbahn.thrift.PageQuery;
 import io.tagbahn.thrift.PersistentListing;
+import io.tagbahn.thrift.RegisterQuery;
 import io.tagbahn.thrift.StatusQuery;
 import java.util.List;
 import java.util.Optional;
@@ -23,9 +24,12 @@ public final class WireBackup {
         return wire;
     }
 
-    public static PersistentListing listing(Page<List<RegisterRequest>> page) {
+    public static PersistentListing listing(Page<List<RegisterRequest>> page, PageQuery query) {
         PersistentListing wire = new PersistentListing(
                 page.content().stream().map(WireLease::toWire).toList());
+        if (!query.isWithGenerations()) {
+            wire.getRegistrations().forEach(RegisterQuery::unsetGeneration);
+        }
         page.nextCursor().ifPresent(wire::setNextCursor);
         return wire;
     }

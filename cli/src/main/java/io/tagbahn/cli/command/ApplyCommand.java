@@ -4,15 +4,26 @@ package io.tagbahn.cli.command;
 import io.tagbahn.cli.console.Environment;
 import io.tagbahn.cli.console.ExitCode;
 import io.tagbahn.client.RegistryClient;
+import io.tagbahn.concurrent.Futures;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.LeaseRef;
+import io.tagbahn.model.NotReady;
 import io.tagbahn.model.RegisterRequest;
+import io.tagbahn.model.StaleGeneration;
 import io.tagbahn.text.BadTextFile;
+import io.tagbahn.text.Plural;
 import io.tagbahn.text.TextFile;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -54,30 +65,93 @@ public final class ApplyCommand implements Callable<Integer> {
     public Integer call() {
         List<RegisterRequest> wanted = read();
         try (RegistryClient client = registry.connect(environment)) {
-            Reconciliation changes = Reconciliation.of(client.backup().persistentRegistrations(), wanted);
-            List<InstanceId> deletions = prune ? changes.unlisted() : List.of();
+            Reconciliation changes = Reconciliation.of(client, wanted);
+            Set<InstanceId> leased = changes.leased(client);
+            List<LeaseRef> deletions = prune ? changes.unlisted() : List.of();
+            Consumer<InstanceId> printWrite =
+                    id -> print(changes.existing().containsKey(id) || leased.contains(id) ? "updated" : "created", id);
             if (dryRun) {
-                changes.writes().forEach(request -> printWrite(changes, request));
-                deletions.forEach(id -> print("deleted", id));
-            } else {
-                changes.write(client, (request, grant) -> {
-                    printWrite(changes, request);
-                    grant.warnings()
-                            .forEach(warning -> environment.printWarning(
-                                    grant.instanceId() + ": " + warning.tag() + ": " + warning.message()));
+                changes.writes().stream().map(Reconciliation::id).forEach(id -> {
+                    printWrite.accept(id);
+                    if (leased.contains(id)) {
+                        environment.printWarning(id
+                                + ": would replace a running instance with this id, whose heartbeats would then fail");
+                    }
                 });
-                BulkWrites.run(
-                        deletions,
-                        id -> id,
-                        id -> client.deregisterAsync(new LeaseRef(id, 0)),
-                        (id, done) -> print("deleted", id));
+                deletions.forEach(registration -> print("deleted", registration.instanceId()));
+            } else if (!changes.writes().isEmpty() || !deletions.isEmpty()) {
+                Map<InstanceId, Long> written = write(client, changes.writes(), printWrite);
+                delete(client, deletions);
+                confirm(client, wanted, written);
             }
             environment.out().flush();
-            environment.printStatus((dryRun ? "dry run: " : "") + changes.created() + " created, "
-                    + (changes.writes().size() - changes.created()) + " updated, " + deletions.size() + " deleted, "
+            int created = changes.missing().size() - leased.size();
+            environment.printStatus((dryRun ? "dry run: " : "") + created + " created, "
+                    + (changes.writes().size() - created) + " updated, " + deletions.size() + " deleted, "
                     + changes.unchanged() + " unchanged");
         }
         return ExitCode.DONE;
+    }
+
+    /** Returns the generation of each write. */
+    private Map<InstanceId, Long> write(
+            RegistryClient client, List<RegisterRequest> requests, Consumer<InstanceId> onWritten) {
+        Map<InstanceId, Long> generations = new HashMap<>();
+        Reconciliation.write(client, requests, (request, grant) -> {
+            generations.put(grant.instanceId(), grant.generation());
+            onWritten.accept(grant.instanceId());
+            Reconciliation.printWarnings(environment, grant);
+        });
+        return generations;
+    }
+
+    /** Deletes only the generations that were read. A registration that has changed since is left to {@link #confirm}. */
+    private void delete(RegistryClient client, List<LeaseRef> registrations) {
+        BulkWrites.run(
+                registrations,
+                LeaseRef::instanceId,
+                registration -> client.deregisterAsync(registration)
+                        .thenApply(done -> true)
+                        .exceptionallyCompose(error -> Futures.cause(error) instanceof StaleGeneration
+                                ? CompletableFuture.completedFuture(false)
+                                : CompletableFuture.failedFuture(error)),
+                (registration, deleted) -> {
+                    if (deleted) {
+                        print("deleted", registration.instanceId());
+                    }
+                });
+    }
+
+    /**
+     * Reads the registrations again, because another command may have changed them meanwhile. Entries of the file that it
+     * has pruned are written again, so that two commands cannot leave less than one whole file.
+     *
+     * @throws NotReady if the registrations do not match the file
+     */
+    private void confirm(RegistryClient client, List<RegisterRequest> wanted, Map<InstanceId, Long> written) {
+        Reconciliation remaining = Reconciliation.of(client, wanted);
+        if (!remaining.missing().isEmpty()) {
+            written.putAll(write(client, remaining.missing(), id -> print("created", id)));
+            remaining = Reconciliation.of(client, wanted);
+        }
+        List<InstanceId> conflicts = new ArrayList<>();
+        for (RegisterRequest request : remaining.writes()) {
+            InstanceId id = Reconciliation.id(request);
+            if (!written.getOrDefault(id, -1L).equals(remaining.existing().get(id))) {
+                conflicts.add(id);
+            }
+        }
+        if (prune) {
+            remaining.unlisted().forEach(registration -> conflicts.add(registration.instanceId()));
+        }
+        if (!conflicts.isEmpty()) {
+            environment.out().flush();
+            throw new NotReady(
+                    "the registry does not match the file, because another client changed "
+                            + Plural.of(conflicts.size(), "registration") + " at the same time, such as "
+                            + conflicts.get(0),
+                    Optional.empty());
+        }
     }
 
     private List<RegisterRequest> read() {
@@ -90,11 +164,6 @@ public final class ApplyCommand implements Callable<Integer> {
         } catch (BadTextFile e) {
             throw new InvalidArgument(e.location(), e.reason());
         }
-    }
-
-    private void printWrite(Reconciliation changes, RegisterRequest request) {
-        InstanceId id = Reconciliation.id(request);
-        print(changes.existing().contains(id) ? "updated" : "created", id);
     }
 
     private void print(String change, InstanceId id) {

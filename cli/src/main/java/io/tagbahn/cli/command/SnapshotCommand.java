@@ -102,8 +102,10 @@ public final class SnapshotCommand {
                 // Overrides go first, so that no drained instance gets traffic in between.
                 client.backup().importAdminState(snapshot.admin());
                 putAll(ontologies(client, registry), snapshot.ontologies());
-                Reconciliation.of(client.backup().persistentRegistrations(), snapshot.registrations())
-                        .write(client, (request, grant) -> {});
+                Reconciliation.write(
+                        client,
+                        Reconciliation.of(client, snapshot.registrations()).writes(),
+                        (request, grant) -> Reconciliation.printWarnings(environment, grant));
             }
             environment.printStatus("restored " + snapshot.summary());
             return ExitCode.DONE;

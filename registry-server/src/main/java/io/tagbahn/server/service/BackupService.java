@@ -8,6 +8,7 @@ import io.tagbahn.model.InstanceStatus;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.NotReady;
 import io.tagbahn.model.Page;
+import io.tagbahn.model.RegisterMode;
 import io.tagbahn.model.RegisterRequest;
 import io.tagbahn.model.Tag;
 import io.tagbahn.server.access.Permissions;
@@ -52,7 +53,7 @@ public final class BackupService {
         this.replicator = replicator;
     }
 
-    /** Returns a page of the persistent registrations, as the requests that would create them again. */
+    /** Returns a page of the persistent registrations, as the requests that created them. */
     public CompletionStage<Page<List<RegisterRequest>>> persistentRegistrations(
             Optional<String> cursor, CallContext context) {
         return guard.admitted(
@@ -83,12 +84,16 @@ public final class BackupService {
 
     private static RegisterRequest request(Change.RecordCopy record) {
         String name = record.instance().serviceName().value();
-        return RegisterRequest.persistent(
+        return new RegisterRequest(
                 record.instance(),
                 record.entries().stream()
                         .filter(entry -> !entry.equals(name))
                         .map(Tag::parse)
-                        .toList());
+                        .toList(),
+                Optional.empty(),
+                RegisterMode.REPLACE,
+                OptionalLong.of(record.generation()),
+                true);
     }
 
     /** Returns a page of this node's tokens or, after the last of them, of its status overrides. */

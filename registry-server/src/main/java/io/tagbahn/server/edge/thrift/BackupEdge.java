@@ -23,7 +23,7 @@ final class BackupEdge {
                         (arguments, call) -> backup.persistentRegistrations(
                                         Optional.ofNullable(arguments.getQuery().getCursor()),
                                         admission.admitted(arguments.getQuery().getContext(), call))
-                                .thenApply(WireBackup::listing))
+                                .thenApply(page -> WireBackup.listing(page, arguments.getQuery())))
                 .method(
                         "exportAdminState",
                         Discovery.exportAdminState_args::new,
