@@ -4,6 +4,7 @@ package io.tagbahn.server.health;
 import io.tagbahn.model.HealthCheck;
 import io.tagbahn.model.Instance;
 import io.tagbahn.server.protocol.HealthVerdict;
+import io.tagbahn.server.protocol.ProbeOptions;
 
 /** The state of one probed check on this node. */
 final class CheckState {
@@ -12,6 +13,7 @@ final class CheckState {
 
     final CheckKey key;
     Instance instance;
+    final ProbeOptions options;
     HealthVerdict verdict;
 
     /** Number of the current schedule entry. Earlier entries are obsolete. */
@@ -53,12 +55,17 @@ final class CheckState {
     CheckState(Instance instance, String checkId, HealthVerdict verdict) {
         this.key = new CheckKey(instance.id(), checkId);
         this.instance = instance;
+        this.options = ProbeOptions.of(instance);
         this.verdict = verdict;
         this.awaitsFirstPass = verdict.awaitsFirstProbe();
     }
 
     HealthCheck check() {
         return instance.check().orElseThrow();
+    }
+
+    long intervalNanos() {
+        return options.interval().orElse(check().interval()).toNanos();
     }
 
     boolean isFailing() {

@@ -5,6 +5,7 @@ import io.tagbahn.model.HealthCheck;
 import io.tagbahn.model.Instance;
 import io.tagbahn.server.protocol.CheckResponse;
 import io.tagbahn.server.protocol.HealthVerdict;
+import io.tagbahn.server.protocol.ProbeOptions;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -117,6 +118,7 @@ public final class HealthChecks {
                 HealthVerdict verdict = subject.verdict();
                 if (known != null
                         && known.instance.isCheckedAs(instance)
+                        && known.options.equals(ProbeOptions.of(instance))
                         && !(verdict.awaitsFirstProbe() && verdict.supersedes(known.verdict))) {
                     known.instance = instance;
                     if (verdict.supersedes(known.verdict)) {
@@ -125,7 +127,7 @@ public final class HealthChecks {
                 } else {
                     CheckState state = new CheckState(instance, subject.checkId(), verdict);
                     all.put(state.key, state);
-                    long interval = state.check().interval().toNanos();
+                    long interval = state.intervalNanos();
                     schedule(state, state.awaitsFirstPass ? nowNanos : nowNanos + random.nextLong(interval));
                 }
             } else {
@@ -173,11 +175,11 @@ public final class HealthChecks {
     private void begin(ScheduledProbe turn, long nowNanos, List<HealthEffect> effects) {
         CheckState state = turn.state();
         if (state.probing != 0) {
-            // Let the running probe finish: its timeout may be as long as the interval and must count.
+            // Let the running probe finish: its timeout may exceed the interval and must count.
             state.overdue = true;
             return;
         }
-        long interval = state.check().interval().toNanos();
+        long interval = state.intervalNanos();
         long jittered = (long) (interval * (1 + JITTER * (2 * random.nextDouble() - 1)));
         // Do not catch up after a delayed probe.
         schedule(state, Math.max(turn.atNanos() + jittered, nowNanos + interval / 2));
@@ -218,7 +220,9 @@ public final class HealthChecks {
         guard.responded(nowNanos);
         state.passed();
         if (!state.isFailing()) {
-            return explained(subject(state), result.reason());
+            boolean recovers = !NamedProbes.isWarning(state.verdict.reason())
+                    || state.passedInRow >= state.check().up();
+            return recovers ? explained(subject(state), result.reason()) : List.of();
         }
         return state.awaitsFirstPass || state.passedInRow >= state.check().up()
                 ? List.of(new HealthEffect.Declare(state.instance, state.key.checkId(), false, result.reason()))
@@ -234,9 +238,20 @@ public final class HealthChecks {
         } else {
             state.reached = false;
         }
-        List<HealthEffect> effects = new ArrayList<>(explained(subject(state), result.reason()));
+        String reason = warns(state, nowNanos) ? NamedProbes.warning(result.reason()) : result.reason();
+        List<HealthEffect> effects = new ArrayList<>(explained(subject(state), reason));
         effects.addAll(requestConfirmation(state, nowNanos));
         return effects;
+    }
+
+    /** A warning is not confirmed by other homes, so a node whose own network may be at fault raises none. */
+    private boolean warns(CheckState state, long nowNanos) {
+        if (state.isFailing() || state.options.warnAfter() == 0) {
+            return false;
+        }
+        return NamedProbes.isWarning(state.verdict.reason())
+                || (state.failedInRow >= state.options.warnAfter()
+                        && (state.reached || !guard.isMassFailure(all.values(), nowNanos)));
     }
 
     private List<HealthEffect> onSkipped(CheckState state, ProbeResult result) {
@@ -306,7 +321,7 @@ public final class HealthChecks {
                 return List.of(); // this probe may have started before the network recovered, so the next one decides
             }
             // A mass failure shows within one interval, because every instance has been probed by then.
-            if (nowNanos - state.firstFailedNanos < state.check().interval().toNanos()) {
+            if (nowNanos - state.firstFailedNanos < state.intervalNanos()) {
                 return List.of();
             }
         }

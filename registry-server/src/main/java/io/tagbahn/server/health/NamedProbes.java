@@ -14,7 +14,18 @@ public final class NamedProbes {
     /** A service that sheds load is alive. Consul reports this as a warning, and so do named checks. */
     private static final String THROTTLED = "HTTP 429";
 
+    private static final String WARNING = "warning: ";
+
     private NamedProbes() {}
+
+    /** Marks the reason of a failure that has reached the check's threshold for a warning. */
+    static String warning(String reason) {
+        return WARNING + reason;
+    }
+
+    static boolean isWarning(String reason) {
+        return reason.startsWith(WARNING);
+    }
 
     /** Returns one check's part of an instance's verdict. */
     public static HealthVerdict verdict(String checkId, HealthVerdict whole) {
@@ -38,7 +49,9 @@ public final class NamedProbes {
         CheckStatus status = CheckStatus.PASSING;
         if (failing) {
             status = CheckStatus.CRITICAL;
-        } else if (reason.equals(THROTTLED) || (!reason.isEmpty() && stored.status() == CheckStatus.WARNING)) {
+        } else if (reason.equals(THROTTLED)
+                || isWarning(reason)
+                || (!reason.isEmpty() && stored.status() == CheckStatus.WARNING)) {
             status = CheckStatus.WARNING;
         }
         return stored.next(status, reason, version);

@@ -20,9 +20,16 @@ import java.util.function.UnaryOperator;
  * @param id unique within the instance
  * @param initial the status until the first result
  * @param deregisterAfter how long the check may be critical before the instance is deregistered
+ * @param details text that only the API which registered the check interprets; may be empty
  */
 public record NamedCheck(
-        String id, String name, String notes, Kind kind, CheckStatus initial, Optional<Duration> deregisterAfter) {
+        String id,
+        String name,
+        String notes,
+        Kind kind,
+        CheckStatus initial,
+        Optional<Duration> deregisterAfter,
+        String details) {
 
     public static final int ID_CHARS_MAX = 600;
 
@@ -32,8 +39,8 @@ public record NamedCheck(
     /** The source of a check's results. */
     public sealed interface Kind {}
 
-    /** The registry probes a port on the instance's host. */
-    public record Probed(int port, HealthCheck check) implements Kind {
+    /** The registry probes a port, on the instance's host unless the options name another. */
+    public record Probed(int port, HealthCheck check, ProbeOptions options) implements Kind {
 
         public Probed {
             if (port < 1 || port > 65_535) {
@@ -41,11 +48,15 @@ public record NamedCheck(
             }
         }
 
-        /** Returns the instance as a prober must see it: with this port and this check. */
+        public Probed(int port, HealthCheck check) {
+            this(port, check, ProbeOptions.NONE);
+        }
+
+        /** Returns the instance as a prober must see it: with this port, this check and these options. */
         public Instance target(Instance instance) {
-            return Instance.of(instance.serviceName(), new HostPort(instance.host(), port))
+            return options.carriedBy(Instance.of(instance.serviceName(), new HostPort(instance.host(), port))
                     .withId(instance.id())
-                    .withCheck(check);
+                    .withCheck(check));
         }
     }
 
@@ -66,6 +77,12 @@ public record NamedCheck(
             throw new InvalidArgument("id", "must have 1 to " + ID_CHARS_MAX + " characters, got " + id.length());
         }
         deregisterAfter.ifPresent(delay -> checkDuration("deregisterAfter", delay));
+    }
+
+    /** Creates a check without details. */
+    public NamedCheck(
+            String id, String name, String notes, Kind kind, CheckStatus initial, Optional<Duration> deregisterAfter) {
+        this(id, name, notes, kind, initial, deregisterAfter, "");
     }
 
     private static void checkDuration(String field, Duration duration) {
@@ -94,11 +111,13 @@ public record NamedCheck(
             pairs.put("timeout", check.timeout().toMillis());
             pairs.put("up", check.up());
             pairs.put("down", check.down());
+            pairs.putAll(probed.options().pairs());
         }
         pairs.put("status", initial.text());
         deregisterAfter.ifPresent(delay -> pairs.put("deregister-after", delay.toMillis()));
         pairs.put("name", name);
         pairs.put("notes", notes);
+        pairs.put("details", details);
         pairs.values().removeIf(""::equals);
         StringJoiner text = new StringJoiner(" ");
         pairs.forEach((key, value) ->
@@ -123,7 +142,8 @@ public record NamedCheck(
                     value.apply("notes"),
                     kind(value),
                     CheckStatus.parse("status", value.apply("status")),
-                    Optional.ofNullable(pairs.get("deregister-after")).map(NamedCheck::millis)));
+                    Optional.ofNullable(pairs.get("deregister-after")).map(NamedCheck::millis),
+                    value.apply("details")));
         } catch (InvalidArgument | NumberFormatException | ArithmeticException e) {
             return Optional.empty();
         }
@@ -148,7 +168,8 @@ public record NamedCheck(
                         millis(value.apply("interval")),
                         millis(value.apply("timeout")),
                         Integer.parseInt(value.apply("up")),
-                        Integer.parseInt(value.apply("down"))));
+                        Integer.parseInt(value.apply("down"))),
+                ProbeOptions.parse(value));
     }
 
     private static Duration millis(String text) {

@@ -98,7 +98,7 @@ final class ConsulApiTest {
                         .at("/0/Service")
                         .toString())
                 .isEqualTo(("{'ID':'a/1','Service':'Web','Kind':'','Tags':['z','Host(`x`) && y,%','','a','Web'],"
-                                + "'Address':'10.0.0.1','Port':81,'Meta':{'a.b':'c'},'Weights':{'Passing':3,'Warning':2}}")
+                                + "'Address':'10.0.0.1','Port':81,'Meta':{'a.b':'c'},'Weights':{'Passing':3,'Warning':2},'EnableTagOverride':true}")
                         .replace('\'', '"'));
         assertThat(consul.ids("Web?tag=a&tag=other")).isEmpty();
         assertThat(consul.json("agent/service/a/1").path("Port").asInt()).isEqualTo(81);
@@ -143,7 +143,7 @@ final class ConsulApiTest {
                 "{'Name':'%s','ID':'%s','Port':8080,'Check':{'TTL':'1h','Status':'passing'}}".formatted(name, id));
         TestingConsul other = consul.from("10.0.0.4");
         other.put("agent/service/deregister/" + id, "");
-        assertThat(other.tryPut("agent/check/fail/service:" + id, "").status()).isEqualTo(500);
+        assertThat(other.tryPut("agent/check/fail/service:" + id, "").status()).isEqualTo(404);
         assertThat(other.tryPut("agent/service/maintenance/" + id + "?enable=true", "")
                         .status())
                 .isEqualTo(404);
@@ -194,7 +194,7 @@ final class ConsulApiTest {
         consul.put("agent/check/deregister/service:pay:1", "");
         assertThat(own("GET", "services/pay/instances", "").json().findValuesAsText("id"))
                 .hasSize(1);
-        assertThat(consul.tryPut("agent/check/pass/service:pay:1", "").status()).isEqualTo(500);
+        assertThat(consul.tryPut("agent/check/pass/service:pay:1", "").status()).isEqualTo(404);
     }
 
     @Test

@@ -11,6 +11,7 @@ import io.tagbahn.server.edge.http.LenientJson;
 import io.tagbahn.server.protocol.CheckStatus;
 import io.tagbahn.server.protocol.NamedCheck;
 import io.tagbahn.server.protocol.NamedChecks;
+import io.tagbahn.server.protocol.ProbeOptions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -18,10 +19,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /** Maps Consul's check definitions to named checks. What cannot be run as defined is refused, not approximated. */
 final class CheckDefinition {
@@ -29,6 +30,7 @@ final class CheckDefinition {
     /** As in Consul. Checks begin critical, so a shorter delay could remove a service that is still starting. */
     private static final Duration DEREGISTER_MIN = Duration.ofMinutes(1);
 
+    private static final Duration RESOLUTION = Duration.ofMillis(1);
     private static final Duration TIMEOUT_DEFAULT = Duration.ofSeconds(10);
     private static final List<String> KINDS = List.of("TTL", "HTTP", "TCP", "GRPC");
     private static final List<String> OTHER_KINDS =
@@ -36,10 +38,14 @@ final class CheckDefinition {
     private static final Pattern URL =
             Pattern.compile("(https?)://([^/?#@]+)([/?][^#]*)?(#.*)?", Pattern.CASE_INSENSITIVE);
 
+    private static final Pattern SERVER_NAME = Pattern.compile("[\\w.:-]{0,255}");
+
     private final LenientJson json;
     private final Host host;
+    private final ConsulNode node;
 
-    private CheckDefinition(LenientJson json, Host host) {
+    private CheckDefinition(LenientJson json, Host host, ConsulNode node) {
+        this.node = node;
         this.json = json;
         this.host = host;
     }
@@ -47,16 +53,9 @@ final class CheckDefinition {
     /** Returns the elements of {@code Check} and {@code Checks}. Some clients send an empty {@code Check}. */
     static List<LenientJson> listedIn(LenientJson body) {
         LenientJson single = body.get("Check");
-        List<LenientJson> all = new ArrayList<>(isBlank(single) ? List.of() : List.of(single));
+        List<LenientJson> all = new ArrayList<>(BodyFields.isZero(single) ? List.of() : List.of(single));
         all.addAll(body.get("Checks").items());
         return all;
-    }
-
-    private static boolean isBlank(LenientJson check) {
-        return Stream.of(KINDS, OTHER_KINDS, List.of("Interval", "Name", "CheckID", "ID"))
-                        .flatMap(List::stream)
-                        .allMatch(field -> check.get(field).text().isEmpty())
-                && !hasArguments(check);
     }
 
     private static boolean hasArguments(LenientJson check) {
@@ -65,27 +64,54 @@ final class CheckDefinition {
     }
 
     /** Reads the checks of a service definition, and numbers them as Consul does. */
-    static NamedChecks ofService(LenientJson body, String serviceId, Instance instance) {
+    static NamedChecks ofService(LenientJson body, String serviceId, Instance instance, ConsulNode node) {
         List<LenientJson> listed = listedIn(body);
         List<NamedCheck> checks = new ArrayList<>();
         for (LenientJson json : listed) {
+            requireSame(json.get("ServiceID"), serviceId::equals, "the service's id");
             String id = "service:" + serviceId + (listed.size() == 1 ? "" : ":" + (checks.size() + 1));
-            checks.add(of(json, id, "Service '" + instance.serviceName() + "' check", instance.host()));
+            checks.add(of(json, id, "Service '" + instance.serviceName() + "' check", instance.host(), node));
         }
         return new NamedChecks(checks);
     }
 
-    /** Reads a check that the registry runs on the instance at the given host. */
-    static NamedCheck of(LenientJson json, String defaultId, String defaultName, Host host) {
-        NamedCheck.Kind kind = new CheckDefinition(json, host).kind();
-        Optional<Duration> deregisterAfter = GoDuration.of(json.get("DeregisterCriticalServiceAfter"))
-                .map(delay -> clamped(delay, DEREGISTER_MIN, NamedCheck.DURATION_MAX));
-        return named(json, defaultId, defaultName, kind, deregisterAfter);
+    private static void requireSame(LenientJson field, Predicate<String> same, String what) {
+        if (!field.text().isEmpty() && !same.test(field.text())) {
+            throw new InvalidArgument(field.path(), "must be empty or " + what + "; register other checks separately");
+        }
     }
 
-    /** Reads a check of the catalog, which only states a status. */
-    static NamedCheck fixed(LenientJson json) {
-        return named(json, json.get("Name").text(), "", new NamedCheck.Fixed(), Optional.empty());
+    /**
+     * Reads a check that the registry runs.
+     *
+     * @param host the service's address
+     * @param node the caller's node
+     */
+    static NamedCheck of(LenientJson json, String defaultId, String defaultName, Host host, ConsulNode node) {
+        NamedCheck.Kind kind = new CheckDefinition(json, host, node).kind();
+        BodyFields.AGENT_CHECK.checked(json);
+        if (json.get("OutputMaxSize").integer(0) < 0) {
+            throw new InvalidArgument(json.get("OutputMaxSize").path(), "must not be negative");
+        }
+        Optional<Duration> deregisterAfter = duration(json.get("DeregisterCriticalServiceAfter"), DEREGISTER_MIN);
+        return named(json, defaultId, defaultName, kind, deregisterAfter, KeptFields.AGENT_CHECK.text(json));
+    }
+
+    /** Reads the checks in a body of {@code catalog/register}, which only state a status. */
+    static NamedChecks ofCatalog(LenientJson body, String serviceId) {
+        List<NamedCheck> checks = new ArrayList<>();
+        for (LenientJson json : listedIn(body)) {
+            BodyFields.CATALOG_CHECK.checked(json);
+            requireSame(json.get("ServiceID"), serviceId::equals, "the service's id");
+            requireSame(json.get("Node"), body.get("Node").text()::equalsIgnoreCase, "the request's Node");
+            checks.add(fixed(json, KeptFields.CATALOG_CHECK.text(json)));
+        }
+        return new NamedChecks(checks);
+    }
+
+    /** Reads a check that keeps the status it states. */
+    static NamedCheck fixed(LenientJson json, String details) {
+        return named(json, json.get("Name").text(), "", new NamedCheck.Fixed(), Optional.empty(), details);
     }
 
     private static NamedCheck named(
@@ -93,14 +119,15 @@ final class CheckDefinition {
             String defaultId,
             String defaultName,
             NamedCheck.Kind kind,
-            Optional<Duration> deregisterAfter) {
+            Optional<Duration> deregisterAfter,
+            String details) {
         CheckStatus initial = CheckStatus.parse(
                 json.get("Status").path(), or(json.get("Status").text(), "critical"));
         String id = or(json.get("CheckID").text(), or(json.get("ID").text(), defaultId));
         String name = or(json.get("Name").text(), defaultName);
         String notes = json.get("Notes").text();
         try {
-            return new NamedCheck(id, name, notes, kind, initial, deregisterAfter);
+            return new NamedCheck(id, name, notes, kind, initial, deregisterAfter, details);
         } catch (InvalidArgument e) {
             throw e.at(json.get("CheckID").path());
         }
@@ -119,9 +146,7 @@ final class CheckDefinition {
         }
         LenientJson target = json.get(kinds.get(0));
         return switch (kinds.get(0)) {
-            case "TTL" ->
-                new NamedCheck.Ttl(
-                        clamped(GoDuration.of(target).orElseThrow(), Duration.ofMillis(1), NamedCheck.DURATION_MAX));
+            case "TTL" -> new NamedCheck.Ttl(duration(target, RESOLUTION).orElseThrow());
             case "HTTP" -> http(target);
             case "TCP" ->
                 probed(
@@ -172,51 +197,100 @@ final class CheckDefinition {
             if (!header.getKey().equalsIgnoreCase("Host")) {
                 throw new InvalidArgument(header.getValue().path(), "a check can send no header other than Host");
             }
-            hostHeader = header.getValue().items().stream()
-                    .findFirst()
-                    .map(LenientJson::text)
-                    .orElse("");
+            List<LenientJson> values = header.getValue().items();
+            if (values.size() > 1) {
+                throw new InvalidArgument(header.getValue().path(), "must have one value");
+            }
+            hostHeader = values.isEmpty() ? "" : values.get(0).text();
         }
         return hostHeader;
     }
 
     private NamedCheck.Kind probed(LenientJson target, String address, Supplier<HealthProbe> probe, boolean tls) {
-        Duration interval = GoDuration.of(json.get("Interval"))
-                .map(given -> clamped(given, HealthCheck.INTERVAL_MIN, HealthCheck.INTERVAL_MAX))
+        // Consul, too, raises an interval to its minimum.
+        Duration interval = duration(json.get("Interval"), HealthCheck.INTERVAL_MIN)
                 .orElseThrow(
                         () -> new InvalidArgument(json.get("Interval").path(), "missing; use a duration such as 10s"));
-        Duration timeout = clamped(
-                GoDuration.of(json.get("Timeout")).orElse(TIMEOUT_DEFAULT),
-                HealthCheck.TIMEOUT_MIN,
-                Collections.min(List.of(interval, HealthCheck.TIMEOUT_MAX)));
-        int up = times("SuccessBeforePassing");
-        int down = times("FailuresBeforeCritical");
+        Duration timeout = duration(json.get("Timeout"), RESOLUTION).orElse(TIMEOUT_DEFAULT);
+        if (timeout.compareTo(ProbeOptions.TIMEOUT_MAX) > 0) {
+            throw new InvalidArgument(
+                    json.get("Timeout").path(), "must be at most " + ProbeOptions.TIMEOUT_MAX.toMinutes() + "m");
+        }
+        // A HealthCheck holds the nearest values that it allows, and the options hold the exact ones.
+        Duration nearInterval = clamped(interval, HealthCheck.INTERVAL_MIN, HealthCheck.INTERVAL_MAX);
+        Duration nearTimeout = clamped(
+                timeout, HealthCheck.TIMEOUT_MIN, Collections.min(List.of(nearInterval, HealthCheck.TIMEOUT_MAX)));
+        int up = Math.max(1, times("SuccessBeforePassing"));
+        int down = Math.max(1, times("FailuresBeforeCritical"));
+        int warn = times("FailuresBeforeWarning");
+        if (warn > down) {
+            throw new InvalidArgument(
+                    json.get("FailuresBeforeWarning").path(), "must be at most FailuresBeforeCritical, " + down);
+        }
+        LenientJson serverName = json.get("TLSServerName");
+        if (!SERVER_NAME.matcher(serverName.text()).matches()) {
+            throw new InvalidArgument(serverName.path(), "must be a host name of at most 255 characters");
+        }
+        boolean isHttp = has("HTTP");
+        boolean head = isHttp && json.get("Method").text().equals("HEAD");
+        boolean redirects = isHttp && !json.get("DisableRedirects").flag();
         try {
             HostPort parsed = HostPort.parse(address.startsWith(":") ? "localhost" + address : address);
-            if (!isOwn(parsed.host())) {
-                throw new InvalidArgument(
-                        "host",
-                        "a check may only go to the service's own address, " + host
-                                + ", or to localhost, which means the same; got " + parsed.host());
-            }
             return new NamedCheck.Probed(
-                    parsed.port(), new HealthCheck(probe.get(), "", tls, interval, timeout, up, down));
+                    parsed.port(),
+                    new HealthCheck(probe.get(), "", tls, nearInterval, nearTimeout, up, down),
+                    new ProbeOptions(
+                            otherHost(parsed.host()),
+                            Optional.of(interval).filter(exact -> !exact.equals(nearInterval)),
+                            Optional.of(timeout).filter(exact -> !exact.equals(nearTimeout)),
+                            serverName.text(),
+                            head,
+                            redirects,
+                            warn < down ? warn : 0));
         } catch (InvalidArgument e) {
             throw e.at(target.path());
         }
     }
 
-    /** Consul's agent runs beside the service, so to a definition the local machine is the service's host. */
-    private boolean isOwn(Host named) {
-        return named.toString().equalsIgnoreCase(host.toString())
-                || named.toString().equalsIgnoreCase("localhost")
+    /**
+     * Returns the host to probe if it is not the service's. Consul's agent runs beside the service, so to a definition
+     * the local machine is the service's host.
+     */
+    private Optional<Host> otherHost(Host named) {
+        if (named.toString().equalsIgnoreCase(host.toString())) {
+            return Optional.empty();
+        }
+        if (named.equals(node.address())) {
+            return Optional.of(named);
+        }
+        if (named.toString().equalsIgnoreCase("localhost")
                 || named.address()
                         .filter(address -> address.isLoopbackAddress() || address.isAnyLocalAddress())
-                        .isPresent();
+                        .isPresent()) {
+            return Optional.empty();
+        }
+        if (node.sharesMachineWith(named)) {
+            return Optional.of(named);
+        }
+        throw new InvalidArgument(
+                "host",
+                "a check may only go to the service's address, " + host + ", to the caller's, " + node.address()
+                        + ", or to localhost; got " + named);
     }
 
     private int times(String field) {
-        return Math.max(1, Math.min(HealthCheck.TIMES_MAX, json.get(field).integer(1)));
+        int times = json.get(field).integer(0);
+        if (times > HealthCheck.TIMES_MAX) {
+            throw new InvalidArgument(
+                    json.get(field).path(), "must be at most " + HealthCheck.TIMES_MAX + ", got " + times);
+        }
+        return Math.max(0, times);
+    }
+
+    /** Reads a duration in whole milliseconds. No process outlives the longest, so a longer one means the same. */
+    private static Optional<Duration> duration(LenientJson field, Duration min) {
+        return GoDuration.of(field)
+                .map(given -> clamped(Duration.ofMillis(given.toMillis()), min, NamedCheck.DURATION_MAX));
     }
 
     private static Duration clamped(Duration duration, Duration min, Duration max) {

@@ -5,6 +5,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.function.Predicate;
 
@@ -14,6 +15,9 @@ import java.util.function.Predicate;
  */
 record Comparison(List<String> selector, Operator operator, boolean negated, String value)
         implements Predicate<Object> {
+
+    private static final Set<String> TRUE = Set.of("1", "t", "T", "true", "TRUE", "True");
+    private static final Set<String> FALSE = Set.of("0", "f", "F", "false", "FALSE", "False");
 
     enum Operator {
         EQUALS,
@@ -41,6 +45,9 @@ record Comparison(List<String> selector, Operator operator, boolean negated, Str
         if (field instanceof Integer number) {
             return number == Long.parseLong(value);
         }
+        if (field instanceof Boolean flag) {
+            return flag == TRUE.contains(value);
+        }
         if (field instanceof String text) {
             return operator == Operator.CONTAINS ? text.contains(value) : text.equals(value);
         }
@@ -54,8 +61,8 @@ record Comparison(List<String> selector, Operator operator, boolean negated, Str
         Object at = sample;
         for (String part : selector) {
             Object parent = at instanceof List<?> elements ? lastOf(elements) : at;
-            if (parent instanceof SortedMap) {
-                at = "";
+            if (parent instanceof SortedMap<?, ?> map) {
+                at = map.isEmpty() ? "" : map.values().iterator().next();
             } else if (parent instanceof Map<?, ?> struct && struct.get(part) != null) {
                 at = struct.get(part);
             } else {
@@ -75,6 +82,9 @@ record Comparison(List<String> selector, Operator operator, boolean negated, Str
     private boolean fits(Object field) {
         if (field instanceof Integer) {
             return operator == Operator.EQUALS && value.matches("-?\\d{1,18}");
+        }
+        if (field instanceof Boolean) {
+            return operator == Operator.EQUALS && (TRUE.contains(value) || FALSE.contains(value));
         }
         if (field instanceof List<?> elements) {
             return operator == Operator.IS_EMPTY

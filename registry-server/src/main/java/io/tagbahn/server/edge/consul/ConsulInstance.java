@@ -12,8 +12,12 @@ import io.tagbahn.server.protocol.NamedChecks;
 import io.tagbahn.server.service.MirroredInstance;
 import io.tagbahn.server.service.RegistrationView;
 import io.tagbahn.server.service.RegistryMirror;
+import java.nio.ByteBuffer;
+import java.nio.CharBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -34,8 +38,23 @@ final class ConsulInstance {
     private final CheckStatus status;
     private volatile @Nullable Instance forDns;
 
-    /** @param type Consul's name for the kind of check; empty if nothing is run */
-    record Check(String id, String name, CheckStatus status, String notes, String output, String type) {}
+    /**
+     * @param type Consul's name for the kind of check; empty if nothing is run
+     * @param fields what the catalog was told about the check, which takes precedence
+     */
+    record Check(
+            String id,
+            String name,
+            CheckStatus status,
+            String notes,
+            String output,
+            String type,
+            Map<String, Object> fields) {
+
+        Check(String id, String name, CheckStatus status, String notes, String output, String type) {
+            this(id, name, status, notes, output, type, Map.of());
+        }
+    }
 
     ConsulInstance(MirroredInstance mirrored) {
         this.mirrored = mirrored;
@@ -106,6 +125,16 @@ final class ConsulInstance {
         return meta;
     }
 
+    /** Returns those of {@link KeptFields#SERVICE} that the registration set. */
+    Map<String, Object> fields() {
+        return KeptFields.SERVICE.restore(metadata(ConsulRegistration.FIELDS).orElse(""));
+    }
+
+    /** Returns those of {@link KeptFields#NODE} that the registration set. */
+    Map<String, Object> nodeFields() {
+        return KeptFields.NODE.restore(metadata(ConsulRegistration.NODE_FIELDS).orElse(""));
+    }
+
     /** Returns the weight while the instance is passing, or while it has a warning. */
     int weight(CheckStatus when) {
         Optional<Matcher> given =
@@ -132,8 +161,10 @@ final class ConsulInstance {
 
     SortedMap<String, String> nodeMeta() {
         SortedMap<String, String> meta = new TreeMap<>();
-        instance().locality().zone().ifPresent(zone -> meta.put("zone", zone));
-        instance().locality().region().ifPresent(region -> meta.put("region", region));
+        if (!fields().containsKey("Locality")) {
+            instance().locality().zone().ifPresent(zone -> meta.put("zone", zone));
+            instance().locality().region().ifPresent(region -> meta.put("region", region));
+        }
         instance().metadata().forEach((key, value) -> {
             if (key.startsWith(ConsulRegistration.NODE_META)) {
                 meta.put(key.substring(ConsulRegistration.NODE_META.length()), value);
@@ -170,7 +201,14 @@ final class ConsulInstance {
         for (NamedCheck check : NamedChecks.of(instance()).all()) {
             CheckResult result = NamedChecks.result(check, view.health());
             String output = result.output().equals(HealthVerdict.NOT_CHECKED_YET) ? "" : result.output();
-            checks.add(new Check(check.id(), check.name(), result.status(), check.notes(), output, type(check.kind())));
+            checks.add(new Check(
+                    check.id(),
+                    check.name(),
+                    result.status(),
+                    check.notes(),
+                    cut(output, check),
+                    type(check.kind()),
+                    KeptFields.CATALOG_CHECK.restore(check.details())));
         }
         instance()
                 .check()
@@ -185,6 +223,18 @@ final class ConsulInstance {
             checks.add(registrationCheck(CheckStatus.CRITICAL));
         }
         return checks;
+    }
+
+    /** Applies {@code OutputMaxSize}, which counts bytes. */
+    private static String cut(String output, NamedCheck check) {
+        if (!(KeptFields.AGENT_CHECK.restore(check.details()).get("OutputMaxSize") instanceof Integer bytesMax)
+                || bytesMax < 0
+                || bytesMax >= 3 * output.length()) {
+            return output;
+        }
+        CharBuffer text = CharBuffer.wrap(output);
+        StandardCharsets.UTF_8.newEncoder().encode(text, ByteBuffer.allocate(bytesMax), true);
+        return output.substring(0, text.position());
     }
 
     /** Like {@link #checks}, and never empty: Fabio and Traefik overlook an instance without a check. */

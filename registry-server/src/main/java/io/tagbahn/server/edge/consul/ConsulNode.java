@@ -6,6 +6,8 @@ import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.server.edge.http.HttpCall;
 import java.net.InetAddress;
+import java.net.NetworkInterface;
+import java.net.SocketException;
 import java.util.Map;
 import java.util.function.Predicate;
 
@@ -13,8 +15,9 @@ import java.util.function.Predicate;
  * A machine as Consul's clients see it. There are no agents, so the address of a caller stands for its agent.
  *
  * @param name scopes the ids of services and checks
+ * @param fields the stored text of {@link KeptFields#NODE}
  */
-public record ConsulNode(String name, Host address, Map<String, String> meta) {
+public record ConsulNode(String name, Host address, Map<String, String> meta, String fields) {
 
     public ConsulNode {
         meta = Map.copyOf(meta);
@@ -22,7 +25,7 @@ public record ConsulNode(String name, Host address, Map<String, String> meta) {
 
     /** Returns the node that is named after its address, as one DNS label. */
     public static ConsulNode at(Host address) {
-        return new ConsulNode(address.toString().replace('.', '-').replace(':', '-'), address, Map.of());
+        return new ConsulNode(address.toString().replace('.', '-').replace(':', '-'), address, Map.of(), "");
     }
 
     /** Returns the caller's node: that of the last address in the chain of proxies that is not trusted. */
@@ -42,6 +45,17 @@ public record ConsulNode(String name, Host address, Map<String, String> meta) {
             }
         }
         return at(caller);
+    }
+
+    /** Returns true if the caller came over the loopback, and the host is another address of the same machine. */
+    boolean sharesMachineWith(Host host) {
+        try {
+            return address.address().filter(InetAddress::isLoopbackAddress).isPresent()
+                    && host.address().isPresent()
+                    && NetworkInterface.getByInetAddress(host.address().get()) != null;
+        } catch (SocketException e) {
+            return false;
+        }
     }
 
     /** Returns the id of the instance that registers a service id at this node. */

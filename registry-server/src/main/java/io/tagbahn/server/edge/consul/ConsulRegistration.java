@@ -22,8 +22,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Maps a service in Consul's JSON to a persistent registration. {@link ConsulInstance} is the reverse. The factories do
- * no I/O, and throw {@link InvalidArgument} with the path of the field in the JSON.
+ * Maps a service in Consul's JSON to a persistent registration. {@link ConsulInstance} is the reverse. The factories
+ * throw {@link InvalidArgument} with the path of the field in the JSON.
  *
  * @param instance has no checks yet; what only Consul has is in the metadata keys {@code consul.*}
  */
@@ -36,6 +36,8 @@ public record ConsulRegistration(Instance instance, List<Tag> tags, NamedChecks 
     static final String NO_PORT = PREFIX + "no-port";
     static final String NODE_ADDRESS = PREFIX + "node-address";
     static final String NODE_META = PREFIX + "node-meta.";
+    static final String FIELDS = PREFIX + "fields";
+    static final String NODE_FIELDS = PREFIX + "node-fields";
 
     /** Consul's default weight is 1. Scaling it keeps a service balanced while its instances move between the APIs. */
     static final int WEIGHT_SCALE = Instance.WEIGHT_DEFAULT;
@@ -50,40 +52,51 @@ public record ConsulRegistration(Instance instance, List<Tag> tags, NamedChecks 
     /** Maps the body of {@code agent/service/register}. */
     public static ConsulRegistration ofAgent(LenientJson body, ConsulNode node) {
         ConsulRegistration service = ofService(body, body.get("Name"), node);
-        return service.with(CheckDefinition.ofService(body, service.serviceId(), service.instance));
+        BodyFields.AGENT_SERVICE.checked(body);
+        return service.with(CheckDefinition.ofService(body, service.serviceId(), service.instance, node));
     }
 
-    /** Maps the body of {@code catalog/register}. */
-    public static ConsulRegistration ofCatalog(LenientJson body) {
-        ConsulNode node =
-                new ConsulNode(required(body.get("Node")), host(body.get("Address")), texts(body.get("NodeMeta")));
-        LenientJson service = body.get("Service");
-        return ofService(service, service.get("Service"), node).with(fixedChecks(CheckDefinition.listedIn(body)));
+    /** Reads the node that a body of {@code catalog/register} describes. */
+    static ConsulNode nodeOfCatalog(LenientJson body) {
+        return new ConsulNode(
+                required(body.get("Node")),
+                host(body.get("Address")),
+                texts(body.get("NodeMeta")),
+                KeptFields.NODE.text(body));
+    }
+
+    /** Maps the service in a body of {@code catalog/register}. */
+    static ConsulRegistration ofCatalog(LenientJson body, ConsulNode node) {
+        LenientJson json = body.get("Service");
+        ConsulRegistration service = ofService(json, json.get("Service"), node);
+        BodyFields.CATALOG_SERVICE.checked(json);
+        return service.with(CheckDefinition.ofCatalog(body, service.serviceId()));
     }
 
     /**
      * Maps an element of {@code health/service}. The node is named after its address, so that the service replaces this
-     * copy when it registers here itself. The checks keep the status that they have now.
+     * copy when it registers here itself. The checks keep the status that they have now, but
+     * not their output, which may change with every probe.
      */
     public static ConsulRegistration ofHealthEntry(LenientJson entry) {
         Host address = host(entry.get("Node").get("Address"));
         ConsulNode node = new ConsulNode(
-                ConsulNode.at(address).name(), address, texts(entry.get("Node").get("Meta")));
-        List<LenientJson> checks = entry.get("Checks").items().stream()
+                ConsulNode.at(address).name(),
+                address,
+                texts(entry.get("Node").get("Meta")),
+                KeptFields.NODE.text(entry.get("Node")));
+        List<NamedCheck> checks = entry.get("Checks").items().stream()
                 .filter(check -> !check.get("ServiceID").text().isEmpty() || !isPassing(check))
                 .sorted(Comparator.comparing(ConsulRegistration::isPassing))
                 .limit(NamedChecks.CHECKS_MAX)
+                .map(check -> CheckDefinition.fixed(check, ""))
                 .toList();
         LenientJson service = entry.get("Service");
-        return ofService(service, service.get("Service"), node).with(fixedChecks(checks));
+        return ofService(service, service.get("Service"), node).with(new NamedChecks(checks));
     }
 
     private static boolean isPassing(LenientJson check) {
         return check.get("Status").text().equals(CheckStatus.PASSING.text());
-    }
-
-    static NamedChecks fixedChecks(List<LenientJson> checks) {
-        return new NamedChecks(checks.stream().map(CheckDefinition::fixed).toList());
     }
 
     private static ConsulRegistration ofService(LenientJson json, LenientJson nameField, ConsulNode node) {
@@ -91,11 +104,13 @@ public record ConsulRegistration(Instance instance, List<Tag> tags, NamedChecks 
         ServiceName name = new ServiceName(required(nameField));
         String id = CheckDefinition.or(json.get("ID").text(), name.value());
         Host host = json.get("Address").text().isEmpty() ? node.address() : host(json.get("Address"));
-        int port = number(json.get("Port"), 0);
+        Map<String, Integer> namedPorts = namedPorts(json.get("Ports"));
+        int port = mainPort(json);
         // Go's client sends zeros to the catalog if no weights are set.
-        int given = number(json.get("Weights").get("Passing"), 1);
+        LenientJson weights = BodyFields.WEIGHTS.checked(json.get("Weights"));
+        int given = number(weights.get("Passing"), 1);
         int passing = Math.max(1, given);
-        int warning = given == 0 ? 1 : number(json.get("Weights").get("Warning"), 1);
+        int warning = Math.max(given == 0 ? 1 : 0, number(weights.get("Warning"), 1));
         List<String> tags =
                 json.get("Tags").items().stream().map(LenientJson::text).toList();
 
@@ -108,6 +123,12 @@ public record ConsulRegistration(Instance instance, List<Tag> tags, NamedChecks 
         metadata.put(ID, id);
         ConsulTags.original(tags, name).ifPresent(text -> metadata.put(TAGS, text));
         node.meta().forEach((key, value) -> metadata.put(NODE_META + key, value));
+        Map.of(FIELDS, KeptFields.SERVICE.text(json), NODE_FIELDS, node.fields())
+                .forEach((key, text) -> {
+                    if (!text.isEmpty()) {
+                        metadata.put(key, text);
+                    }
+                });
         if (port == 0) {
             metadata.put(NO_PORT, "true");
         }
@@ -122,12 +143,49 @@ public record ConsulRegistration(Instance instance, List<Tag> tags, NamedChecks 
                 name,
                 host,
                 port == 0 ? DISCARD_PORT : port,
-                Map.of(),
-                new Locality(Optional.of(node.name()), Optional.empty(), Optional.empty()),
+                namedPorts,
+                new Locality(
+                        Optional.of(node.name()),
+                        Optional.of(json.get("Locality").get("Zone").text()),
+                        Optional.of(json.get("Locality").get("Region").text())),
                 Math.min(Instance.WEIGHT_MAX, passing * WEIGHT_SCALE),
                 metadata,
                 InstanceStatus.UP);
         return new ConsulRegistration(instance, ConsulTags.toNative(tags), NamedChecks.NONE);
+    }
+
+    private static Map<String, Integer> namedPorts(LenientJson ports) {
+        Map<String, Integer> named = new HashMap<>();
+        for (LenientJson port : ports.items()) {
+            int number = number(port.get("Port"), 0);
+            if (number == 0) {
+                throw new InvalidArgument(port.get("Port").path(), "must be between 1 and 65535");
+            }
+            if (named.put(required(port.get("Name")), number) != null) {
+                throw new InvalidArgument(port.get("Name").path(), "repeats the name of another port");
+            }
+        }
+        return named;
+    }
+
+    /** Returns {@code Port}, or the default among {@code Ports}. Clients that know only the former read it there. */
+    private static int mainPort(LenientJson json) {
+        int port = number(json.get("Port"), 0);
+        List<LenientJson> ports = json.get("Ports").items();
+        if (ports.isEmpty()) {
+            return port;
+        }
+        List<Integer> defaults = ports.stream()
+                .filter(each -> each.get("Default").flag())
+                .map(each -> number(each.get("Port"), 0))
+                .toList();
+        if (defaults.size() != 1) {
+            throw new InvalidArgument(json.get("Ports").path(), "must have exactly one port with Default set to true");
+        }
+        if (port != 0 && port != defaults.get(0)) {
+            throw new InvalidArgument(json.get("Port").path(), "must be left out, or equal the default among Ports");
+        }
+        return defaults.get(0);
     }
 
     static boolean isReserved(String key) {
@@ -138,6 +196,7 @@ public record ConsulRegistration(Instance instance, List<Tag> tags, NamedChecks 
         LenientJson connect = json.get("Connect");
         if (!List.of("", "typical").contains(json.get("Kind").text())
                 || connect.get("Native").flag()
+                || !BodyFields.isZero(json.get("Proxy"))
                 || !connect.get("SidecarService").isAbsent()) {
             throw new InvalidArgument(connect.path(), "Connect, its proxies and its gateways are not supported");
         }

@@ -37,7 +37,12 @@ record Documents(String datacenter) {
     /** An instance with something in every list. Filters are checked against its documents. */
     static final ConsulInstance SAMPLE = new ConsulInstance(new MirroredInstance(
             new RegistrationView(
-                    Instance.of(new ServiceName("sample"), HostPort.parse("sample:1")),
+                    Instance.of(new ServiceName("sample"), HostPort.parse("sample:1"))
+                            .withMetadata(Map.of(
+                                    ConsulRegistration.FIELDS,
+                                    KeptFields.SERVICE.sampleText(),
+                                    ConsulRegistration.NODE_FIELDS,
+                                    KeptFields.NODE.sampleText())),
                     List.of("tag"),
                     1,
                     Duration.ZERO,
@@ -56,21 +61,34 @@ record Documents(String datacenter) {
     }
 
     Map<String, Object> node(ConsulInstance of) {
-        return struct(
+        Map<String, Object> node = struct(
                 "Node", of.nodeName(), "Address", of.nodeAddress(), "Datacenter", datacenter, "Meta", of.nodeMeta());
+        node.putAll(of.nodeFields());
+        return node;
     }
 
     Map<String, Object> service(ConsulInstance of) {
-        return struct(
-                "ID", of.id(),
-                "Service", of.service(),
-                "Kind", "",
-                "Tags", of.tags(),
-                "Address", of.instance().host().toString(),
-                "Port", of.port(),
-                "Meta", of.meta(),
+        Map<String, Object> service = struct(
+                "ID",
+                of.id(),
+                "Service",
+                of.service(),
+                "Kind",
+                "",
+                "Tags",
+                of.tags(),
+                "Address",
+                of.instance().host().toString(),
+                "Port",
+                of.port(),
+                "Meta",
+                of.meta(),
                 "Weights",
-                        struct("Passing", of.weight(CheckStatus.PASSING), "Warning", of.weight(CheckStatus.WARNING)));
+                struct("Passing", of.weight(CheckStatus.PASSING), "Warning", of.weight(CheckStatus.WARNING)),
+                "EnableTagOverride",
+                false);
+        service.putAll(of.fields());
+        return service;
     }
 
     /** Returns an element of {@code catalog/service}. */
@@ -84,6 +102,7 @@ record Documents(String datacenter) {
                 datacenter,
                 "NodeMeta",
                 of.nodeMeta());
+        entry.putAll(of.nodeFields());
         service(of)
                 .forEach((name, value) -> entry.put(name.equals("Service") ? "ServiceName" : "Service" + name, value));
         return entry;
@@ -100,6 +119,7 @@ record Documents(String datacenter) {
         return checks.stream()
                 .map(check -> {
                     Map<String, Object> document = check(of, check, of.id(), of.service(), of.tags());
+                    document.putAll(check.fields());
                     // Traefik watches the checks to learn of changes, so they must change when an instance moves.
                     document.put("ServiceAddress", of.instance().host().toString());
                     document.put("ServicePort", of.port());

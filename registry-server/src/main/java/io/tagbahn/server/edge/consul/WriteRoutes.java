@@ -66,7 +66,7 @@ record WriteRoutes(
                 heartbeat("warn", CheckStatus.WARNING),
                 heartbeat("fail", CheckStatus.CRITICAL),
                 put("agent/check/update/{id*}", Operation.HEARTBEAT, call -> {
-                    LenientJson body = body(call);
+                    LenientJson body = BodyFields.CHECK_UPDATE.checked(body(call));
                     return report(
                             call,
                             CheckStatus.parse("Status", body.get("Status").text()),
@@ -231,10 +231,14 @@ record WriteRoutes(
                 call -> report(call, status, ConsulDialect.parameter(call, "note")));
     }
 
-    /** An unknown check is 500, as in Consul. Clients that register again do so on this status. */
+    /**
+     * An unknown check is 404, as in current Consul. Clients register again on that status, or on the words of earlier
+     * releases, so the message has both.
+     */
     private CompletionStage<HttpReply> report(HttpCall call, CheckStatus status, String output) {
         String id = call.pathVariable();
-        HttpReply unknown = ConsulDialect.text(500, "CheckID \"" + id + "\" does not have associated TTL");
+        HttpReply unknown = ConsulDialect.text(
+                404, "Unknown check ID \"" + id + "\". CheckID \"" + id + "\" does not have associated TTL");
         return find(call, Topic.checkId(id)).thenCompose(found -> {
             if (found.isEmpty()) {
                 return done(unknown);
@@ -261,7 +265,7 @@ record WriteRoutes(
                     ConsulInstance service =
                             found.filter(ConsulInstance::isConsuls).orElseThrow(() -> unknownService(serviceId));
                     NamedCheck check = CheckDefinition.of(
-                            body, name, name, service.instance().host());
+                            body, name, name, service.instance().host(), node(call));
                     return addChecks(service, new NamedChecks(List.of(check)), call);
                 })
                 .thenApply(written -> DONE);
@@ -307,12 +311,15 @@ record WriteRoutes(
     // ------------------------------------------------------------ catalog
 
     private CompletionStage<HttpReply> registerInCatalog(HttpCall call) {
-        LenientJson body = body(call);
+        LenientJson body = BodyFields.CATALOG_REGISTER.checked(body(call));
         if (!config.isOwn(body.get("Datacenter").text())) {
             return done(ConsulDialect.NO_PATH);
         }
         if (!body.get("Service").isAbsent()) {
-            return register(ConsulRegistration.ofCatalog(body), check -> true, call)
+            return register(
+                            ConsulRegistration.ofCatalog(body, ConsulRegistration.nodeOfCatalog(body)),
+                            check -> true,
+                            call)
                     .thenApply(grant -> TRUE);
         }
         String node = ConsulRegistration.required(body.get("Node"));
@@ -328,13 +335,13 @@ record WriteRoutes(
         return mirror.catchUp()
                 .thenCompose(caughtUp -> addChecks(
                         index.at(node, Topic.serviceId(ids.get(0))).orElseThrow(() -> unknownService(ids.get(0))),
-                        ConsulRegistration.fixedChecks(listed),
+                        CheckDefinition.ofCatalog(body, ids.get(0)),
                         call))
                 .thenApply(written -> TRUE);
     }
 
     private CompletionStage<HttpReply> deregisterFromCatalog(HttpCall call) {
-        LenientJson body = body(call);
+        LenientJson body = BodyFields.CATALOG_DEREGISTER.checked(body(call));
         if (!config.isOwn(body.get("Datacenter").text())) {
             return done(ConsulDialect.NO_PATH);
         }

@@ -97,6 +97,10 @@ public final class LenientJson {
         return value instanceof Fields;
     }
 
+    public boolean isArray() {
+        return value instanceof Items;
+    }
+
     /** Returns a field of this object. It is absent if this value is. */
     public LenientJson get(String name) {
         String wanted = name.replace("_", "");

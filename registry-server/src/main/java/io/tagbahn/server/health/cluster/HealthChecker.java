@@ -25,6 +25,7 @@ import io.tagbahn.server.protocol.CheckStatus;
 import io.tagbahn.server.protocol.HealthVerdict;
 import io.tagbahn.server.protocol.NamedCheck;
 import io.tagbahn.server.protocol.NamedChecks;
+import io.tagbahn.server.protocol.ProbeOptions;
 import io.tagbahn.server.store.CheckedInstance;
 import io.tagbahn.server.store.InstanceSnapshot;
 import java.time.Duration;
@@ -259,7 +260,10 @@ public final class HealthChecker implements HealthPeer, AutoCloseable {
                 peers.get(home, view).ifPresent(others::add);
             }
         }
-        Duration timeout = ask.instance().check().map(HealthCheck::timeout).orElse(Duration.ZERO);
+        Duration timeout = ProbeOptions.of(ask.instance())
+                .timeout()
+                .or(() -> ask.instance().check().map(HealthCheck::timeout))
+                .orElse(Duration.ZERO);
         Duration lookup = ask.instance().host().address().isPresent() ? Duration.ZERO : timeout;
         Duration each = lookup.plus(timeout).plus(peerTimeout);
         CompletionStage<List<CheckResponse.Outcome>> responses =

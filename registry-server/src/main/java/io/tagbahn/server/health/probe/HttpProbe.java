@@ -15,8 +15,11 @@ import io.netty.handler.codec.http.HttpResponse;
 import io.netty.handler.codec.http.HttpStatusClass;
 import io.netty.handler.codec.http.HttpVersion;
 import io.tagbahn.model.HealthProbe;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
 
-/** An HTTP health probe: sends one GET and reads only the response head. */
+/** An HTTP health probe: sends one request and reads only the response head. */
 @SuppressWarnings("FutureReturnValueIgnored") // channel failures reach the handlers
 final class HttpProbe extends SimpleChannelInboundHandler<HttpObject> {
 
@@ -25,25 +28,33 @@ final class HttpProbe extends SimpleChannelInboundHandler<HttpObject> {
     /** Maximum 1xx responses before the final one. */
     private static final int INTERIM_MAX = 8;
 
-    private final ProbeInFlight probe;
-    private int interim;
+    private static final Set<Integer> REDIRECTS = Set.of(301, 302, 303, 307, 308);
 
-    private HttpProbe(ProbeInFlight probe) {
+    private final ProbeInFlight probe;
+    private final Consumer<ProbeInFlight> follow;
+    private int interim;
+    /** Whether another connection has taken over, so that the end of this one is no failure. */
+    private boolean redirected;
+
+    private HttpProbe(ProbeInFlight probe, Consumer<ProbeInFlight> follow) {
+        this.follow = follow;
         this.probe = probe;
     }
 
-    static void addTo(ChannelPipeline pipeline, ProbeInFlight probe) {
+    /** @param follow starts the probe that follows a redirect */
+    static void addTo(ChannelPipeline pipeline, ProbeInFlight probe, Consumer<ProbeInFlight> follow) {
         HttpDecoderConfig bounds =
                 new HttpDecoderConfig().setMaxInitialLineLength(LINE_BYTES_MAX).setMaxHeaderSize(HEAD_BYTES_MAX);
-        pipeline.addLast(new HttpClientCodec(bounds, false, false), new HttpProbe(probe));
+        pipeline.addLast(new HttpClientCodec(bounds, false, false), new HttpProbe(probe, follow));
     }
 
     @Override
     public void channelActive(ChannelHandlerContext context) {
         HealthProbe.Http http = (HealthProbe.Http) probe.probe;
-        var request = new DefaultFullHttpRequest(HttpVersion.HTTP_1_1, HttpMethod.GET, http.path());
+        HttpMethod method = probe.options.head() ? HttpMethod.HEAD : HttpMethod.GET;
+        var request = new DefaultFullHttpRequest(HttpVersion.HTTP_1_1, method, http.path());
         request.headers()
-                .set(HttpHeaderNames.HOST, http.host().isEmpty() ? probe.authority() : http.host())
+                .set(HttpHeaderNames.HOST, probe.authority())
                 .set(HttpHeaderNames.USER_AGENT, "tagbahn-health")
                 .set(HttpHeaderNames.ACCEPT, "*/*")
                 .set(HttpHeaderNames.CONNECTION, HttpHeaderValues.CLOSE);
@@ -52,12 +63,18 @@ final class HttpProbe extends SimpleChannelInboundHandler<HttpObject> {
 
     @Override
     protected void channelRead0(ChannelHandlerContext context, HttpObject message) {
+        if (redirected) {
+            return;
+        }
         if (message.decoderResult().isFailure()) {
             probe.failed("not an HTTP response");
         } else if (message instanceof HttpResponse response) {
             HttpStatusClass kind = response.status().codeClass();
             if (kind == HttpStatusClass.SUCCESS) {
                 probe.passed();
+            } else if (probe.options.redirects()
+                    && REDIRECTS.contains(response.status().code())) {
+                redirect(context, response);
             } else if (kind == HttpStatusClass.REDIRECTION) {
                 probe.failed("HTTP " + response.status().code() + " (redirects are not followed)");
             } else if (kind != HttpStatusClass.INFORMATIONAL || ++interim > INTERIM_MAX) {
@@ -66,13 +83,29 @@ final class HttpProbe extends SimpleChannelInboundHandler<HttpObject> {
         }
     }
 
+    private void redirect(ChannelHandlerContext context, HttpResponse response) {
+        Optional<ProbeInFlight> next = Optional.ofNullable(response.headers().get(HttpHeaderNames.LOCATION))
+                .flatMap(probe::redirectedTo);
+        if (next.isEmpty()) {
+            probe.failed("HTTP " + response.status().code() + " (too many redirects, or one that leaves the host)");
+            return;
+        }
+        redirected = true;
+        context.close();
+        follow.accept(next.get());
+    }
+
     @Override
     public void channelInactive(ChannelHandlerContext context) {
-        probe.failed("connection closed without a response");
+        if (!redirected) {
+            probe.failed("connection closed without a response");
+        }
     }
 
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-        probe.broken(cause);
+        if (!redirected) {
+            probe.broken(cause);
+        }
     }
 }

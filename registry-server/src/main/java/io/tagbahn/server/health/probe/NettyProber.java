@@ -13,8 +13,10 @@ import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.tagbahn.model.HealthProbe;
+import io.tagbahn.model.Host;
 import io.tagbahn.model.Instance;
 import io.tagbahn.server.health.ProbeResult;
+import io.tagbahn.server.protocol.ProbeOptions;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
@@ -94,7 +96,12 @@ public final class NettyProber implements Prober, AutoCloseable {
 
     @Override
     public CompletionStage<ProbeResult> probe(Instance instance) {
-        ProbeInFlight probe = new ProbeInFlight(instance);
+        ProbeOptions options = ProbeOptions.of(instance);
+        // Unless the registry runs on one machine, its loopback is not the registrant's, which stands for the instance.
+        Host host = options.address()
+                .filter(other -> targets.loopback() || !ProbeTargets.isLoopback(other))
+                .orElse(instance.host());
+        ProbeInFlight probe = new ProbeInFlight(instance, host, options);
         if (inFlight.incrementAndGet() > inFlightMax) {
             inFlight.decrementAndGet();
             probe.result.complete(ProbeResult.unknown("too many probes in flight"));
@@ -102,12 +109,12 @@ public final class NettyProber implements Prober, AutoCloseable {
         }
         probe.result.whenComplete((found, error) -> inFlight.decrementAndGet());
         try {
-            Optional<InetAddress> address = instance.host().address();
+            Optional<InetAddress> address = host.address();
             if (address.isPresent()) {
-                connect(List.of(address.get()), instance.checkedPort(), probe);
+                connect(List.of(address.get()), probe);
             } else {
                 Future<?> limit = limit(probe, () -> ProbeResult.unknown("host name resolution timed out"));
-                lookups.execute(() -> lookUp(instance, probe, limit));
+                lookups.execute(() -> lookUp(probe, limit));
             }
         } catch (RejectedExecutionException e) {
             probe.result.complete(
@@ -124,14 +131,14 @@ public final class NettyProber implements Prober, AutoCloseable {
         return timer;
     }
 
-    private void lookUp(Instance instance, ProbeInFlight probe, Future<?> limit) {
+    private void lookUp(ProbeInFlight probe, Future<?> limit) {
         if (probe.result.isDone()) {
             return; // timed out while queued
         }
         try {
             List<InetAddress> found = resolver.addresses(probe.host);
             if (limit.cancel(false)) {
-                connect(found, instance.checkedPort(), probe);
+                connect(found, probe);
             }
         } catch (UnknownHostException e) {
             probe.result.complete(unresolved(e));
@@ -148,12 +155,13 @@ public final class NettyProber implements Prober, AutoCloseable {
                 : ProbeResult.unreachable(reason);
     }
 
-    private void connect(List<InetAddress> addresses, int port, ProbeInFlight probe) {
+    private void connect(List<InetAddress> addresses, ProbeInFlight probe) {
         String refusal = "host has no address";
         for (InetAddress address : addresses) {
             Optional<String> refused = targets.refusal(address);
             if (refused.isEmpty()) {
-                connect(new InetSocketAddress(address, port), probe);
+                limit(probe, probe::timedOut);
+                connect(address, probe);
                 return;
             }
             refusal = refused.get();
@@ -161,8 +169,7 @@ public final class NettyProber implements Prober, AutoCloseable {
         probe.result.complete(ProbeResult.notAllowed(refusal));
     }
 
-    private void connect(InetSocketAddress address, ProbeInFlight probe) {
-        limit(probe, probe::timedOut);
+    private void connect(InetAddress address, ProbeInFlight probe) {
         new Bootstrap()
                 .group(loop)
                 .channel(NioSocketChannel.class)
@@ -177,13 +184,13 @@ public final class NettyProber implements Prober, AutoCloseable {
                             ProbeTls.addTo(channel, probe);
                         }
                         if (probe.probe instanceof HealthProbe.Http) {
-                            HttpProbe.addTo(channel.pipeline(), probe);
+                            HttpProbe.addTo(channel.pipeline(), probe, next -> connect(address, next));
                         } else {
                             channel.pipeline().addLast(new ConnectHandler(probe));
                         }
                     }
                 })
-                .connect(address)
+                .connect(new InetSocketAddress(address, probe.port))
                 .addListener(connected -> {
                     if (connected.isSuccess()) {
                         probe.connected();

@@ -5,11 +5,17 @@ import io.netty.channel.Channel;
 import io.netty.handler.codec.DecoderException;
 import io.tagbahn.model.HealthCheck;
 import io.tagbahn.model.HealthProbe;
+import io.tagbahn.model.Host;
 import io.tagbahn.model.Instance;
+import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.server.health.ProbeResult;
+import io.tagbahn.server.protocol.ProbeOptions;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.NoRouteToHostException;
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import javax.net.ssl.SSLException;
 
@@ -17,28 +23,88 @@ import javax.net.ssl.SSLException;
 @SuppressWarnings("FutureReturnValueIgnored") // nothing waits for the channel to close
 final class ProbeInFlight {
 
+    private static final int REDIRECTS_MAX = 10;
+
     final HealthProbe probe;
+    final ProbeOptions options;
     final boolean tls;
     final long timeoutMillis;
     final CompletableFuture<ProbeResult> result = new CompletableFuture<>();
     /** A host name or an IP address. */
     final String host;
 
-    private final String authority;
+    final int port;
+
+    private final int redirects;
     private volatile boolean connected;
 
-    ProbeInFlight(Instance instance) {
+    ProbeInFlight(Instance instance, Host host, ProbeOptions options) {
         HealthCheck check = instance.check().orElseThrow();
         this.probe = check.probe();
+        this.options = options;
         this.tls = check.tls();
-        this.timeoutMillis = check.timeout().toMillis();
-        this.host = instance.host().toString();
-        this.authority = (host.indexOf(':') >= 0 ? "[" + host + "]" : host) + ":" + instance.checkedPort();
+        this.timeoutMillis = options.timeout().orElse(check.timeout()).toMillis();
+        this.host = host.toString();
+        this.port = instance.checkedPort();
+        this.redirects = 0;
     }
 
-    /** Returns the instance's host and port in the format of a Host header. */
+    private ProbeInFlight(ProbeInFlight previous, HealthProbe.Http probe, boolean tls, int port) {
+        this.probe = probe;
+        this.options = previous.options;
+        this.tls = tls;
+        this.timeoutMillis = previous.timeoutMillis;
+        this.host = previous.host;
+        this.port = port;
+        this.redirects = previous.redirects + 1;
+    }
+
+    /** Returns the host and port in the format of a Host header. */
     String authority() {
-        return authority;
+        if (probe instanceof HealthProbe.Http http && !http.host().isEmpty()) {
+            return http.host();
+        }
+        return bracketedHost() + ":" + port;
+    }
+
+    private String bracketedHost() {
+        return host.indexOf(':') >= 0 ? "[" + host + "]" : host;
+    }
+
+    /**
+     * Returns the probe that follows a redirect. The two share their result, and so the first one's timeout.
+     *
+     * @return empty if the location is malformed or on another host, or if there have been too many redirects
+     */
+    Optional<ProbeInFlight> redirectedTo(String location) {
+        HealthProbe.Http http = (HealthProbe.Http) probe;
+        ProbeInFlight next;
+        try {
+            URI current = new URI((tls ? "https://" : "http://") + bracketedHost() + ":" + port + http.path());
+            URI target = current.resolve(new URI(location));
+            boolean secure = "https".equalsIgnoreCase(target.getScheme());
+            String name = String.valueOf(target.getHost());
+            boolean isOwn = name.equalsIgnoreCase(bracketedHost())
+                    || name.equalsIgnoreCase(http.host().replaceFirst(":\\d*$", ""));
+            int nextPort = target.getPort() < 0 ? (secure ? 443 : 80) : target.getPort();
+            if (!isOwn
+                    || !(secure || "http".equalsIgnoreCase(target.getScheme()))
+                    || nextPort > 65_535
+                    || redirects == REDIRECTS_MAX) {
+                return Optional.empty();
+            }
+            // A server that knows itself by the Host header names that host, whichever port it was reached on.
+            boolean samePlace = secure == tls && http.host().equalsIgnoreCase(target.getRawAuthority());
+            String path = (target.getRawPath().isEmpty() ? "/" : target.getRawPath())
+                    + (target.getRawQuery() == null ? "" : "?" + target.getRawQuery());
+            next = new ProbeInFlight(
+                    this, new HealthProbe.Http(path, http.host()), secure, samePlace ? port : nextPort);
+        } catch (URISyntaxException | InvalidArgument e) {
+            return Optional.empty();
+        }
+        next.result.thenAccept(result::complete);
+        result.thenAccept(next.result::complete);
+        return Optional.of(next);
     }
 
     void connected() {

@@ -74,10 +74,7 @@ final class ProbeTls {
 
     /** Returns the name for SNI. It has no port and no trailing dot, and is never an IP address (RFC 6066). */
     private static List<SNIServerName> serverNames(ProbeInFlight probe) {
-        String host =
-                probe.probe instanceof HealthProbe.Http http && !http.host().isEmpty()
-                        ? http.host()
-                        : probe.authority();
+        String host = probe.options.serverName().isEmpty() ? probe.authority() : probe.options.serverName();
         String name = host.replaceFirst("\\.?(:\\d*)?$", "");
         if (name.contains(":") || NetUtil.isValidIpV4Address(name)) {
             return List.of();

@@ -32,6 +32,7 @@ final class ConsulRegistrationTest {
     private static final long SEED = 24;
     private static final String FULL =
             "{'Name':'web','ID':'w 1','Address':'10.0.0.2','Port':80,'Tags':['b','a%2C`'],'Meta':{'k':'v'},"
+                    + "'TaggedAddresses':{'wan':{'Address':'w.example','Port':443}},'Ports':[{'Name':'http','Port':80,'Default':true}],"
                     + "'Weights':{'Passing':2},'Check':{},'Checks':[{'TTL':'1m30.5s','deregister_critical_service_after':'1s','Notes':'50% a=b'},"
                     + "{'HTTP':'https://10.0.0.2?a=%20','Interval':5000000000,'Header':{'Host':['web']},'FailuresBeforeCritical':3},"
                     + "{'GRPC':'localhost:9/shop.v1','GRPCUseTLS':true,'Interval':'2h','Timeout':'1ms'},{'TCP':':5','Interval':'1s'}]}";
@@ -83,9 +84,16 @@ final class ConsulRegistrationTest {
                 .as("this form is on disk")
                 .containsExactly(
                         "id=service:w%201:1 ttl=90500 status=critical deregister-after=60000 notes=50%25%20a=b",
-                        "id=service:w%201:2 probe=http=/?a=%2520 host=web port=443 tls=true interval=5000 timeout=5000 up=1 down=3 status=critical",
-                        "id=service:w%201:3 probe=grpc=shop.v1 port=9 tls=true interval=3600000 timeout=10 up=1 down=1 status=critical",
-                        "id=service:w%201:4 probe=tcp port=5 interval=1000 timeout=1000 up=1 down=1 status=critical");
+                        "id=service:w%201:2 probe=http=/?a=%2520 host=web port=443 tls=true interval=5000 timeout=5000 up=1 down=3 exact-timeout=10000 redirects=true status=critical",
+                        "id=service:w%201:3 probe=grpc=shop.v1 port=9 tls=true interval=3600000 timeout=10 up=1 down=1 exact-interval=7200000 exact-timeout=1 status=critical",
+                        "id=service:w%201:4 probe=tcp port=5 interval=1000 timeout=1000 up=1 down=1 exact-timeout=10000 status=critical");
+    }
+
+    @Test
+    void readsTheChecksThatEarlierReleasesStored() {
+        String stored = "id=a probe=http=/ready port=80 interval=1000 timeout=1000 up=1 down=2 status=critical";
+        Instance instance = parse("{'Name':'web'}").instance().withMetadata(Map.of("tagbahn.check.1", stored));
+        assertThat(NamedChecks.of(instance).declaredBy(instance)).isEqualTo(instance);
     }
 
     @Test
