@@ -6,11 +6,17 @@ import io.tagbahn.cli.console.ExitCode;
 import io.tagbahn.cli.console.Output;
 import io.tagbahn.cli.console.ProcessSignals;
 import io.tagbahn.cli.console.StopSignal;
+import io.tagbahn.text.Causes;
+import io.tagbahn.text.DurableFiles;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -36,11 +42,29 @@ public final class Main {
         AtomicInteger exitCode = new AtomicInteger(ExitCode.UNAVAILABLE);
         Thread stopper = new Thread(() -> stopGracefully(stop, ended, exitCode), "tagbahn-stop");
         Runtime.getRuntime().addShutdownHook(stopper);
-        exitCode.set(
-                new Tagbahn(new Environment(System.in, out, err, System.getenv(), System::nanoTime, stop)).run(args));
+        int result =
+                new Tagbahn(new Environment(System.in, out, err, System.getenv(), System::nanoTime, stop)).run(args);
+        exitCode.set(result == ExitCode.DONE ? syncOutput(err) : result);
         ended.countDown();
         // After a signal this blocks, and the shutdown hook halts with the command's exit code.
         System.exit(exitCode.get());
+    }
+
+    /** Makes {@code tagbahn export > FILE} and the like durable. Returns the exit code. */
+    private static int syncOutput(PrintStream err) {
+        Path output = Path.of("/dev/stdout");
+        try {
+            if (Files.isRegularFile(output) && Files.size(output) > 0) {
+                FileDescriptor.out.sync();
+                DurableFiles.syncDirectoryOf(output.toRealPath());
+            }
+            return ExitCode.DONE;
+        } catch (NoSuchFileException | AccessDeniedException e) {
+            return ExitCode.DONE; // The file has no name, or none that this user can see.
+        } catch (IOException e) {
+            err.println("tagbahn: cannot write the output to disk: " + Causes.describe(e));
+            return ExitCode.UNAVAILABLE;
+        }
     }
 
     /** Must run before anything logs. */

@@ -3,17 +3,18 @@ package io.tagbahn.client;
 
 import io.tagbahn.client.DiscoveryCache.CachedResult;
 import io.tagbahn.text.Causes;
+import io.tagbahn.text.DurableFiles;
+import io.tagbahn.text.FileState;
 import java.io.ByteArrayInputStream;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.zip.CRC32C;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -35,6 +36,7 @@ final class DiscoveryCacheFile {
     private final Path path;
     private final long bytesMax;
     private final InstantSource clock;
+    private volatile Optional<FileState> known = Optional.empty();
 
     /** @param bytesMax maximum file size for reading and writing */
     DiscoveryCacheFile(Path path, long bytesMax, InstantSource clock) {
@@ -65,7 +67,9 @@ final class DiscoveryCacheFile {
             }
             DataInputStream in =
                     new DataInputStream(new ByteArrayInputStream(bytes.array(), bytes.position(), bytes.remaining()));
-            return ThriftCacheCodec.fromBytes(in, clock.millis());
+            List<CachedResult<?>> results = ThriftCacheCodec.fromBytes(in, clock.millis());
+            known = Optional.of(FileState.of(path));
+            return results;
         } catch (IOException e) {
             log.warn("ignoring discovery cache file {}: {}", path, Causes.reason(e));
             return List.of();
@@ -78,30 +82,24 @@ final class DiscoveryCacheFile {
         if (body.length + (long) HEAD_BYTES > bytesMax) {
             throw new IOException("cached results take " + body.length + " bytes; the file size limit is " + bytesMax);
         }
-        ByteBuffer head = ByteBuffer.allocate(HEAD_BYTES)
+        byte[] whole = ByteBuffer.allocate(HEAD_BYTES + body.length)
                 .putInt(MAGIC)
                 .putInt(VERSION)
                 .putLong(sum(ByteBuffer.wrap(body)))
-                .flip();
-        Path target = path.toAbsolutePath();
-        Path fresh =
-                Files.createTempFile(target.getParent(), target.getFileName().toString(), ".new");
-        try {
-            try (FileChannel channel = FileChannel.open(fresh, StandardOpenOption.WRITE)) {
-                writeAll(channel, head);
-                writeAll(channel, ByteBuffer.wrap(body));
-                channel.force(true);
-            }
-            Files.move(fresh, target, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-        } finally {
-            Files.deleteIfExists(fresh);
+                .put(body)
+                .array();
+        if (known.isPresent()) {
+            // The directory was there, so its absence is not a mistake in the setting.
+            DurableFiles.createDirectories(
+                    Objects.requireNonNull(path.toAbsolutePath().getParent()));
         }
+        DurableFiles.replacePrivate(path, DurableFiles.Content.of(whole));
+        known = Optional.of(FileState.of(path));
     }
 
-    private static void writeAll(FileChannel channel, ByteBuffer bytes) throws IOException {
-        while (bytes.hasRemaining()) {
-            channel.write(bytes);
-        }
+    /** Returns true if the file has been removed or changed since it was last read or written. */
+    boolean wasAltered() {
+        return known.filter(state -> !state.equals(FileState.of(path))).isPresent();
     }
 
     private static long sum(ByteBuffer bytes) {

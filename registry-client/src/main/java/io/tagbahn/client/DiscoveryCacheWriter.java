@@ -24,8 +24,9 @@ final class DiscoveryCacheWriter {
     private final ClientCounters counters;
     private final Scheduler timer;
     private final ThreadPoolExecutor thread;
-    private boolean failing; // accessed by one save at a time
-    /** Volatile, so that the timer never waits for a save that hangs on the disk. */
+
+    // Accessed by one save at a time.
+    private boolean failing;
     private volatile long saved;
 
     DiscoveryCacheWriter(
@@ -60,9 +61,7 @@ final class DiscoveryCacheWriter {
 
     private void begin() {
         try {
-            if (cache.version() != saved) {
-                thread.execute(this::save);
-            }
+            thread.execute(this::save);
         } catch (RejectedExecutionException e) {
             log.debug("skipping save: the previous one is still running or the client is closed", e);
         }
@@ -71,7 +70,7 @@ final class DiscoveryCacheWriter {
 
     private synchronized void save() {
         long version = cache.version();
-        if (version == saved) {
+        if (version == saved && !file.wasAltered()) {
             return;
         }
         try {

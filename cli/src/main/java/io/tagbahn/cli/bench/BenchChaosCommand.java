@@ -16,10 +16,6 @@ import io.tagbahn.cli.console.HelpGroup;
 import io.tagbahn.cli.console.HelpGroup.Section;
 import io.tagbahn.cli.console.JsonOption;
 import io.tagbahn.cli.console.UsageError;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -188,7 +184,7 @@ final class BenchChaosCommand implements Callable<Integer> {
                 environment.out().line("Quick run: " + QUICK_NOTE + ".");
             }
             if (outDir != null) {
-                write(outDir.resolve("chaos.json"), document.toString() + "\n");
+                Folders.write(outDir.resolve("chaos.json"), document.toString() + "\n");
             }
             boolean failed = findings.stream().anyMatch(finding -> finding.outcome() == Finding.Outcome.FAILED);
             return failed ? ExitCode.NOTHING_FOUND : ExitCode.DONE;
@@ -320,13 +316,5 @@ final class BenchChaosCommand implements Callable<Integer> {
         document.add("machine", MachineInfo.here());
         document.add("rows", rows);
         return document;
-    }
-
-    private static void write(Path file, String text) {
-        try {
-            Files.writeString(file, text, StandardCharsets.UTF_8);
-        } catch (IOException e) {
-            throw new UncheckedIOException("cannot write " + file + ": " + e.getMessage(), e);
-        }
     }
 }

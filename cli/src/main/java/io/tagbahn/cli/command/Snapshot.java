@@ -11,25 +11,23 @@ import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Iri;
 import io.tagbahn.model.RegisterRequest;
 import io.tagbahn.text.Causes;
+import io.tagbahn.text.DurableFiles;
 import io.tagbahn.text.Plural;
 import io.tagbahn.text.TextFile;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.EOFException;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.channels.Channels;
-import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipException;
 import java.util.zip.ZipInputStream;
@@ -73,21 +71,17 @@ record Snapshot(List<OntologyFile> ontologies, AdminState admin, List<RegisterRe
             throw new IOException("not a regular file");
         }
         Path target = Files.exists(file) ? file.toRealPath() : file.toAbsolutePath();
-        Path temporary =
-                Files.createTempFile(Objects.requireNonNull(target.getParent()), ".snapshot", ".new"); // mode 600
-        try {
-            try (FileChannel channel = FileChannel.open(temporary, StandardOpenOption.WRITE);
-                    ZipOutputStream zip =
-                            new ZipOutputStream(new BufferedOutputStream(Channels.newOutputStream(channel)))) {
+        DurableFiles.replacePrivate(target, channel -> {
+            OutputStream keptOpen = new BufferedOutputStream(Channels.newOutputStream(channel)) {
+                @Override
+                public void close() throws IOException {
+                    flush();
+                }
+            };
+            try (ZipOutputStream zip = new ZipOutputStream(keptOpen)) {
                 writeEntries(zip);
-                zip.finish();
-                zip.flush();
-                channel.force(true);
             }
-            Files.move(temporary, target, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-        } finally {
-            Files.deleteIfExists(temporary);
-        }
+        });
     }
 
     private void writeEntries(ZipOutputStream zip) throws IOException {

@@ -24,13 +24,12 @@ import io.tagbahn.server.node.NodeConfig;
 import io.tagbahn.server.node.config.NodeSettings;
 import io.tagbahn.server.node.disk.TokenInbox;
 import io.tagbahn.text.Causes;
+import io.tagbahn.text.DurableFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
@@ -123,13 +122,7 @@ public final class TokenCommand implements Callable<Integer> {
 
         private static void write(Path out, String token) {
             try {
-                if (out.getFileSystem().supportedFileAttributeViews().contains("posix")) {
-                    Files.createFile(
-                            out, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
-                } else {
-                    Files.createFile(out);
-                }
-                Files.writeString(out, token + "\n", StandardCharsets.UTF_8);
+                DurableFiles.createPrivate(out, DurableFiles.Content.of(token + "\n"));
             } catch (FileAlreadyExistsException e) {
                 throw new UsageError("--out " + out + ": file already exists");
             } catch (IOException e) {

@@ -2,12 +2,13 @@
 package io.tagbahn.cli.console;
 
 import io.tagbahn.text.Causes;
+import io.tagbahn.text.DurableFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
+import java.util.Objects;
 import java.util.stream.Stream;
 
 /** File system operations that report failures with the path. */
@@ -27,8 +28,9 @@ public final class Folders {
     /** Writes a file, creating its directory if needed. */
     public static void write(Path file, String text) {
         try {
-            Files.createDirectories(file.toAbsolutePath().getParent());
-            Files.writeString(file, text, StandardCharsets.UTF_8);
+            DurableFiles.createDirectories(
+                    Objects.requireNonNull(file.toAbsolutePath().getParent()));
+            DurableFiles.replace(file, DurableFiles.Content.of(text));
         } catch (IOException e) {
             throw new UncheckedIOException("cannot write " + file + ": " + Causes.reason(e), e);
         }

@@ -2,17 +2,17 @@
 package io.tagbahn.server.security;
 
 import io.tagbahn.text.Causes;
+import io.tagbahn.text.DurableFiles;
 import io.tagbahn.text.TextFile;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.OutputStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
+import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.security.GeneralSecurityException;
 import java.security.Key;
 import java.security.KeyStore;
@@ -22,6 +22,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -54,6 +55,7 @@ public final class KeyFolder {
     private static final String NODES = "nodes";
     private static final String AUTHORITY = "authority";
     private static final String STORE = "authority.p12";
+    private static final String WORKING_COPY = "making.p12";
     private static final String CLUSTER = "cluster";
     private static final String STEP = "step";
     private static final String NEXT_PACKET_KEY = "gossip.next";
@@ -62,6 +64,9 @@ public final class KeyFolder {
     private static final String NODE = "node";
     private static final int PACKET_KEY_BYTES = 32;
     private static final int TEXT_BYTES_MAX = 4096;
+
+    /** The Base64 form of {@link #PACKET_KEY_BYTES} bytes. */
+    private static final Pattern PACKET_KEY = Pattern.compile("[A-Za-z0-9+/]{43}=");
 
     private final Path folder;
     private final RandomGenerator random;
@@ -84,10 +89,13 @@ public final class KeyFolder {
         if (Files.exists(keys.authority(CLUSTER))) {
             throw new FileAlreadyExistsException(folder.toString());
         }
-        makePrivate(folder);
-        makePrivate(folder.resolve(AUTHORITY));
+        if (Files.isRegularFile(folder)) {
+            throw new NotDirectoryException(folder.toString());
+        }
+        DurableFiles.createPrivateDirectory(folder);
+        DurableFiles.createPrivateDirectory(folder.resolve(AUTHORITY));
         Files.deleteIfExists(keys.authority(STORE)); // left by an interrupted attempt
-        Keytool.authority(keys.authority(STORE), NOW, cluster);
+        keys.addAuthority(NOW, cluster);
         keys.put(keys.authority(NodeKeys.PACKET_KEYS), keys.newPacketKey());
         keys.put(keys.authority(CLUSTER), cluster);
         if (nodes.isEmpty()) {
@@ -109,6 +117,9 @@ public final class KeyFolder {
         if (!Files.exists(keys.authority(CLUSTER))) {
             throw new NoSuchFileException(folder.toString());
         }
+        // Damage is reported before anything is changed.
+        keys.authorities();
+        keys.packetKey(NodeKeys.PACKET_KEYS);
         return keys;
     }
 
@@ -124,9 +135,9 @@ public final class KeyFolder {
     public Path add(Optional<String> node) throws IOException {
         Path target = node.map(id -> folder.resolve(NODES).resolve(id)).orElse(folder.resolve(EVERY_NODE));
         if (node.isPresent()) {
-            makePrivate(folder.resolve(NODES));
+            DurableFiles.createPrivateDirectory(folder.resolve(NODES));
         }
-        makePrivate(target);
+        DurableFiles.createPrivateDirectory(target);
         certify(target, node);
         publish(target, step());
         return target;
@@ -164,14 +175,14 @@ public final class KeyFolder {
         }
         put(authority(STEP), done.name());
         if (done == Step.AT_REST) {
-            Files.deleteIfExists(authority(NEXT_PACKET_KEY));
+            DurableFiles.delete(authority(NEXT_PACKET_KEY));
         }
         return done;
     }
 
     private Step addNext() throws IOException {
         if (authorities().size() == 1) {
-            Keytool.authority(authority(STORE), NEXT, text(authority(CLUSTER)));
+            addAuthority(NEXT, text(authority(CLUSTER)));
         }
         // A next key equal to the current one is left over from a rotation that was interrupted at its very end.
         if (!Files.exists(authority(NEXT_PACKET_KEY))
@@ -181,19 +192,31 @@ public final class KeyFolder {
         return Step.ADDED;
     }
 
+    /** Works on a copy of the key store, because keytool writes in place and a crash would destroy the current CA. */
+    private void addAuthority(String alias, String cluster) throws IOException {
+        Path copy = authority(WORKING_COPY);
+        try {
+            Files.deleteIfExists(copy);
+            if (Files.exists(authority(STORE))) {
+                Files.copy(authority(STORE), copy);
+            }
+            Keytool.authority(copy, alias, cluster);
+            DurableFiles.replacePrivate(authority(STORE), DurableFiles.Content.of(Files.readAllBytes(copy)));
+        } finally {
+            Files.deleteIfExists(copy);
+        }
+    }
+
     private Step dropOld() throws IOException {
-        put(authority(NodeKeys.PACKET_KEYS), text(authority(NEXT_PACKET_KEY)));
+        put(authority(NodeKeys.PACKET_KEYS), packetKey(NEXT_PACKET_KEY));
         try {
             KeyStore store = load(authority(STORE));
             if (store.containsAlias(NEXT)) {
                 store.setKeyEntry(NOW, store.getKey(NEXT, password()), password(), store.getCertificateChain(NEXT));
                 store.deleteEntry(NEXT);
-                Path fresh = authority(STORE + ".new");
-                try (OutputStream out = Files.newOutputStream(fresh)) {
-                    store.store(out, password());
-                }
-                Files.move(
-                        fresh, authority(STORE), StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+                ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+                store.store(bytes, password());
+                DurableFiles.replacePrivate(authority(STORE), DurableFiles.Content.of(bytes.toByteArray()));
             }
         } catch (GeneralSecurityException e) {
             throw new IOException(authority(STORE) + ": " + Causes.reason(e), e);
@@ -204,10 +227,10 @@ public final class KeyFolder {
 
     /** Writes the files that all nodes share into a directory. */
     private void publish(Path target, Step step) throws IOException {
-        String now = text(authority(NodeKeys.PACKET_KEYS));
+        String now = packetKey(NodeKeys.PACKET_KEYS);
         String ring = now;
         if (step != Step.AT_REST) {
-            String next = text(authority(NEXT_PACKET_KEY));
+            String next = packetKey(NEXT_PACKET_KEY);
             ring = step == Step.ADDED ? now + "\n" + next : next + "\n" + now;
         }
         StringBuilder trusted = new StringBuilder();
@@ -226,7 +249,7 @@ public final class KeyFolder {
      * Issues a certificate in a temporary copy of the CA's key store, because keytool adds the node's key to the store.
      */
     private void certify(Path target, String signer, Optional<String> node) throws IOException {
-        Path copy = authority("making.p12");
+        Path copy = authority(WORKING_COPY);
         Files.copy(authority(STORE), copy, StandardCopyOption.REPLACE_EXISTING);
         try {
             Keytool.certified(copy, NODE, signer, new CertifiedName(text(authority(CLUSTER)), node));
@@ -260,7 +283,11 @@ public final class KeyFolder {
     private static KeyStore load(Path file) throws IOException, GeneralSecurityException {
         KeyStore store = KeyStore.getInstance("PKCS12");
         try (InputStream in = Files.newInputStream(file)) {
-            store.load(in, password());
+            try {
+                store.load(in, password());
+            } catch (IOException e) {
+                throw new IOException(file + " is damaged; restore it from a backup", e);
+            }
         }
         return store;
     }
@@ -289,6 +316,16 @@ public final class KeyFolder {
         }
     }
 
+    /** Checks the key, so that a damaged one never replaces the intact copies in the nodes' directories. */
+    private String packetKey(String name) throws IOException {
+        String key = text(authority(name));
+        if (!PACKET_KEY.matcher(key).matches()) {
+            throw new IOException(authority(name) + " is damaged: it does not hold a gossip key; restore it from a"
+                    + " backup, or copy the key from " + NodeKeys.PACKET_KEYS + " in a node's directory");
+        }
+        return key;
+    }
+
     private String newPacketKey() {
         byte[] key = new byte[PACKET_KEY_BYTES];
         random.nextBytes(key);
@@ -311,26 +348,6 @@ public final class KeyFolder {
 
     /** Writes a file atomically, so that a node never reads a partial one, and readable only by its owner. */
     private void put(Path file, String text) throws IOException {
-        Path fresh = file.resolveSibling(file.getFileName() + ".new");
-        Files.deleteIfExists(fresh);
-        if (isPosix(file)) {
-            Files.createFile(fresh, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
-        }
-        Files.writeString(fresh, text.endsWith("\n") ? text : text + "\n", StandardCharsets.UTF_8);
-        Files.move(fresh, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-    }
-
-    private static void makePrivate(Path folder) throws IOException {
-        if (Files.exists(folder)) {
-            return;
-        }
-        Files.createDirectories(folder);
-        if (isPosix(folder)) {
-            Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString("rwx------"));
-        }
-    }
-
-    private static boolean isPosix(Path path) {
-        return path.getFileSystem().supportedFileAttributeViews().contains("posix");
+        DurableFiles.replacePrivate(file, DurableFiles.Content.of(text.endsWith("\n") ? text : text + "\n"));
     }
 }

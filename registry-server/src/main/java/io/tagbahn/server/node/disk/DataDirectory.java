@@ -4,16 +4,15 @@ package io.tagbahn.server.node.disk;
 import io.tagbahn.server.node.InvalidConfig;
 import io.tagbahn.server.node.config.NodeSettings;
 import io.tagbahn.text.Causes;
+import io.tagbahn.text.DurableFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.channels.OverlappingFileLockException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileTime;
 import java.time.Instant;
@@ -53,7 +52,7 @@ public final class DataDirectory implements AutoCloseable {
      */
     public static DataDirectory open(Path path) {
         try {
-            Files.createDirectories(path);
+            DurableFiles.createDirectories(path);
             FileChannel file =
                     FileChannel.open(path.resolve(LOCK), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
             FileLock lock = tryLock(file);
@@ -136,47 +135,7 @@ public final class DataDirectory implements AutoCloseable {
 
     /** Replaces a file atomically: it always has either the complete old text or the complete new text. */
     static void replace(Path file, String text) throws IOException {
-        replace(file, StandardCharsets.UTF_8.encode(text));
-    }
-
-    static void replace(Path file, ByteBuffer bytes) throws IOException {
-        replace(file, channel -> {
-            while (bytes.hasRemaining()) {
-                channel.write(bytes);
-            }
-        });
-    }
-
-    /** Writes the content of a new file. */
-    @FunctionalInterface
-    interface Content {
-        void writeTo(FileChannel channel) throws IOException;
-    }
-
-    static void replace(Path file, Content content) throws IOException {
-        Path temporary = file.resolveSibling(file.getFileName() + ".new");
-        FileChannel channel = FileChannel.open(
-                temporary, StandardOpenOption.CREATE, StandardOpenOption.WRITE, StandardOpenOption.TRUNCATE_EXISTING);
-        try {
-            try (channel) {
-                content.writeTo(channel);
-                channel.force(true);
-            }
-            Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-        } finally {
-            // A partial file would keep the last free blocks from smaller files.
-            Files.deleteIfExists(temporary);
-        }
-        syncDirectoryOf(file);
-    }
-
-    /** Makes a rename survive a power failure. */
-    private static void syncDirectoryOf(Path file) {
-        try (FileChannel directory = FileChannel.open(file.toAbsolutePath().resolveSibling("."))) {
-            directory.force(true);
-        } catch (IOException e) {
-            log.debug("cannot sync the directory of {}; some platforms do not support it", file, e);
-        }
+        DurableFiles.replace(file, DurableFiles.Content.of(text));
     }
 
     @Override

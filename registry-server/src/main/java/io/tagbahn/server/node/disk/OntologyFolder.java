@@ -4,10 +4,10 @@ package io.tagbahn.server.node.disk;
 import io.tagbahn.server.ontology.OntologyFiles;
 import io.tagbahn.server.ontology.Sha256;
 import io.tagbahn.server.protocol.OntologyHead;
+import io.tagbahn.text.DurableFiles;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -172,7 +172,7 @@ public final class OntologyFolder implements OntologyFiles {
         out.writeBytes(text.getBytes(StandardCharsets.UTF_8));
         out.writeBytes((Sha256.of(text) + "\n").getBytes(StandardCharsets.UTF_8));
         out.writeBytes(document);
-        DataDirectory.replace(file(head.iri()), ByteBuffer.wrap(out.toByteArray()));
+        DurableFiles.replace(file(head.iri()), DurableFiles.Content.of(out.toByteArray()));
     }
 
     @Override

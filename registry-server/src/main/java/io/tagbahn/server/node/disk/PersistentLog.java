@@ -7,6 +7,7 @@ import io.tagbahn.model.NotReady;
 import io.tagbahn.server.cluster.replica.PersistentStore;
 import io.tagbahn.server.protocol.PersistentCopy;
 import io.tagbahn.text.Causes;
+import io.tagbahn.text.DurableFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
@@ -182,7 +183,7 @@ public final class PersistentLog implements PersistentStore, AutoCloseable {
 
     private void rewrite(List<PersistentCopy> all) throws IOException {
         long[] bytes = new long[1];
-        DataDirectory.replace(file, channel -> {
+        DurableFiles.replace(file, channel -> {
             LogFormat.writeHeader(channel);
             LogFormat.writeRecords(channel, all);
             LogFormat.writeCommit(channel);

@@ -5,6 +5,7 @@ import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.server.access.Token;
 import io.tagbahn.server.access.TokenLine;
 import io.tagbahn.text.Causes;
+import io.tagbahn.text.DurableFiles;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -12,8 +13,6 @@ import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFileAttributeView;
 import java.nio.file.attribute.PosixFileAttributes;
 import java.nio.file.attribute.PosixFilePermission;
@@ -52,21 +51,15 @@ public final class TokenInbox {
     /** Adds a token. Only the node's user can read the file, even if root writes it. */
     public void put(Token token) throws IOException {
         Path access = folder.resolve("..").normalize();
-        Files.createDirectories(access.resolve("..").normalize());
+        DurableFiles.createDirectories(access.resolve("..").normalize());
         createPrivateDirectory(access);
         createPrivateDirectory(folder);
         Path temporary = folder.resolve(token.id() + ".new");
         try {
             Files.deleteIfExists(temporary);
-            Files.createFile(temporary, permissions(temporary, "rw-------"));
-            Files.writeString(
-                    temporary,
-                    TokenLine.of(token) + "\n",
-                    StandardOpenOption.SYNC,
-                    StandardOpenOption.WRITE,
-                    LinkOption.NOFOLLOW_LINKS);
+            DurableFiles.createPrivate(temporary, DurableFiles.Content.of(TokenLine.of(token) + "\n"));
             handOver(temporary, "rw-rw----");
-            Files.move(temporary, folder.resolve(token.id() + SUFFIX), StandardCopyOption.ATOMIC_MOVE);
+            DurableFiles.rename(temporary, folder.resolve(token.id() + SUFFIX));
         } finally {
             Files.deleteIfExists(temporary);
         }
@@ -74,17 +67,9 @@ public final class TokenInbox {
 
     static void createPrivateDirectory(Path directory) throws IOException {
         if (Files.notExists(directory)) {
-            Files.createDirectories(directory, permissions(directory, "rwx------"));
+            DurableFiles.createPrivateDirectory(directory);
             handOver(directory, "rwxrwx---");
         }
-    }
-
-    private static FileAttribute<?>[] permissions(Path file, String permissions) {
-        return isUnix(file)
-                ? new FileAttribute<?>[] {
-                    PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(permissions))
-                }
-                : new FileAttribute<?>[0];
     }
 
     /**
@@ -149,7 +134,7 @@ public final class TokenInbox {
         if (!tokens.isEmpty() && importer.take(tokens)) {
             for (Path file : read) {
                 try {
-                    Files.deleteIfExists(file);
+                    DurableFiles.delete(file);
                 } catch (IOException e) {
                     log.warn("imported a token but cannot delete {}: {}", file, Causes.reason(e));
                 }
