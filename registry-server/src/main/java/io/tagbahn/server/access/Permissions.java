@@ -223,8 +223,9 @@ public final class Permissions {
     /** Permits modifying or removing a stored registration. */
     public static Permission modify(Instance stored, List<String> entries) {
         return (caller, closure) -> {
-            if (outside(caller, stored, entries.stream().map(Tag::parse).toList(), true, closure)
-                    .isPresent()) {
+            if (!caller.isUnlimited()
+                    && outside(caller, stored, entries.stream().map(Tag::parse).toList(), true, closure)
+                            .isPresent()) {
                 throw modifyDenial(caller, AN_INSTANCE);
             }
         };

@@ -44,6 +44,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -127,9 +128,12 @@ public final class RegistryService {
         Permission permission = request.mode() == RegisterMode.REPLACE
                 ? Permissions.register(request.instance(), request.tags())
                 : Permissions.amend(request.instance(), request.tags());
-        return guard.write(context, permission, (deadlineNanos, caller) -> {
+        return guard.write(context, Permissions.registerId(request.instance().id()), (deadlineNanos, caller) -> {
             CompletionStage<WriteResult> done =
                     withinLimits(caller, request.instance().id(), deadlineNanos, known -> {
+                        // Checked second, because its denial names the request's service or tag, and the APIs of other
+                        // registries build some requests from the stored registration.
+                        guard.check(caller, permission);
                         known.filter(record -> request.mode() == RegisterMode.REMOVE)
                                 .ifPresent(record -> guard.check(
                                         caller,
@@ -331,6 +335,37 @@ public final class RegistryService {
         details.put("status", status.toString().toLowerCase(Locale.ROOT));
         reason.ifPresent(why -> details.put("reason", why));
         return guard.audited("setStatus", details, context, done);
+    }
+
+    /**
+     * Clears the override that an earlier instance has left on the id of a new one. Does nothing while the id is registered.
+     * Requires the permission to make the registration, but not the operate scope.
+     *
+     * @param endsWithLease selects, by its reason, an override that was meant to last only as long as its instance
+     */
+    public CompletionStage<Void> endOverrideOfPredecessor(
+            RegisterRequest request, Predicate<String> endsWithLease, CallContext context) {
+        InstanceId id = request.instance().id();
+        Permission permission = Permissions.register(request.instance(), request.tags());
+        return guard.write(
+                context,
+                permission,
+                (deadlineNanos, caller) -> store.write(
+                                deadlineNanos,
+                                (stored, now) -> stored.overrides().newest(id))
+                        .thenCompose(override ->
+                                override.status() != InstanceStatus.UP && endsWithLease.test(override.reason())
+                                        ? cluster.get()
+                                                .record(id, guard.preliminaryDeadline(deadlineNanos))
+                                                .thenApply(Optional::isEmpty)
+                                        : completed(false))
+                        .thenCompose(hasEnded -> hasEnded
+                                ? guard.audited(
+                                        "setStatus",
+                                        Map.of("instance", id.value(), "status", "up", "reason", "the lease has ended"),
+                                        context,
+                                        cluster.get().coordinator().setStatus(id, InstanceStatus.UP, "", deadlineNanos))
+                                : CompletableFuture.completedFuture(null)));
     }
 
     static void checkReason(String text) {

@@ -59,6 +59,13 @@ public final class RequestGuard {
         this.ticker = ticker;
     }
 
+    /** The writes to an instance that need different scopes. A renewal counts as a registration. */
+    public enum Write {
+        REGISTER,
+        DEREGISTER,
+        SET_STATUS
+    }
+
     interface Call<T> {
         CompletionStage<T> start(long deadlineNanos);
     }
@@ -186,6 +193,29 @@ public final class RequestGuard {
      */
     public void authenticate(CallContext context) {
         caller(context, Permissions.ANY_TOKEN);
+    }
+
+    /**
+     * Authorizes a write to a stored registration ahead of time, so that a request with several writes makes none if it
+     * may not make all. Each write is still authorized when it is made.
+     *
+     * @throws Unauthorized if the write would be denied
+     */
+    public void checkWrite(CallContext context, Write write, RegistrationView stored) {
+        caller(context, scopeOf(write).and(Permissions.modify(stored.instance(), stored.tags())));
+    }
+
+    /** Like {@link #checkWrite(CallContext, Write, RegistrationView)}, for a service's instance that is not registered. */
+    public void checkWrite(CallContext context, Write write, String service) {
+        caller(context, scopeOf(write).and(Permissions.modifyService(service)));
+    }
+
+    private static Permission scopeOf(Write write) {
+        return switch (write) {
+            case REGISTER -> Permissions.REGISTER;
+            case DEREGISTER -> Permissions.DEREGISTER;
+            case SET_STATUS -> Permissions.OPERATE;
+        };
     }
 
     /** Authenticates again after a long poll, because the token may have been revoked in the meantime. */

@@ -2,13 +2,16 @@
 package io.tagbahn.server.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.tagbahn.model.Unauthorized;
 import io.tagbahn.server.access.Token;
 import io.tagbahn.server.node.TestingWeb.Answer;
 import io.tagbahn.server.node.disk.TokenInbox;
+import io.tagbahn.thrift.RegisterQuery;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.http.HttpResponse;
@@ -76,6 +79,10 @@ final class EurekaApiTest {
         return other("GET", "services/" + service + "/instances", "").json().findValuesAsText("id");
     }
 
+    private static TestingEureka withNewToken(String request) {
+        return eureka.with(other("POST", "tokens", request).json().path("token").asText());
+    }
+
     private static JsonNode inDelta(String id) {
         return eureka.json("apps/delta").findParents("instanceId").stream()
                 .filter(instance -> instance.path("instanceId").asText().equals(id))
@@ -88,6 +95,7 @@ final class EurekaApiTest {
         String fields = """
                 {'instanceId':'Web-1:orders:8080','app':'ORDERS','hostName':'Web-1.example','ipAddr':'10.0.0.7',
                  'status':'STARTING','port':{'@enabled':'false','$':8080},'securePort':{'@enabled':'true','$':8443},
+                 'isCoordinatingDiscoveryServer':'true',
                  'countryId':2,'vipAddress':'Orders,shop.example','secureVipAddress':'orders','appGroupName':'SHOP',
                  'homePageUrl':'http://web-1:8080/?a=1&b=2','lastDirtyTimestamp':'1700000000000',
                  'dataCenterInfo':{'@class':'com.netflix.appinfo.AmazonInfo','name':'Amazon',
@@ -172,6 +180,119 @@ final class EurekaApiTest {
     }
 
     @Test
+    void anOverrideFromThisApiEndsWithTheLeaseAndAnyOtherOutlastsIt() {
+        TestingEureka service = withNewToken("{'scopes':['register'],'limits':{'names':['batch']}}");
+        // Each instance gets its short lease only after its override, so that a slow machine cannot end it too early.
+        service.register("BATCH", "by-eureka", "");
+        service.register("BATCH", "by-operator", "");
+        assertThat(eureka.status("PUT", "apps/BATCH/by-eureka/status?value=OUT_OF_SERVICE"))
+                .isEqualTo(200);
+        other("PUT", "instances/batch%2Fby-operator/status", "{'status':'out-of-service'}");
+        service.register("BATCH", "by-eureka", "");
+        assertThat(nativeIds("batch")).isEmpty();
+        List<String> ids = List.of("by-eureka", "by-operator");
+        ids.forEach(id -> service.register("BATCH", id, ",'leaseInfo':{'durationInSecs':1}"));
+        await().until(() -> eureka.status("GET", "apps/BATCH") == 404);
+
+        ids.forEach(id -> service.register("BATCH", id, ""));
+        assertThat(eureka.values("apps/BATCH", "status")).containsExactly("UP", "OUT_OF_SERVICE");
+        assertThat(nativeIds("batch")).containsExactly("batch/by-eureka");
+    }
+
+    @Test
+    void aReportedDownOrStartingWinsOverAnOverride() {
+        eureka.register("SLOW", "slow", "");
+        assertThat(eureka.status("PUT", "apps/SLOW/slow/status?value=OUT_OF_SERVICE"))
+                .isEqualTo(200);
+        for (String reported : List.of("DOWN", "STARTING", "UP")) {
+            eureka.register("SLOW", "slow", ",'status':'" + reported + "'");
+            assertThat(eureka.values("apps/SLOW", "status"))
+                    .containsExactly(reported.equals("UP") ? "OUT_OF_SERVICE" : reported);
+            assertThat(eureka.values("apps/SLOW", "overriddenStatus")).containsExactly("OUT_OF_SERVICE");
+        }
+    }
+
+    @Test
+    void aRegistrationCanBringItsOverrideIfTheTokenMayOperate() {
+        String held = ",'overriddenstatus':'OUT_OF_SERVICE'";
+        TestingEureka service = withNewToken("{'scopes':['register']}");
+        assertThat(service.send("POST", "apps/HELD", TestingEureka.instance("HELD", "held", held))
+                        .status())
+                .isEqualTo(403);
+        assertThat(eureka.status("GET", "apps/HELD")).isEqualTo(404);
+
+        eureka.register("HELD", "held", held);
+        service.register("HELD", "held", held);
+        service.register("HELD", "held", ",'overriddenStatus':'UNKNOWN'");
+        assertThat(eureka.values("apps/HELD", "overriddenStatus")).containsExactly("OUT_OF_SERVICE");
+        assertThat(nativeIds("held")).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"PUT,UP", "DELETE,UP", "DELETE,STARTING"})
+    void aDeniedStatusChangeLeavesTheOverride(String method, String value) {
+        eureka.register("SICK", "sick", ",'status':'DOWN'");
+        assertThat(eureka.status("PUT", "apps/SICK/sick/status?value=OUT_OF_SERVICE"))
+                .isEqualTo(200);
+        JsonNode before = eureka.json("apps/SICK/sick");
+
+        TestingEureka operator = withNewToken("{'scopes':['operate']}");
+        assertThat(operator.status(method, "apps/SICK/sick/status?value=" + value))
+                .isEqualTo(403);
+        assertThat(other("GET", "instances/sick%2Fsick", "").json().has("operatorStatus"))
+                .isTrue();
+        assertThat(eureka.json("apps/SICK/sick")).isEqualTo(before);
+    }
+
+    @Test
+    void anotherServiceCannotTakeAnInstancesId() {
+        String limits = "{'scopes':['read','register'],'limits':{'names':['%s']}}";
+        TestingEureka thief = withNewToken(limits.formatted("blog"));
+        TestingEureka owner = withNewToken(limits.formatted("till"));
+        try (AccessCaller blog = new AccessCaller(node, thief.token())) {
+            blog.register("till/rack/7", "blog");
+            owner.register("TILL", "rack/7", "");
+            assertThat(nativeIds("blog")).containsExactly("till/rack/7");
+            String id = nativeIds("till").get(0);
+            assertThatThrownBy(() -> blog.register(id, "blog")).isInstanceOf(Unauthorized.class);
+
+            blog.deregister("till/rack/7", 0);
+            owner.register("TILL", "rack/7", "");
+            assertThat(owner.values("apps/TILL", "instanceId")).containsExactly("rack/7");
+            assertThat(owner.status("PUT", "apps/TILL/rack%2F7")).isEqualTo(200);
+            assertThat(owner.status("DELETE", "apps/TILL/rack%2F7")).isEqualTo(200);
+            assertThatThrownBy(() -> blog.register(id, "blog")).isInstanceOf(Unauthorized.class);
+
+            long future = System.currentTimeMillis() + 120_000;
+            blog.register(new RegisterQuery(TestingCaller.instance("till/8", "blog", "10.0.0.1", 80), List.of())
+                    .setGeneration(future));
+            blog.deregister("till/8", future);
+            owner.register("TILL", "8", "");
+            assertThat(nativeIds("till")).containsExactly("till/8");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            GET    | apps?regions=us-east-1            | regions: remote regions are not supported
+            GET    | apps/delta?regions=us-east-1      | regions: remote regions are not supported
+            GET    | vips/gate?regions=us-east-1       | regions: remote regions are not supported
+            PUT    | apps/GATE/gate/metadata?a=1&a=2   | a: must be given only once
+            PUT    | apps/GATE/gate/metadata?@class=x  | metadata: the key '@class' is reserved
+            DELETE | apps/GATE/own/status?value=DOWN   | value: the instance registered through another API
+            """)
+    void aParameterThatCannotBeHonouredIsRefused(String method, String path, String message) {
+        eureka.register("GATE", "gate", "");
+        other("PUT", "instances/own", "{'service':'gate','host':'10.0.0.2','port':81}");
+        assertThat(eureka.status("PUT", "apps/GATE/own/status?value=OUT_OF_SERVICE"))
+                .isEqualTo(200);
+        Answer answer = eureka.send(method, path, "");
+        assertThat(answer.status()).isEqualTo(400);
+        assertThat(answer.response().body()).startsWith(message);
+        assertThat(eureka.status("GET", "apps?regions=")).isEqualTo(200);
+    }
+
+    @Test
     void concurrentMetadataChangesAreAllKept() {
         eureka.register("MERGE", "merge", "");
         List<CompletableFuture<HttpResponse<Void>>> writes = IntStream.range(0, 20)
@@ -236,11 +357,7 @@ final class EurekaApiTest {
     @Test
     void aLimitedTokenSeesAndClaimsOnlyItsOwnNames() {
         eureka.register("SECRET", "s", ",'vipAddress':'secret'");
-        TestingEureka limited =
-                eureka.with(other("POST", "tokens", "{'scopes':['read','register'],'limits':{'names':['mine']}}")
-                        .json()
-                        .path("token")
-                        .asText());
+        TestingEureka limited = withNewToken("{'scopes':['read','register'],'limits':{'names':['mine']}}");
         limited.register("MINE", "m", ",'vipAddress':'mine'");
         assertThat(limited.status("PUT", "apps/MINE/m")).isEqualTo(200);
         assertThat(eureka.values("apps", "app")).contains("SECRET");

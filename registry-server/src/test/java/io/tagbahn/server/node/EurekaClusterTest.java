@@ -58,12 +58,16 @@ final class EurekaClusterTest {
     void aRegistryThatLostItsLeasesAcceptsWritesAndWithholdsListings() {
         cluster.start("a");
         at("a").register("WEB", "1", "");
+        assertThat(at("a").status("PUT", "apps/WEB/1/status?value=OUT_OF_SERVICE"))
+                .isEqualTo(200);
         cluster.leave("a");
         cluster.start("a");
 
         assertThat(at("a").status("PUT", "apps/WEB/1")).isEqualTo(404);
         at("a").register("WEB", "1", "");
-        assertThat(at("a").status("GET", "apps/WEB/1")).isEqualTo(200);
+        assertThat(at("a").values("apps/WEB/1", "status"))
+                .as("the override outlasts a lost lease")
+                .containsExactly("OUT_OF_SERVICE");
         assertThat(List.of("apps", "apps/delta", "vips/web")).allMatch(path -> at("a").status("GET", path) == 503);
     }
 }

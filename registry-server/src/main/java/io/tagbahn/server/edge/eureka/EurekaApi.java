@@ -50,7 +50,7 @@ public final class EurekaApi {
         });
         this.routes = Stream.concat(
                         new ReadRoutes(mirror, index, warmUp, new ResponseCache(thread)).routes().stream(),
-                        new WriteRoutes(services, mirror, index, new InstanceWrites()).routes().stream())
+                        new WriteRoutes(services, mirror, index, warmUp, new InstanceWrites()).routes().stream())
                 .flatMap(EurekaDialect::atEveryPath)
                 .toList();
     }

@@ -191,7 +191,10 @@ final class EurekaIndex {
 
     /** Finds an instance by the names that Eureka's clients know it by. */
     Optional<EurekaInstance> find(String app, String id) {
-        return find(EurekaRegistration.lowerCase(app) + "/" + id, app, id).or(() -> find(id, app, id));
+        String service = EurekaRegistration.lowerCase(app);
+        return find(EurekaIds.fallback(service, id), app, id)
+                .or(() -> find(EurekaIds.usual(service, id), app, id))
+                .or(() -> find(id, app, id));
     }
 
     private Optional<EurekaInstance> find(String nativeId, String app, String id) {

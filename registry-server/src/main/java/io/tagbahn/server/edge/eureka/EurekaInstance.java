@@ -87,8 +87,7 @@ record EurekaInstance(MirroredInstance mirrored, String app, List<String> concep
     }
 
     String id() {
-        String id = instance().id().value();
-        return isEurekas() ? id.substring(instance().serviceName().value().length() + 1) : id;
+        return isEurekas() ? EurekaIds.of(instance()) : instance().id().value();
     }
 
     /** Returns true if the client gave this instance an older {@code lastDirtyTimestamp}. */
@@ -121,8 +120,12 @@ record EurekaInstance(MirroredInstance mirrored, String app, List<String> concep
         return word.filter(status -> status != EurekaStatus.UP).orElse(EurekaStatus.OUT_OF_SERVICE);
     }
 
+    /** As in Eureka, an instance that reports DOWN or STARTING is believed even if it has an override. */
     EurekaStatus status() {
-        return override().orElseGet(() -> registration().failing().isPresent() ? EurekaStatus.DOWN : ownStatus());
+        EurekaStatus own = ownStatus();
+        return override()
+                .filter(any -> own != EurekaStatus.DOWN && own != EurekaStatus.STARTING)
+                .orElse(registration().failing().isPresent() ? EurekaStatus.DOWN : own);
     }
 
     /** @param key {@link EurekaKeys#VIP} or {@link EurekaKeys#SECURE_VIP} */
@@ -176,7 +179,9 @@ record EurekaInstance(MirroredInstance mirrored, String app, List<String> concep
                 element.put(field, String.join(",", vips));
             }
         }
-        return element.put("isCoordinatingDiscoveryServer", "false")
+        return element.put(
+                        "isCoordinatingDiscoveryServer",
+                        String.valueOf(stored(EurekaKeys.COORDINATING).isPresent()))
                 .put("lastUpdatedTimestamp", String.valueOf(updated))
                 .put(
                         "lastDirtyTimestamp",

@@ -27,6 +27,8 @@ final class EurekaKeys {
     static final String RENEWAL_INTERVAL = of("renewalIntervalInSecs");
     static final String LAST_DIRTY = of("lastDirtyTimestamp");
 
+    static final String COORDINATING = of("isCoordinatingDiscoveryServer");
+
     /** Every instance that registered through this API has this key. */
     static final String DATA_CENTER = of("dataCenterInfo");
 
@@ -48,6 +50,7 @@ final class EurekaKeys {
                             COUNTRY,
                             RENEWAL_INTERVAL,
                             LAST_DIRTY,
+                            COORDINATING,
                             DATA_CENTER))
             .collect(Collectors.toUnmodifiableSet());
 

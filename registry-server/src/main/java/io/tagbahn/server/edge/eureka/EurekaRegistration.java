@@ -99,6 +99,10 @@ public record EurekaRegistration(Instance instance, List<Tag> tags, Duration lea
         return new RegisterRequest(instance, tags, Optional.of(lease), RegisterMode.REPLACE, OptionalLong.empty());
     }
 
+    EurekaRegistration with(Instance other) {
+        return new EurekaRegistration(other, tags, lease);
+    }
+
     /** Returns a copy with more of the user's metadata, and the zone that the result names. */
     static Instance withMetadata(Instance instance, Map<String, String> added) {
         added.keySet().forEach(key -> checkKey("metadata", key));
@@ -150,7 +154,7 @@ public record EurekaRegistration(Instance instance, List<Tag> tags, Duration lea
     }
 
     private static void checkKey(String field, String key) {
-        if (EurekaKeys.isReserved(key)) {
+        if (EurekaKeys.isReserved(key) || key.equals(EurekaKeys.JAVA_CLASS)) {
             throw new InvalidArgument(field, "the key '" + key + "' is reserved");
         }
     }
@@ -191,7 +195,7 @@ public record EurekaRegistration(Instance instance, List<Tag> tags, Duration lea
                 .findFirst()
                 .orElse(hostName);
         try {
-            return new InstanceId(service + "/" + id);
+            return new InstanceId(EurekaIds.usual(service.value(), id));
         } catch (InvalidArgument e) {
             throw e.at(given.path());
         }
@@ -226,6 +230,10 @@ public record EurekaRegistration(Instance instance, List<Tag> tags, Duration lea
                 renewal <= 0 || renewal == RENEWAL_SECONDS_DEFAULT ? "" : String.valueOf(renewal));
         keys.values().removeIf(String::isEmpty);
         keys.remove(EurekaKeys.of("sid"), "na");
+        LenientJson coordinating = json.get("isCoordinatingDiscoveryServer");
+        if (coordinating.text().equalsIgnoreCase("true")) {
+            keys.put(EurekaKeys.COORDINATING, "true");
+        }
         return keys;
     }
 

@@ -48,10 +48,15 @@ final class WarmUp {
         }
     }
 
+    /** Returns true while an instance may be missing only because the registry has lost its lease. */
+    boolean isWaiting() {
+        return endNanos - ticker.getAsLong() > 0 && !leasesSurvived;
+    }
+
     /** @throws NotReady while listings are withheld */
     void check() {
         long leftNanos = endNanos - ticker.getAsLong();
-        if (leftNanos > 0 && !leasesSurvived) {
+        if (isWaiting()) {
             throw new NotReady(
                     "the registry has restarted, and waits for services to register again (compat.eureka-warm-up)",
                     Optional.of(Duration.ofNanos(leftNanos)));

@@ -3,6 +3,7 @@ package io.tagbahn.server.edge.eureka;
 
 import io.tagbahn.concurrent.Futures;
 import io.tagbahn.model.Instance;
+import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.LeaseRef;
 import io.tagbahn.model.NotFound;
@@ -18,6 +19,7 @@ import io.tagbahn.server.edge.http.LenientJson;
 import io.tagbahn.server.edge.http.Route;
 import io.tagbahn.server.service.RegistrationView;
 import io.tagbahn.server.service.RegistryMirror;
+import io.tagbahn.server.service.RequestGuard.Write;
 import io.tagbahn.server.service.Services;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
@@ -28,9 +30,10 @@ import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /** Registration, heartbeats, cancellation, status overrides and metadata. The services authorize each write. */
-record WriteRoutes(Services services, RegistryMirror mirror, EurekaIndex index, InstanceWrites writes) {
+record WriteRoutes(Services services, RegistryMirror mirror, EurekaIndex index, WarmUp warmUp, InstanceWrites writes) {
 
     private static final int BODY_BYTES_MAX = 256 << 10;
 
@@ -57,8 +60,26 @@ record WriteRoutes(Services services, RegistryMirror mirror, EurekaIndex index, 
         HttpReply done = HttpReply.of(() -> EurekaDialect.empty(status));
         return EurekaDialect.route(method, path, operation, call -> {
             services.guard().authenticate(call.context());
-            return run.apply(call).thenApply(written -> done);
+            return run.apply(call).thenApply(written -> done).exceptionallyCompose(error -> {
+                if (Futures.cause(error) instanceof NotFound) {
+                    // Otherwise the choice between 403 and 404 would tell any token which instances exist.
+                    services.guard()
+                            .checkWrite(
+                                    call.context(),
+                                    writeOf(operation),
+                                    EurekaRegistration.lowerCase(call.pathVariable()));
+                }
+                return CompletableFuture.failedFuture(error);
+            });
         });
+    }
+
+    private static Write writeOf(Operation operation) {
+        return switch (operation) {
+            case DEREGISTER -> Write.DEREGISTER;
+            case SET_STATUS -> Write.SET_STATUS;
+            default -> Write.REGISTER;
+        };
     }
 
     /** Responds once this node's reads show the write. The write stands even if they cannot catch up. */
@@ -68,14 +89,11 @@ record WriteRoutes(Services services, RegistryMirror mirror, EurekaIndex index, 
             Operation operation,
             int status,
             Function<HttpCall, CompletionStage<Void>> run) {
-        return route(
-                method,
-                path,
-                operation,
-                status,
-                call -> run.apply(call)
-                        .thenCompose(written ->
-                                mirror.isComplete() ? mirror.catchUp().exceptionally(e -> null) : NOTHING));
+        return route(method, path, operation, status, call -> run.apply(call).thenCompose(written -> tryCatchUp()));
+    }
+
+    private CompletionStage<Void> tryCatchUp() {
+        return mirror.isComplete() ? mirror.catchUp().exceptionally(e -> null) : NOTHING;
     }
 
     private Optional<EurekaInstance> find(HttpCall call) {
@@ -100,17 +118,73 @@ record WriteRoutes(Services services, RegistryMirror mirror, EurekaIndex index, 
     // ------------------------------------------------------------ leases
 
     private CompletionStage<Void> register(HttpCall call) {
-        EurekaRegistration registration = EurekaRegistration.of(body(call).get("instance"));
+        LenientJson json = body(call).get("instance");
+        EurekaRegistration registration = EurekaRegistration.of(json);
         Instance instance = registration.instance();
         if (!instance.serviceName().value().equals(EurekaRegistration.lowerCase(call.pathVariable()))) {
             throw new InvalidArgument("instance.app", "must be the application in the path");
         }
-        // A registration that a newer one has overtaken only renews the lease.
-        return index.get(instance.id())
-                .filter(known -> known.isRenewable() && known.isNewerThan(instance))
-                .map(newer -> renew(newer, call))
-                .orElse(CompletableFuture.completedStage(false))
-                .thenCompose(renewed -> renewed ? NOTHING : register(registration.request(), call));
+        LenientJson overridden = json.get(EurekaXml.OVERRIDDEN_STATUS);
+        EurekaStatus override = overridden.text().isEmpty()
+                ? EurekaStatus.UNKNOWN
+                : EurekaStatus.parse(overridden.path(), overridden.text());
+        Supplier<Optional<EurekaInstance>> earlier =
+                () -> index.find(call.pathVariable(), EurekaIds.of(instance)).filter(EurekaInstance::isEurekas);
+        return (earlier.get().isPresent() ? NOTHING : tryCatchUp()).thenCompose(current -> {
+            Optional<EurekaInstance> known = earlier.get();
+            InstanceId id = known.map(found -> found.instance().id()).orElseGet(() -> freeId(instance));
+            boolean isOverridden = known.flatMap(EurekaInstance::override).isPresent();
+            // A registration that a newer one has overtaken only renews the lease.
+            return known.filter(found -> found.isRenewable() && found.isNewerThan(instance))
+                    .map(newer -> renew(newer, call))
+                    .orElse(CompletableFuture.completedStage(false))
+                    .thenCompose(renewed -> renewed
+                            ? NOTHING
+                            : register(
+                                    registration.with(instance.withId(id)),
+                                    isOverridden ? EurekaStatus.UNKNOWN : override,
+                                    call));
+        });
+    }
+
+    /** Returns an id for a new instance that does not belong to an instance of another service. */
+    private InstanceId freeId(Instance instance) {
+        boolean isTaken = index.get(instance.id())
+                .filter(holder -> !holder.instance().serviceName().equals(instance.serviceName()))
+                .isPresent();
+        return isTaken
+                ? new InstanceId(EurekaIds.fallback(instance.serviceName().value(), EurekaIds.of(instance)))
+                : instance.id();
+    }
+
+    /** @param override the override that the registration asks for; UNKNOWN and UP ask for none */
+    private CompletionStage<Void> register(EurekaRegistration registration, EurekaStatus override, HttpCall call) {
+        RegisterRequest request = registration.request();
+        if (override == EurekaStatus.UNKNOWN || override == EurekaStatus.UP) {
+            return endPreviousOverride(request, call).thenCompose(ended -> register(request, call));
+        }
+        Instance instance = registration.instance();
+        services.guard()
+                .checkWrite(
+                        call.context(), Write.SET_STATUS, instance.serviceName().value());
+        // Only a registered instance can get an override, and it must not be up in the meantime.
+        return register(
+                        registration
+                                .with(EurekaRegistration.withStatus(instance, override))
+                                .request(),
+                        call)
+                .thenCompose(registered -> services.registry()
+                        .setStatus(instance.id(), override.toNative(), override.reason(), call.context()))
+                .thenCompose(set -> register(request, call));
+    }
+
+    /** As in Eureka, an override ends with its instance's lease. A lease that a restart has lost has not ended. */
+    private CompletionStage<Void> endPreviousOverride(RegisterRequest request, HttpCall call) {
+        return warmUp.isWaiting()
+                ? NOTHING
+                : services.registry()
+                        .endOverrideOfPredecessor(
+                                request, reason -> EurekaStatus.ofReason(reason).isPresent(), call.context());
     }
 
     private CompletionStage<Void> register(RegisterRequest request, HttpCall call) {
@@ -183,25 +257,43 @@ record WriteRoutes(Services services, RegistryMirror mirror, EurekaIndex index, 
         EurekaStatus status = EurekaStatus.parse("value", call.required("value"));
         return change(
                 call,
-                known -> setOverride(known, status, call)
-                        .thenCompose(set -> status == EurekaStatus.UP ? setOwnStatus(known, status, call) : NOTHING));
+                known -> status == EurekaStatus.UP
+                        ? clearAndSet(known, status, call)
+                        : setOverride(known, status, call));
     }
 
     /** Without a value the status is UNKNOWN, until the next heartbeat makes the client register its own again. */
     private CompletionStage<Void> clearOverride(HttpCall call) {
         Optional<EurekaStatus> value = call.nonEmpty("value").map(text -> EurekaStatus.parse("value", text));
         return change(call, known -> {
-            boolean sets = known.override().isPresent() && (value.isPresent() || known.isRenewable());
+            if (known.override().isPresent() && value.isPresent()) {
+                return clearAndSet(known, value.get(), call);
+            }
+            boolean resets = known.override().isPresent() && known.isRenewable();
             return setOverride(known, EurekaStatus.UP, call)
-                    .thenCompose(cleared -> sets
-                            ? setOwnStatus(known, value.orElse(EurekaStatus.UNKNOWN), call)
+                    .thenCompose(cleared -> resets
+                            ? setOwnStatus(known, EurekaStatus.UNKNOWN, call)
                                     // For a token that may only operate, the instance's own status applies at once.
-                                    .exceptionallyCompose(
-                                            error -> value.isEmpty() && Futures.cause(error) instanceof Unauthorized
-                                                    ? NOTHING
-                                                    : CompletableFuture.failedFuture(error))
+                                    .exceptionallyCompose(error -> Futures.cause(error) instanceof Unauthorized
+                                            ? NOTHING
+                                            : CompletableFuture.failedFuture(error))
                             : NOTHING);
         });
+    }
+
+    /** Clears the override and sets the instance's own status. Both writes are authorized before either is made. */
+    private CompletionStage<Void> clearAndSet(EurekaInstance known, EurekaStatus status, HttpCall call) {
+        if (known.ownStatus() == status || (!known.isEurekas() && status == EurekaStatus.UP)) {
+            return setOverride(known, EurekaStatus.UP, call);
+        }
+        services.guard().checkWrite(call.context(), Write.SET_STATUS, known.registration());
+        if (!known.isEurekas()) {
+            throw new InvalidArgument(
+                    "value", "the instance registered through another API and reports its own status; omit the value");
+        }
+        services.guard().checkWrite(call.context(), Write.REGISTER, known.registration());
+        // In this order, so that the instance is never up unless that was asked for.
+        return setOwnStatus(known, status, call).thenCompose(set -> setOverride(known, EurekaStatus.UP, call));
     }
 
     private CompletionStage<Void> setOverride(EurekaInstance known, EurekaStatus status, HttpCall call) {
@@ -216,8 +308,9 @@ record WriteRoutes(Services services, RegistryMirror mirror, EurekaIndex index, 
 
     private CompletionStage<Void> addMetadata(HttpCall call) {
         Map<String, String> added = new HashMap<>();
-        call.request().parameters().forEach((key, values) -> added.put(key, values.get(0)));
+        call.request().parameters().keySet().forEach(key -> added.put(key, call.required(key)));
         return change(call, known -> {
+            services.guard().checkWrite(call.context(), Write.REGISTER, known.registration());
             if (!known.isEurekas()) {
                 // A new generation would take the lease from the process that holds it.
                 throw new InvalidArgument(
