@@ -33,6 +33,9 @@ final class GuardedCall<T> {
     /** An attempt that fails after this fraction of its timeout counts as timed out, whatever its exception. */
     private static final double TIMED_OUT = 0.95;
 
+    /** Declined attempts that a call repeats, in addition to its other attempts. */
+    private static final int DECLINED_MAX = 5;
+
     private static final Logger log = LoggerFactory.getLogger(GuardedCall.class);
 
     private final CallerContext context;
@@ -55,6 +58,7 @@ final class GuardedCall<T> {
     private volatile FailureKind lastKind = FailureKind.CALLER_FAILED;
     private volatile boolean outcomeUnknown;
     private int made;
+    private int declined;
 
     /**
      * @param executor runs the steps that follow a wait, and all retries
@@ -214,7 +218,7 @@ final class GuardedCall<T> {
      * Returns the next attempt's timeout: the remaining time, capped by {@code attemptTimeout} unless it is the last.
      */
     private Duration attemptTimeout() {
-        boolean last = made + 1 >= context.config().retry().attemptsMax();
+        boolean last = made - declined + 1 >= context.config().retry().attemptsMax();
         return context.config()
                 .attemptTimeout()
                 .filter(each -> !last)
@@ -297,9 +301,10 @@ final class GuardedCall<T> {
             boolean dropped = isOver && classified == FailureKind.ANSWERED && cause instanceof Overloaded;
             FailureKind kind = dropped ? FailureKind.REJECTED : classified;
             boolean timedOut = isOver && kind == FailureKind.HOST_FAILED;
+            boolean wasDeclined = kind == FailureKind.NOT_SENT && relayed != null && relayed.wasDeclined();
             boolean first = settle(
                     switch (kind) {
-                        case NOT_SENT, HOST_FAILED -> Outcome.HOST_FAILURE;
+                        case NOT_SENT, HOST_FAILED -> wasDeclined ? Outcome.NOTHING : Outcome.HOST_FAILURE;
                         case REJECTED -> Outcome.REJECTION;
                         case ANSWERED -> Outcome.ANSWER;
                         case CALLER_FAILED -> Outcome.NOTHING;
@@ -316,7 +321,11 @@ final class GuardedCall<T> {
             lastError = cause;
             lastKind = kind;
             outcomeUnknown |= kind == FailureKind.HOST_FAILED;
-            retryOrFail(chosen.host(), kind, cause);
+            if (wasDeclined) {
+                repeatDeclined(chosen.host(), cause);
+            } else {
+                retryOrFail(chosen.host(), kind, cause);
+            }
         }
 
         /** Cancels the attempt because its result is no longer needed. */
@@ -355,11 +364,23 @@ final class GuardedCall<T> {
 
     // ------------------------------------------------------------ retries
 
+    private void repeatDeclined(TrackedHost host, Throwable cause) {
+        if (declined == DECLINED_MAX || !mayRetry(FailureKind.NOT_SENT, true)) {
+            result.completeExceptionally(last(FailureKind.NOT_SENT, cause));
+            return;
+        }
+        if (declined++ == 0) {
+            tried.remove(tried.size() - 1); // it will probably accept the call on a new connection
+        }
+        context.counters().publish(new CallEvent.Retried(host.instance(), FailureKind.NOT_SENT, made));
+        executor.execute(this::next);
+    }
+
     private void retryOrFail(TrackedHost host, FailureKind kind, Throwable cause) {
         RetryConfig retry = context.config().retry();
         boolean elsewhere = tried.size() < context.roster().hosts().all().size();
         if (!mayRetry(kind, elsewhere)
-                || made >= retry.attemptsMax()
+                || made - declined >= retry.attemptsMax()
                 || context.isClosed().getAsBoolean()) {
             result.completeExceptionally(last(kind, cause));
             return;
@@ -374,9 +395,13 @@ final class GuardedCall<T> {
         // One overloaded host says nothing about the others. Restrict the budget only if most calls end up rejected.
         boolean crowded = kind == FailureKind.REJECTED
                 && context.throttle().map(each -> each.refusedShare() > 0).orElse(true);
-        boolean granted = crowded
-                ? context.budget().tryRetryWithinShare()
-                : context.budget().tryRetry();
+        // A call that reached no host has added no load, and a proxy sends many at once to a host that has just
+        // stopped.
+        boolean free = relayed != null && kind == FailureKind.NOT_SENT && elsewhere;
+        boolean granted = free
+                || (crowded
+                        ? context.budget().tryRetryWithinShare()
+                        : context.budget().tryRetry());
         if (!granted) {
             context.counters().count(Count.BUDGET_SPENT);
             context.counters().publish(new CallEvent.BudgetSpent(kind));

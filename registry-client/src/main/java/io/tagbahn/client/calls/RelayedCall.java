@@ -21,6 +21,14 @@ public interface RelayedCall<T> extends AsyncHostCall<T> {
      */
     boolean mayRetry(FailureKind kind);
 
+    /**
+     * Returns whether a healthy host declined the attempt that has just failed with {@link NotSent}, as an HTTP/2 server
+     * does when it renews a connection. Such an attempt counts neither against the host nor against the call's attempts.
+     */
+    default boolean wasDeclined() {
+        return false;
+    }
+
     /** Returns whether the attempt that has just succeeded opened a stream, and is therefore no latency sample. */
     default boolean isStream() {
         return false;

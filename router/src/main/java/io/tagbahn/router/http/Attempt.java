@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.router.http;
 
+import io.netty.handler.codec.http2.Http2ConnectionHandler;
+import io.netty.handler.codec.http2.Http2Error;
 import io.netty.handler.codec.http2.Http2Exception;
 import io.tagbahn.client.calls.CalledHost;
 import io.tagbahn.client.calls.FailureKind;
@@ -18,6 +20,8 @@ import io.vertx.core.http.StreamResetException;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -32,9 +36,6 @@ final class Attempt {
     /** An unwanted response up to this size is read to its end, which keeps the connection usable. */
     private static final int DRAINED_BYTES_MAX = 64 << 10;
 
-    /** Guarantees that the instance has not processed the request (RFC 9113, section 8.7). */
-    private static final long HTTP2_REFUSED_STREAM = 7;
-
     private final Exchange exchange;
     private final ProxyLoop loop;
     private final CalledHost host;
@@ -45,11 +46,24 @@ final class Attempt {
     private @Nullable Buffer firstChunk;
     private Scheduler.Scheduled headTimer = () -> {};
     private Optional<FailureKind> excusedFailure = Optional.empty();
+    private OptionalLong resetCode = OptionalLong.empty();
+    private Delivery delivery = Delivery.NONE;
     private boolean requestEnded;
     private boolean responseEnded;
     private boolean overloaded;
     private boolean broken;
     private boolean closed;
+
+    /** How far the request has got. */
+    enum Delivery {
+        NONE,
+        /** The instance guarantees that it has not processed the request (RFC 9113, section 8.7). */
+        DECLINED,
+        /** The instance may have processed the request. */
+        SENT,
+        /** As {@link #SENT}, and the instance takes no more of the body. */
+        CUT
+    }
 
     /** @param dedicated whether to bypass the connection pool */
     Attempt(Exchange exchange, ProxyLoop loop, CalledHost host, boolean dedicated) {
@@ -84,16 +98,30 @@ final class Attempt {
 
     private void opened(HttpClientRequest opened) {
         request = opened;
-        opened.exceptionHandler(ProxyLoop::connectionFailed);
+        opened.exceptionHandler(this::sendingFailed);
         if (closed || result.isDone()) {
             abort(opened);
             return;
         }
+        delivery = Delivery.SENT;
+        opened.earlyHintsHandler(headers -> {
+            if (!closed) {
+                exchange.interim(headers);
+            }
+        });
         opened.response().onComplete(this::responded, this::failed);
         try {
             exchange.send(this, opened);
         } catch (IllegalArgumentException e) { // a header that HTTP/2 allows and HTTP/1.1 does not
             result.completeExceptionally(e);
+        }
+    }
+
+    private void sendingFailed(Throwable cause) {
+        ProxyLoop.connectionFailed(cause);
+        if (!closed && delivery == Delivery.SENT) {
+            delivery = Delivery.CUT;
+            exchange.flushed();
         }
     }
 
@@ -104,8 +132,14 @@ final class Attempt {
         if (closed) {
             return;
         }
-        if (status > 599 || (status < 200 && !(status == 101 && exchange.head().webSocket()))) {
+        if (status > Exchange.STATUS_MAX
+                || (status < 200 && !(status == 101 && exchange.head().upgrade()))) {
             failed(new IOException("unsupported status " + status));
+            return;
+        }
+        if (!ProxyHeaders.transferCodings(received).isEmpty() && !exchange.canCarryTransferCodings(received)) {
+            close();
+            end(new IllegalArgumentException(new Refusal(502, "the response's transfer coding cannot be forwarded")));
             return;
         }
         response = received;
@@ -157,13 +191,47 @@ final class Attempt {
             return;
         }
         broken = true;
-        loop.failures.warn("no valid response from " + host.instance().id() + ": " + Causes.describe(cause));
+        Exception failure;
+        if (response == null && request != null && isUnprocessed(request, cause)) {
+            delivery = Delivery.DECLINED;
+            resetCode = OptionalLong.of(Http2Error.REFUSED_STREAM.code());
+            failure = new NotSent("the instance declined the stream", cause);
+        } else if (cause instanceof StreamResetException reset) {
+            failure = wasReset(reset);
+        } else {
+            loop.failures.warn("no valid response from " + host.instance().id() + ": " + Causes.describe(cause));
+            failure = reported(new IOException(cause), cause);
+        }
         close();
-        boolean refused = cause instanceof StreamResetException reset && reset.getCode() == HTTP2_REFUSED_STREAM;
-        Exception failure = refused ? new NotSent("stream refused", cause) : new IOException(cause);
-        if (!result.completeExceptionally(reported(failure, cause))) {
+        end(failure);
+    }
+
+    private void end(Exception failure) {
+        if (!result.completeExceptionally(failure)) {
             exchange.failed(this);
         }
+    }
+
+    /** Returns whether the stream was refused, was never started, or is above the last one that a GOAWAY accepts. */
+    private static boolean isUnprocessed(HttpClientRequest request, Throwable cause) {
+        if (!(Pipelines.context(request.connection()).handler() instanceof Http2ConnectionHandler codec)) {
+            return false;
+        }
+        // Vert.x remembers only the first GOAWAY, but a graceful shutdown names the last stream in its second.
+        int lastAccepted = codec.connection().local().lastStreamKnownByPeer();
+        return (cause instanceof StreamResetException reset && reset.getCode() == Http2Error.REFUSED_STREAM.code())
+                || request.streamId() < 0
+                || (lastAccepted >= 0 && request.streamId() > lastAccepted);
+    }
+
+    /** A reset comes from a running instance and concerns one request, so it spares the breaker. */
+    private Exception wasReset(StreamResetException reset) {
+        resetCode = OptionalLong.of(reset.getCode());
+        if (reset.getCode() == Http2Error.CANCEL.code()) {
+            return new CancellationException("the instance cancelled the stream");
+        }
+        excusedFailure = Optional.of(FailureKind.HOST_FAILED);
+        return new HostRejected("the instance reset the stream with code " + reset.getCode());
     }
 
     void markRequestEnded() {
@@ -205,9 +273,11 @@ final class Attempt {
 
     private void abort(HttpClientRequest upstream) {
         boolean exclusive = dedicated || (upstream.version() != HttpVersion.HTTP_2 && !requestEnded);
-        if (exclusive && upstream.connection() instanceof io.vertx.core.http.impl.HttpClientConnection connection) {
+        if (exclusive) {
             // A half-sent request must not return to the pool, and the instance may never read what is still unsent.
-            var unused = connection.channelHandlerContext().close();
+            var unused = Pipelines.context(upstream.connection()).close();
+        } else if (upstream.version() == HttpVersion.HTTP_2) {
+            Http2Retirement.cancel(upstream);
         } else {
             upstream.cancel();
         }
@@ -247,11 +317,21 @@ final class Attempt {
         return excusedFailure;
     }
 
+    /** Returns the HTTP/2 error code with which the instance ended the stream. */
+    OptionalLong resetCode() {
+        return resetCode;
+    }
+
+    Delivery delivery() {
+        return delivery;
+    }
+
     boolean isDone() {
         return result.isDone();
     }
 
-    boolean isBroken() {
-        return broken;
+    /** Returns whether the connection failed without notice. */
+    boolean isConnectionLost() {
+        return broken && resetCode.isEmpty();
     }
 }

@@ -13,10 +13,11 @@ final class Backpressure {
     private final ProxyLoop loop;
     private final ReadStream<Buffer> source;
     private final WriteStream<Buffer> sink;
-    private final Runnable stalled;
+    private final @Nullable Runnable stalled;
     private Scheduler.@Nullable Scheduled timer;
 
-    Backpressure(ProxyLoop loop, ReadStream<Buffer> source, WriteStream<Buffer> sink, Runnable stalled) {
+    /** @param stalled null if the sink may stay full for any time, as the receiver of a gRPC stream may */
+    Backpressure(ProxyLoop loop, ReadStream<Buffer> source, WriteStream<Buffer> sink, @Nullable Runnable stalled) {
         this.loop = loop;
         this.source = source;
         this.sink = sink;
@@ -26,7 +27,7 @@ final class Backpressure {
     void write(Buffer chunk) {
         sink.write(chunk);
         if (timer == null && sink.writeQueueFull()) {
-            timer = loop.after(loop.limits.stallTimeout(), stalled);
+            timer = stalled == null ? () -> {} : loop.after(loop.limits.stallTimeout(), stalled);
             source.pause();
             sink.drainHandler(drained -> {
                 if (timer != null) {

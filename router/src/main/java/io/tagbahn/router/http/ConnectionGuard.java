@@ -9,13 +9,16 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOption;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpRequest;
+import io.netty.handler.codec.http2.Http2ConnectionHandler;
+import io.netty.handler.codec.http2.Http2Error;
+import io.netty.handler.codec.http2.Http2Exception;
 import io.netty.util.AttributeKey;
 import io.tagbahn.concurrent.Scheduler;
 import io.tagbahn.router.LoopScheduler;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpVersion;
-import io.vertx.core.http.impl.HttpServerConnection;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.Objects;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -37,6 +40,12 @@ final class ConnectionGuard extends ChannelInboundHandlerAdapter {
 
     private static final int CHECKS_PER_TIMEOUT = 5;
 
+    /** The stream limit already bounds the rate of streams that live longer than this. */
+    private static final Duration RAPID_RESET_AGE = Duration.ofMillis(100);
+
+    private static final int RAPID_RESETS_MAX = 10_000;
+    private static final Duration RAPID_RESET_WINDOW = Duration.ofSeconds(10);
+
     private final ClientLimits limits;
     private final LongSupplier nanos;
     private @Nullable ChannelHandlerContext context;
@@ -51,6 +60,8 @@ final class ConnectionGuard extends ChannelInboundHandlerAdapter {
     private boolean condemned;
     private boolean sniffing = true;
     private int sniffed;
+    private int rapidResets;
+    private long rapidResetsSinceNanos;
 
     ConnectionGuard(ClientLimits limits, LongSupplier nanos) {
         this.limits = limits;
@@ -58,11 +69,7 @@ final class ConnectionGuard extends ChannelInboundHandlerAdapter {
     }
 
     static ConnectionGuard of(HttpServerRequest request) {
-        return ((HttpServerConnection) request.connection())
-                .channelHandlerContext()
-                .channel()
-                .attr(KEY)
-                .get();
+        return Pipelines.context(request.connection()).channel().attr(KEY).get();
     }
 
     @Override
@@ -115,7 +122,10 @@ final class ConnectionGuard extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /** Declines {@code Upgrade: h2c} for a request with a body, which Vert.x would read without backpressure. */
+    /**
+     * Declines {@code Upgrade: h2c} for a request with a body, which Vert.x would read without backpressure, and for an
+     * incomplete offer, which it would refuse.
+     */
     private static final class UpgradeFilter extends ChannelInboundHandlerAdapter {
         @Override
         public void channelRead(ChannelHandlerContext own, Object message) {
@@ -123,6 +133,8 @@ final class ConnectionGuard extends ChannelInboundHandlerAdapter {
                 var headers = request.headers();
                 if (headers.contains(HttpHeaderNames.TRANSFER_ENCODING)
                         || !headers.get(HttpHeaderNames.CONTENT_LENGTH, "0").equals("0")
+                        || (headers.contains(HttpHeaderNames.UPGRADE, "h2c", true)
+                                && !headers.contains("http2-settings"))
                         || request.decoderResult().isFailure()) {
                     headers.remove(HttpHeaderNames.UPGRADE);
                 }
@@ -156,6 +168,27 @@ final class ConnectionGuard extends ChannelInboundHandlerAdapter {
         requests--;
         awaitingHead = false;
         deadlineNanos = nanos.getAsLong() + limits.idleTimeout().toNanos();
+    }
+
+    /**
+     * Records that the client has reset a stream before its response started. Opening and resetting streams evades the
+     * stream limit (the rapid reset attack, CVE-2023-44487), so a connection that does it too often is closed.
+     */
+    void streamReset(HttpServerRequest request, long openedNanos) {
+        long now = nanos.getAsLong();
+        if (now - openedNanos > RAPID_RESET_AGE.toNanos() || condemned) {
+            return;
+        }
+        if (rapidResets == 0 || now - rapidResetsSinceNanos > RAPID_RESET_WINDOW.toNanos()) {
+            rapidResets = 0;
+            rapidResetsSinceNanos = now;
+        }
+        if (++rapidResets > RAPID_RESETS_MAX) {
+            condemn();
+            ChannelHandlerContext http2 = Pipelines.context(request.connection());
+            ((Http2ConnectionHandler) http2.handler())
+                    .onError(http2, false, new Http2Exception(Http2Error.ENHANCE_YOUR_CALM, "too many rapid resets"));
+        }
     }
 
     /** Ignores all further requests, because the start of the next one is in doubt. */

@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.router.http;
 
-import io.netty.handler.codec.http.TooLongHttpHeaderException;
-import io.netty.handler.codec.http.TooLongHttpLineException;
+import io.netty.handler.codec.http2.Http2Error;
 import io.tagbahn.client.calls.CalledHost;
 import io.tagbahn.client.calls.FailureKind;
 import io.tagbahn.client.calls.Relay;
@@ -13,6 +12,7 @@ import io.tagbahn.router.RoutedCall;
 import io.tagbahn.router.routes.Route;
 import io.tagbahn.text.Causes;
 import io.vertx.core.Future;
+import io.vertx.core.MultiMap;
 import io.vertx.core.http.HttpClientRequest;
 import io.vertx.core.http.HttpClientResponse;
 import io.vertx.core.http.HttpHeaders;
@@ -42,10 +42,11 @@ final class Exchange implements RelayedCall<Attempt>, RequestBody.Observer {
     /** Recorded if the client leaves before the response starts, as nginx does. */
     private static final int CLIENT_GONE = 499;
 
-    private static final int HTTP2_INTERNAL_ERROR = 2;
+    /** HTTP defines statuses up to 599, but some services use all three digits. */
+    static final int STATUS_MAX = 999;
 
     private static final String[] STATUS_LABELS =
-            IntStream.range(0, 600).mapToObj(Integer::toString).toArray(String[]::new);
+            IntStream.rangeClosed(0, STATUS_MAX).mapToObj(Integer::toString).toArray(String[]::new);
 
     private static final Logger log = LoggerFactory.getLogger(Exchange.class);
 
@@ -53,6 +54,8 @@ final class Exchange implements RelayedCall<Attempt>, RequestBody.Observer {
     private final ConnectionGuard guard;
     private final HttpServerRequest request;
     private final RoutedCall call;
+    private final InterimResponses interim;
+    private final long openedNanos;
     private @Nullable Routed routed;
     private @Nullable CompletableFuture<Attempt> relayed;
     private @Nullable Attempt current;
@@ -65,6 +68,9 @@ final class Exchange implements RelayedCall<Attempt>, RequestBody.Observer {
     private int status;
 
     private boolean stream;
+    /** Whether an attempt before the current one may have been processed. */
+    private boolean deliveredBefore;
+
     private boolean closeAfterResponse;
     private boolean finished;
 
@@ -74,6 +80,10 @@ final class Exchange implements RelayedCall<Attempt>, RequestBody.Observer {
         this.loop = loop;
         this.guard = guard;
         this.request = request;
+        this.interim = new InterimResponses(request);
+        this.openedNanos = request.version() == HttpVersion.HTTP_2
+                ? loop.dispatcher.nanos().getAsLong()
+                : 0;
         String uri = Objects.requireNonNullElse(request.uri(), "");
         int query = uri.indexOf('?'); // not recorded, because it may hold secrets
         this.call = loop.dispatcher.begin(
@@ -87,10 +97,14 @@ final class Exchange implements RelayedCall<Attempt>, RequestBody.Observer {
     // ------------------------------------------------------------ the request
 
     void start() {
-        request.response().closeHandler(closed -> clientGone()).exceptionHandler(error -> clientGone());
+        request.response().exceptionHandler(error -> clientGone()).closeHandler(closed -> {
+            if (!request.response().ended()) {
+                clientGone();
+            }
+        });
         RequestHead head;
         try {
-            head = validHead();
+            head = RequestHead.of(request);
         } catch (Refusal malformed) {
             closeAfterResponse = request.version() != HttpVersion.HTTP_2;
             refuse(malformed);
@@ -103,48 +117,21 @@ final class Exchange implements RelayedCall<Attempt>, RequestBody.Observer {
         }
     }
 
-    private RequestHead validHead() {
-        Throwable undecodable = request.decoderResult().cause();
-        if (undecodable instanceof TooLongHttpLineException) {
-            throw new Refusal(414, "the request line exceeds " + HttpListener.REQUEST_LINE_BYTES_MAX + " bytes");
-        }
-        if (undecodable instanceof TooLongHttpHeaderException) {
-            throw new Refusal(431, "the headers exceed " + HttpListener.HEADER_BYTES_MAX + " bytes");
-        }
-        if (undecodable != null) {
-            throw new Refusal(400, "malformed request: " + Causes.reason(undecodable));
-        }
-        return RequestHead.of(request);
-    }
-
     private void route(RequestHead head) {
-        boolean expectsContinue = head.length() != 0
-                && request.headers().contains(HttpHeaders.EXPECT, HttpHeaders.CONTINUE, true)
-                && request.version() != HttpVersion.HTTP_1_0;
-        // After a refusal, the client may send the body or its next request, and they cannot be told apart.
-        closeAfterResponse = expectsContinue && request.version() != HttpVersion.HTTP_2;
+        interim.readExpectation(head);
         Route route = loop.routes.find(head, request.headers());
         loop.headers.forward(request, head, route, guard.peer());
-        String traceParent = call.traceParent();
-        if (traceParent != null) {
-            request.headers().set(ProxyHeaders.TRACE_PARENT, traceParent);
-        }
+        ProxyHeaders.propagateTrace(request.headers(), call.traceParent());
         Duration timeout =
                 route.timeout().orElse(loop.dispatcher.config().calls().timeout());
-        routed = new Routed(head, route, new RequestBody(loop, request, head.length(), this), timeout);
+        routed = new Routed(head, route, new RequestBody(loop, request, head, this), timeout);
         if (head.length() == 0) {
             relay();
             return;
         }
         request.exceptionHandler(error -> clientGone());
         // By then, a small body has been read and can be sent in one piece.
-        timer = loop.after(Duration.ZERO, () -> {
-            relay();
-            if (expectsContinue && !finished) {
-                closeAfterResponse = false;
-                request.response().writeContinue();
-            }
-        });
+        timer = loop.after(Duration.ZERO, this::relay);
     }
 
     private void relay() {
@@ -163,8 +150,9 @@ final class Exchange implements RelayedCall<Attempt>, RequestBody.Observer {
         if (previous != null && !previous.equals(held)) {
             previous.close();
         }
+        deliveredBefore |= previous != null && previous.delivery().compareTo(Attempt.Delivery.SENT) >= 0;
         // If one pooled connection was stale, the others may be too.
-        current = new Attempt(this, loop, host, head().webSocket() || (previous != null && previous.isBroken()));
+        current = new Attempt(this, loop, host, head().upgrade() || (previous != null && previous.isConnectionLost()));
         return current.start();
     }
 
@@ -172,13 +160,15 @@ final class Exchange implements RelayedCall<Attempt>, RequestBody.Observer {
     void send(Attempt attempt, HttpClientRequest upstream) {
         RequestHead head = head();
         RequestBody body = routed().body();
-        upstream.setURI(
-                routed().route().rewrite(head.target().path()) + head.target().query());
+        upstream.setURI(head.target().forwarded(routed().route()));
         upstream.headers().addAll(request.headers());
+        if (upstream.version() != HttpVersion.HTTP_2 && request.headers().contains(ProxyHeaders.TE)) {
+            upstream.headers().add(HttpHeaders.CONNECTION, ProxyHeaders.TE); // RFC 9110, section 10.1.4
+        }
         if (head.authority() != null) {
             upstream.authority(head.authority());
         }
-        if (head.webSocket()) {
+        if (head.upgrade()) {
             upstream.connect();
             return;
         }
@@ -190,6 +180,7 @@ final class Exchange implements RelayedCall<Attempt>, RequestBody.Observer {
                 }
             });
         }
+        interim.awaitContinue(loop);
         body.sendTo(upstream);
     }
 
@@ -231,6 +222,11 @@ final class Exchange implements RelayedCall<Attempt>, RequestBody.Observer {
     }
 
     @Override
+    public boolean wasDeclined() {
+        return current != null && current.delivery() == Attempt.Delivery.DECLINED;
+    }
+
+    @Override
     public boolean isStream() {
         return stream;
     }
@@ -243,7 +239,7 @@ final class Exchange implements RelayedCall<Attempt>, RequestBody.Observer {
         if (attempt == null) {
             if (held != null && held.response() != null) {
                 respond(held);
-            } else {
+            } else if (!forwardReset()) {
                 refuse(Refusal.of(Objects.requireNonNull(failure), call.registryError()));
             }
         } else if (stream) {
@@ -304,11 +300,34 @@ final class Exchange implements RelayedCall<Attempt>, RequestBody.Observer {
     }
 
     @Override
+    public void flushed() {
+        if (request.response().ended()) {
+            finish(status, false);
+        }
+    }
+
+    @Override
+    public void malformed(IllegalArgumentException cause) {
+        refuse(new Refusal(400, "malformed trailers: " + Causes.reason(cause)));
+    }
+
+    @Override
     public void stalled() {
         refuse(Refusal.timeout());
     }
 
     // ------------------------------------------------------------ the response
+
+    void interim(MultiMap headers) {
+        if (!finished && status == 0) {
+            interim.forward(headers);
+        }
+    }
+
+    /** Only HTTP/1.1 can label a body with a transfer coding, and never together with a length (RFC 9112, 6.3). */
+    boolean canCarryTransferCodings(HttpClientResponse upstream) {
+        return request.version() == HttpVersion.HTTP_1_1 && !upstream.headers().contains(HttpHeaders.CONTENT_LENGTH);
+    }
 
     /** Starts to pass an attempt's response to the client. */
     void respond(Attempt attempt) {
@@ -317,6 +336,7 @@ final class Exchange implements RelayedCall<Attempt>, RequestBody.Observer {
             return;
         }
         timer.cancel();
+        interim.stop();
         Attempt other = attempt.equals(held) ? current : held;
         if (other != null && !other.equals(attempt)) {
             other.close();
@@ -338,11 +358,41 @@ final class Exchange implements RelayedCall<Attempt>, RequestBody.Observer {
         response.start();
     }
 
+    /** Ends the exchange, unless the instance has accepted the request early and still reads its body. */
+    void responseEnded(boolean closeConnection) {
+        boolean uploading = status < 300
+                && routed().body().isSending()
+                && Objects.requireNonNull(current).delivery() == Attempt.Delivery.SENT
+                && !(closeConnection || closeAfterResponse || head().grpc());
+        if (uploading) {
+            watchStream(request.bytesRead());
+        } else {
+            finish(status, closeConnection);
+        }
+    }
+
     /** Handles the failure of an attempt that the relay no longer owns. */
     void failed(Attempt attempt) {
-        if (attempt.equals(current) && (stream || status != 0)) {
+        if (attempt.equals(current) && (stream || status != 0) && !forwardReset()) {
             refuse(Refusal.badGateway());
         }
+    }
+
+    /**
+     * Passes on the instance's reset, if there was one and the client speaks HTTP/2. gRPC derives a status from its code,
+     * and clients repeat a refused stream themselves, even if its body was too large for the router to replay.
+     */
+    private boolean forwardReset() {
+        if (finished || current == null || current.resetCode().isEmpty() || request.version() != HttpVersion.HTTP_2) {
+            return false;
+        }
+        long code = current.resetCode().getAsLong();
+        if (code == Http2Error.REFUSED_STREAM.code() && (deliveredBefore || !wasDeclined())) {
+            return false;
+        }
+        finish(wasDeclined() ? 503 : 502, false);
+        request.response().reset(code);
+        return true;
     }
 
     private void refuse(Refusal refusal) {
@@ -350,17 +400,25 @@ final class Exchange implements RelayedCall<Attempt>, RequestBody.Observer {
             return;
         }
         HttpServerResponse to = request.response();
-        finish(refusal.status(), false);
-        if (to.headWritten()) {
-            to.reset(HTTP2_INTERNAL_ERROR); // the client must not take the part for the whole
-        } else {
-            to.headers().clear();
+        finish(to.ended() ? status : refusal.status(), false);
+        if (!to.headWritten()) {
+            to.headersEndHandler(null).headers().clear();
             announceClose();
             afterResponse(refusal.send(to.setStatusCode(200), RequestHead.isGrpc(request)));
+        } else if (head().grpc() && !to.ended()) {
+            refusal.describeForGrpc(to.trailers());
+            to.end();
+        } else {
+            to.reset(Http2Error.INTERNAL_ERROR.code()); // the client must not take the part for the whole
         }
     }
 
     private void announceClose() {
+        if (request.version() != HttpVersion.HTTP_2 && interim.isBodyWithheld()) {
+            // The client may now send the body or its next request, and they cannot be told apart.
+            closeAfterResponse = true;
+            guard.condemn();
+        }
         if (request.version() != HttpVersion.HTTP_2
                 && (closeAfterResponse || loop.dispatcher.state() == Dispatcher.State.DRAINING)) {
             request.response().putHeader(HttpHeaders.CONNECTION, HttpHeaders.CLOSE);
@@ -378,6 +436,8 @@ final class Exchange implements RelayedCall<Attempt>, RequestBody.Observer {
             finish(status == 0 ? CLIENT_GONE : status, false);
             if (request.version() != HttpVersion.HTTP_2) {
                 guard.abort();
+            } else if (status == 0) {
+                guard.streamReset(request, openedNanos);
             }
         }
     }
@@ -399,6 +459,7 @@ final class Exchange implements RelayedCall<Attempt>, RequestBody.Observer {
         }
         finished = true;
         timer.cancel();
+        interim.stop();
         closeAfterResponse |= closeConnection;
         if (closeAfterResponse) {
             guard.condemn();

@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /** The HTTP proxy: HTTP/1.1, HTTP/2, gRPC and WebSocket on one port. */
@@ -29,7 +30,9 @@ public final class HttpListener implements Listener {
     static final int REQUEST_LINE_BYTES_MAX = 8 << 10;
     static final int HEADER_BYTES_MAX = 32 << 10;
 
-    private static final int STREAMS_MAX = 128;
+    private static final int STREAMS_MAX = 2_048;
+    /** Netty counts ordinary cancellations too, so its limit only backs up that of {@link ConnectionGuard}. */
+    private static final int RESETS_PER_SECOND_MAX = 50_000;
 
     private final String name;
     private final HttpRuntime runtime;
@@ -84,6 +87,9 @@ public final class HttpListener implements Listener {
                 .setInitialSettings(
                         new Http2Settings().setMaxConcurrentStreams(STREAMS_MAX).setMaxHeaderListSize(HEADER_BYTES_MAX))
                 .setHttp2ConnectionWindowSize(Upstreams.CONNECTION_WINDOW_BYTES)
+                .setHttp2RstFloodMaxRstFramePerWindow(RESETS_PER_SECOND_MAX)
+                .setHttp2RstFloodWindowDuration(1)
+                .setHttp2RstFloodWindowDurationTimeUnit(TimeUnit.SECONDS)
                 // The instance negotiates WebSocket extensions.
                 .setPerFrameWebSocketCompressionSupported(false)
                 .setPerMessageWebSocketCompressionSupported(false);

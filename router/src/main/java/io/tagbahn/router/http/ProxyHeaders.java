@@ -7,14 +7,19 @@ import io.tagbahn.router.routes.Route;
 import io.vertx.core.MultiMap;
 import io.vertx.core.http.HttpClientResponse;
 import io.vertx.core.http.HttpHeaders;
+import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpServerResponse;
 import io.vertx.core.http.HttpVersion;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Locale;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Rewrites headers between the two sides of the proxy (RFC 9110, section 7.6). */
@@ -26,8 +31,12 @@ final class ProxyHeaders {
     static final CharSequence TRACE_PARENT = AsciiString.cached("traceparent");
     static final CharSequence GRPC_STATUS = AsciiString.cached("grpc-status");
 
+    static final CharSequence TRAILER = AsciiString.cached("trailer");
+    static final CharSequence TE = AsciiString.cached("te");
+
+    private static final CharSequence TRACE_STATE = AsciiString.cached("tracestate");
+    private static final CharSequence MAX_FORWARDS = AsciiString.cached("max-forwards");
     private static final CharSequence VIA = AsciiString.cached("Via");
-    private static final CharSequence TE = AsciiString.cached("te");
     private static final CharSequence FORWARDED_FOR = AsciiString.cached("X-Forwarded-For");
     private static final CharSequence FORWARDED_HOST = AsciiString.cached("X-Forwarded-Host");
     private static final CharSequence FORWARDED_PROTO = AsciiString.cached("X-Forwarded-Proto");
@@ -44,16 +53,16 @@ final class ProxyHeaders {
             "upgrade",
             "http2-settings");
     /** Meant for the router. A service that copies them to its own calls would call itself. */
-    private static final List<AsciiString> CONSUMED = names("host", "expect", "tagbahn-service", "tagbahn-concept");
-    /** Claims about the client, which only a trusted proxy may make. */
-    private static final List<AsciiString> FORWARDING = names(
-            "forwarded",
-            "x-forwarded-for",
-            "x-forwarded-host",
-            "x-forwarded-port",
-            "x-forwarded-prefix",
-            "x-forwarded-proto",
-            "x-real-ip");
+    private static final List<AsciiString> CONSUMED = names("host", "tagbahn-service", "tagbahn-concept");
+    /** Claims about the client or its request, which only a trusted proxy may make. CGI reads an underscore as a dash. */
+    private static final Pattern FORWARDING = Pattern.compile(
+            "(?i)x-forwarded(?:-.*)?|forwarded(?:-for)?|x-real-ip|(?:x-|true-|x-cluster-)?client-ip|x-(?:url-)?scheme"
+                            .replace("-", "[-_]")
+                    + "|front[-_]end[-_]https|x[-_](?:original|rewrite)[-_]url");
+
+    /** W3C Trace Context, section 3.2. Later versions may append fields. */
+    private static final Pattern VALID_TRACE_PARENT = Pattern.compile(
+            "(?!ff|00.{54})[0-9a-f]{2}-(?!0{32})[0-9a-f]{32}-(?!0{16})[0-9a-f]{16}-[0-9a-f]{2}(?:-.*)?");
 
     private static final int CALLER_CHARS_MAX = 64;
 
@@ -80,7 +89,7 @@ final class ProxyHeaders {
     /**
      * Turns the request's headers, in place, into those that instances get.
      *
-     * @throws Refusal if this router has already sent the request to the same target
+     * @throws Refusal if this router has already sent the request to the same target, or may not forward it
      */
     void forward(HttpServerRequest request, RequestHead head, Route route, String peer) {
         MultiMap headers = request.headers();
@@ -90,18 +99,22 @@ final class ProxyHeaders {
         if (via != null && (via + ",").contains(hop + ",")) {
             throw new Refusal(508, "the request has looped: an instance of the target points back at the router");
         }
-        String te = headers.get(TE);
+        if (head.method().equals(HttpMethod.OPTIONS) || head.method().equals(HttpMethod.TRACE)) {
+            countHop(headers, head.method());
+        }
+        String te = joined(headers, TE, ",");
+        String upgrade = head.upgrade() ? joined(headers, HttpHeaders.UPGRADE, ", ") : null;
         String cookies = request.version() == HttpVersion.HTTP_2 ? joined(headers, HttpHeaders.COOKIE, "; ") : null;
         removeHopByHop(headers);
         remove(headers, CONSUMED);
         if (cookies != null) {
             headers.set(HttpHeaders.COOKIE, cookies); // HTTP/1.1 allows only one
         }
-        if (te != null && te.contains("trailers")) {
+        if (te != null && elements(te).contains("trailers")) {
             headers.set(TE, "trailers");
         }
-        if (head.webSocket()) {
-            headers.set(HttpHeaders.CONNECTION, HttpHeaders.UPGRADE).set(HttpHeaders.UPGRADE, HttpHeaders.WEBSOCKET);
+        if (upgrade != null) {
+            headers.set(HttpHeaders.CONNECTION, HttpHeaders.UPGRADE).set(HttpHeaders.UPGRADE, upgrade);
         }
         String received = request.version() == HttpVersion.HTTP_2
                 ? "2 "
@@ -110,10 +123,44 @@ final class ProxyHeaders {
         describeClient(request, head, route, peer);
     }
 
+    /** Applies {@code Max-Forwards} (RFC 9110, section 7.6.2). */
+    private static void countHop(MultiMap headers, HttpMethod method) {
+        long forwards = length(headers.get(MAX_FORWARDS));
+        if (forwards == 0) {
+            throw new Refusal(
+                    method.equals(HttpMethod.OPTIONS) ? 204 : 501, "Max-Forwards is 0, and the router has no TRACE");
+        }
+        if (forwards > 0) {
+            headers.set(MAX_FORWARDS, Long.toString(forwards - 1));
+        }
+    }
+
+    /**
+     * Passes the trace on. A {@code tracestate} belongs to its {@code traceparent}, and is removed if that is invalid or
+     * the router starts a new trace.
+     *
+     * @param own the {@code traceparent} of the router's span, if it records one
+     */
+    static void propagateTrace(MultiMap headers, @Nullable String own) {
+        if (headers.contains(TRACE_STATE)) {
+            List<String> parents = headers.getAll(TRACE_PARENT);
+            boolean orphaned = parents.isEmpty()
+                    ? own != null
+                    : parents.size() > 1
+                            || !VALID_TRACE_PARENT.matcher(parents.get(0)).matches();
+            if (orphaned) {
+                headers.remove(TRACE_STATE);
+            }
+        }
+        if (own != null) {
+            headers.set(TRACE_PARENT, own);
+        }
+    }
+
     private void describeClient(HttpServerRequest request, RequestHead head, Route route, String peer) {
         MultiMap headers = request.headers();
         if (!trustForwarded) {
-            remove(headers, FORWARDING);
+            removeForwarding(headers);
         }
         String chain = joined(headers, FORWARDED_FOR, ", ");
         headers.set(FORWARDED_FOR, chain == null ? peer : chain + ", " + peer);
@@ -129,14 +176,73 @@ final class ProxyHeaders {
         }
     }
 
+    private static void removeForwarding(MultiMap headers) {
+        List<String> claims = null;
+        for (Map.Entry<String, String> header : headers) {
+            if (isForwarding(header.getKey())) {
+                claims = claims == null ? new ArrayList<>() : claims;
+                claims.add(header.getKey());
+            }
+        }
+        if (claims != null) {
+            claims.forEach(headers::remove);
+        }
+    }
+
+    private static boolean isForwarding(String name) {
+        // The first two letters rule out the common headers without the cost of the pattern.
+        boolean candidate = name.length() > 7
+                && switch (name.charAt(0) | 0x20) {
+                    case 'x', 'f' -> true;
+                    case 'c' -> (name.charAt(1) | 0x20) == 'l';
+                    case 't' -> (name.charAt(2) | 0x20) == 'u';
+                    default -> false;
+                };
+        return candidate && FORWARDING.matcher(name).matches();
+    }
+
+    /** Returns whether a trailer may pass. Some servers merge trailers into the headers (RFC 9110, section 6.5.1). */
+    static boolean isAllowedInTrailers(String name) {
+        AsciiString lowerCase = AsciiString.of(name).toLowerCase();
+        return !HOP_BY_HOP.contains(lowerCase)
+                && !CONSUMED.contains(lowerCase)
+                && !lowerCase.contentEquals(HttpHeaders.CONTENT_LENGTH)
+                && !lowerCase.contentEquals(TRAILER)
+                && !isForwarding(name);
+    }
+
+    /** Returns the transfer codings that remain on the body of a response once it is no longer chunked. */
+    static List<String> transferCodings(HttpClientResponse response) {
+        String codings = joined(response.headers(), HttpHeaders.TRANSFER_ENCODING, ",");
+        return codings == null || codings.equals("chunked")
+                ? List.of()
+                : elements(codings).stream()
+                        .filter(coding -> !coding.equals("chunked") && !coding.equals("identity"))
+                        .toList();
+    }
+
+    /** Splits a comma-separated list of tokens, and returns them in lower case. */
+    static List<String> elements(String list) {
+        if (list.indexOf(',') < 0) {
+            return list.isBlank() ? List.of() : List.of(list.strip().toLowerCase(Locale.ROOT));
+        }
+        return Arrays.stream(list.split(",", -1))
+                .map(element -> element.strip().toLowerCase(Locale.ROOT))
+                .filter(element -> !element.isEmpty())
+                .toList();
+    }
+
     /** Copies the status and the end-to-end headers of an instance's response. */
     static void reverse(HttpClientResponse from, HttpServerResponse to, Instance instance) {
         to.setStatusCode(from.statusCode());
+        if (from.version() != HttpVersion.HTTP_2 && !from.statusMessage().equals(to.getStatusMessage())) {
+            to.setStatusMessage(from.statusMessage());
+        }
         removeHopByHop(to.headers().addAll(from.headers()));
         to.headers().set(INSTANCE, printable(instance.id().value()));
     }
 
-    private static void removeHopByHop(MultiMap headers) {
+    static void removeHopByHop(MultiMap headers) {
         String options = joined(headers, HttpHeaders.CONNECTION, ",");
         if (options != null && !options.equalsIgnoreCase("keep-alive")) {
             for (String option : options.split(",", -1)) {

@@ -65,7 +65,7 @@ final class ProxyLoop extends VerticleBase implements Scheduler {
         HttpServer server = vertx.createHttpServer(serverOptions)
                 .requestHandler(this::accept)
                 .invalidRequestHandler(this::accept)
-                .connectionHandler(connection -> connection.exceptionHandler(ProxyLoop::connectionFailed))
+                .connectionHandler(Pipelines::prepare)
                 .exceptionHandler(ProxyLoop::connectionFailed);
         started = new Started(
                 new LoopScheduler(((ContextInternal) context).nettyEventLoop()),

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.router.http;
 
+import io.netty.handler.codec.http.HttpResponseStatus;
 import io.tagbahn.client.calls.CallRejected;
 import io.tagbahn.client.calls.DeadlineExceeded;
 import io.tagbahn.client.calls.NoHosts;
@@ -11,6 +12,7 @@ import io.tagbahn.model.Unauthorized;
 import io.tagbahn.router.RateLimited;
 import io.tagbahn.router.TooManyTargets;
 import io.vertx.core.Future;
+import io.vertx.core.MultiMap;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpServerResponse;
 import io.vertx.core.json.JsonObject;
@@ -87,15 +89,27 @@ final class Refusal extends RuntimeException {
         }
         String detail = String.valueOf(getMessage());
         if (grpc) {
-            return response.putHeader(HttpHeaders.CONTENT_TYPE, "application/grpc")
-                    .putHeader("grpc-status", grpcStatus())
-                    .putHeader("grpc-message", ProxyHeaders.printable(detail.replace("%", "%25")))
-                    .end();
+            describeForGrpc(response.putHeader(HttpHeaders.CONTENT_TYPE, "application/grpc")
+                    .headers());
+            return response.end();
         }
-        response.setStatusCode(status).putHeader(HttpHeaders.CONTENT_TYPE, "application/problem+json");
+        response.setStatusCode(status)
+                .setStatusMessage(HttpResponseStatus.valueOf(status).reasonPhrase());
+        if (status == 204) {
+            return response.end();
+        }
+        response.putHeader(HttpHeaders.CONTENT_TYPE, "application/problem+json");
         return response.end(JsonObject.of("status", status, "title", response.getStatusMessage(), "detail", detail)
                         .encode()
                 + "\n");
+    }
+
+    /** Adds the gRPC status to the headers, or to the trailers of a response that has started. */
+    void describeForGrpc(MultiMap fields) {
+        fields.set("grpc-status", grpcStatus())
+                .set(
+                        "grpc-message",
+                        ProxyHeaders.printable(String.valueOf(getMessage()).replace("%", "%25")));
     }
 
     private String grpcStatus() {

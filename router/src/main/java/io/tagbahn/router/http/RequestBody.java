@@ -3,7 +3,9 @@ package io.tagbahn.router.http;
 
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpClientRequest;
+import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpServerRequest;
+import io.vertx.core.http.HttpVersion;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -30,13 +32,22 @@ final class RequestBody {
         /** The current attempt has been given the last byte. */
         void sent();
 
+        /** A body that was sent in parts has left the router, or its connection has failed. */
+        void flushed();
+
+        /** The trailers cannot be forwarded. */
+        void malformed(IllegalArgumentException cause);
+
         /** The instance has stopped reading. */
         void stalled();
     }
 
     private final ProxyLoop loop;
     private final HttpServerRequest request;
-    private final long length;
+    private final RequestHead head;
+    /** Null if the request's framing allows none. */
+    private final @Nullable Trailers trailers;
+
     private final Observer observer;
     private final List<Buffer> retained = new ArrayList<>(0);
     private int reservedBytes;
@@ -46,12 +57,14 @@ final class RequestBody {
     private @Nullable HttpClientRequest sink;
     private @Nullable Backpressure flow;
 
-    RequestBody(ProxyLoop loop, HttpServerRequest request, long length, Observer observer) {
+    RequestBody(ProxyLoop loop, HttpServerRequest request, RequestHead head, Observer observer) {
         this.loop = loop;
         this.request = request;
-        this.length = length;
+        this.head = head;
         this.observer = observer;
-        this.ended = length == 0;
+        this.ended = head.length() == 0;
+        boolean framed = request.version() == HttpVersion.HTTP_2 || head.length() == RequestHead.UNKNOWN_LENGTH;
+        this.trailers = framed && !ended ? new Trailers(request) : null;
         if (!ended) {
             request.handler(this::read).endHandler(done -> end());
         }
@@ -80,6 +93,14 @@ final class RequestBody {
 
     private void end() {
         ended = true;
+        try {
+            if (trailers != null) {
+                trailers.read();
+            }
+        } catch (IllegalArgumentException e) {
+            observer.malformed(e);
+            return;
+        }
         if (sink != null) {
             endSending(sink);
         }
@@ -88,14 +109,22 @@ final class RequestBody {
 
     /** Sends what has arrived, and then the rest as it arrives. */
     void sendTo(HttpClientRequest upstream) {
-        if (ended && retained.size() <= 1) {
+        boolean hasTrailers = trailers != null && (ended ? !trailers.isEmpty() : announcesTrailers());
+        if (upstream.version() == HttpVersion.HTTP_2) {
+            upstream.setChunked(true); // keeps Vert.x from adding a length
+        } else if (hasTrailers) {
+            upstream.headers().remove(HttpHeaders.CONTENT_LENGTH); // HTTP/1.1 has trailers only after chunks
+        } else if (ended && retained.isEmpty() && head.length() != 0 && !head.isSafe()) {
+            upstream.putHeader(HttpHeaders.CONTENT_LENGTH, "0"); // some servers require a length
+        }
+        if (ended && retained.size() <= 1 && !hasTrailers) {
             observer.sent();
             var unused = retained.isEmpty() ? upstream.end() : upstream.end(retained.get(0));
             forgetIfOverflowed();
             return;
         }
-        upstream.setChunked(length == RequestHead.UNKNOWN_LENGTH);
-        Backpressure writer = new Backpressure(loop, request, upstream, observer::stalled);
+        upstream.setChunked(!upstream.headers().contains(HttpHeaders.CONTENT_LENGTH));
+        Backpressure writer = new Backpressure(loop, request, upstream, head.grpc() ? null : observer::stalled);
         sink = upstream;
         flow = writer;
         if (retained.isEmpty()) {
@@ -111,10 +140,14 @@ final class RequestBody {
         }
     }
 
+    private boolean announcesTrailers() {
+        return request.headers().contains(ProxyHeaders.TRAILER);
+    }
+
     private void endSending(HttpClientRequest upstream) {
         detach();
         observer.sent();
-        upstream.end();
+        (trailers == null ? upstream.end() : trailers.end(upstream)).onComplete(done -> observer.flushed());
     }
 
     /** Stops sending to the current attempt. */
@@ -161,6 +194,11 @@ final class RequestBody {
     /** Returns whether the body is waiting for the instance, not for the client. */
     boolean isPaused() {
         return flow != null && flow.isPaused();
+    }
+
+    /** Returns whether an attempt is still being given the body. */
+    boolean isSending() {
+        return sink != null;
     }
 
     boolean isSendingTo(HttpClientRequest upstream) {

@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.router.http;
 
+import io.netty.handler.codec.http.TooLongHttpHeaderException;
+import io.netty.handler.codec.http.TooLongHttpLineException;
+import io.tagbahn.text.Causes;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServerRequest;
@@ -8,6 +11,7 @@ import io.vertx.core.http.HttpVersion;
 import io.vertx.core.net.HostAndPort;
 import java.util.List;
 import java.util.Set;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param authority null only for HTTP/1.0
  * @param length of the body, or {@link #UNKNOWN_LENGTH}
+ * @param upgrade whether the client offers to switch to another protocol, such as WebSocket
  */
 record RequestHead(
         HttpMethod method,
@@ -22,32 +27,73 @@ record RequestHead(
         RequestTarget target,
         long length,
         boolean grpc,
-        boolean webSocket) {
+        boolean upgrade) {
 
     static final long UNKNOWN_LENGTH = -1;
 
     private static final Set<HttpMethod> IDEMPOTENT = Set.of(
             HttpMethod.GET, HttpMethod.HEAD, HttpMethod.OPTIONS, HttpMethod.TRACE, HttpMethod.PUT, HttpMethod.DELETE);
 
-    /** @throws Refusal if an instance could understand the request differently than the router */
+    /** A tunnel with one of these protocols would carry further requests past the routes. */
+    private static final Pattern CARRIES_HTTP = Pattern.compile("(?:h2|http|tls).*");
+
+    /** Keeps a port that Vert.x would omit as the default, because a signature may cover the Host header. */
+    private record Authority(String host, int port) implements HostAndPort {
+        @Override
+        public String toString(boolean secure) {
+            return toString();
+        }
+
+        @Override
+        public String toString() {
+            return port < 0 ? host : host + ":" + port;
+        }
+    }
+
+    /** @throws Refusal if the request is malformed, or an instance could understand it differently than the router */
     static RequestHead of(HttpServerRequest request) {
+        requireDecoded(request.decoderResult().cause());
         if (request.method().equals(HttpMethod.CONNECT)) {
             throw new Refusal(501, "CONNECT is not supported");
         }
-        RequestTarget target = RequestTarget.parse(request.uri());
+        RequestTarget target = request.method().equals(HttpMethod.OPTIONS) && "*".equals(request.uri())
+                ? RequestTarget.ASTERISK
+                : RequestTarget.parse(request.uri());
         HostAndPort host = host(request);
         long length = length(request);
-        boolean webSocket = length == 0
+        boolean upgrade = length == 0
                 && request.version() == HttpVersion.HTTP_1_1
                 && request.method().equals(HttpMethod.GET)
-                && request.headers().contains(HttpHeaders.UPGRADE, HttpHeaders.WEBSOCKET, true);
+                && offersUpgrade(request);
+        HostAndPort authority = target.authority() != null ? target.authority() : host;
         return new RequestHead(
                 request.method(),
-                target.authority() != null ? target.authority() : host,
+                authority == null ? null : new Authority(authority.host(), authority.port()),
                 target,
                 length,
                 isGrpc(request),
-                webSocket);
+                upgrade);
+    }
+
+    private static void requireDecoded(@Nullable Throwable undecodable) {
+        if (undecodable instanceof TooLongHttpLineException) {
+            throw new Refusal(414, "the request line exceeds " + HttpListener.REQUEST_LINE_BYTES_MAX + " bytes");
+        }
+        if (undecodable instanceof TooLongHttpHeaderException) {
+            throw new Refusal(431, "the headers exceed " + HttpListener.HEADER_BYTES_MAX + " bytes");
+        }
+        if (undecodable != null) {
+            throw new Refusal(400, "malformed request: " + Causes.reason(undecodable));
+        }
+    }
+
+    private static boolean offersUpgrade(HttpServerRequest request) {
+        if (!request.headers().contains(HttpHeaders.UPGRADE)) {
+            return false;
+        }
+        List<String> protocols =
+                ProxyHeaders.elements(String.join(",", request.headers().getAll(HttpHeaders.UPGRADE)));
+        return !protocols.isEmpty() && protocols.stream().noneMatch(CARRIES_HTTP.asMatchPredicate());
     }
 
     static boolean isGrpc(HttpServerRequest request) {
@@ -95,6 +141,10 @@ record RequestHead(
     String host() {
         String host = authority == null ? "" : authority.host();
         return host.endsWith(".") ? host.substring(0, host.length() - 1) : host;
+    }
+
+    boolean isSafe() {
+        return isIdempotent() && !method.equals(HttpMethod.PUT) && !method.equals(HttpMethod.DELETE);
     }
 
     boolean isIdempotent() {

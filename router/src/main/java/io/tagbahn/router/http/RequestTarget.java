@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.router.http;
 
+import io.tagbahn.router.routes.Route;
 import io.vertx.core.net.HostAndPort;
 import java.util.HexFormat;
 import java.util.regex.Matcher;
@@ -8,12 +9,17 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The validated target of a request line. The path is normalized, so that routes and instances agree on what it means.
+ * The validated target of a request line.
  *
  * @param authority present if the target was in absolute form; it selects a route and is never dialled
+ * @param path normalized, so that routes and instances agree on what it means
+ * @param sentPath as the client wrote it, which is what the instance gets
  * @param query with its question mark, or empty
  */
-record RequestTarget(@Nullable HostAndPort authority, String path, String query) {
+record RequestTarget(@Nullable HostAndPort authority, String path, String sentPath, String query) {
+
+    /** The target of {@code OPTIONS *}, which is routed like the root. */
+    static final RequestTarget ASTERISK = new RequestTarget(null, "/", "*", "");
 
     private static final Pattern ABSOLUTE = Pattern.compile("(?i)https?://([^/?]*)(.*)", Pattern.DOTALL);
     /** Includes the spellings that some servers decode to a dot segment. */
@@ -38,6 +44,19 @@ record RequestTarget(@Nullable HostAndPort authority, String path, String query)
         return of(authority, rest.startsWith("/") ? rest : "/" + rest);
     }
 
+    /** Returns the target that an instance of the matching route gets. */
+    String forwarded(Route route) {
+        if (!route.stripPrefix() || route.prefix().isEmpty()) {
+            return query.isEmpty() ? sentPath : sentPath + query;
+        }
+        // Normalization keeps every slash, so the prefix has the same number of segments in both spellings.
+        int rest = 0;
+        for (int slash = 0; slash >= 0 && rest >= 0; slash = route.prefix().indexOf('/', slash + 1)) {
+            rest = sentPath.indexOf('/', rest + 1);
+        }
+        return (rest < 0 ? "/" : sentPath.substring(rest)) + query;
+    }
+
     /** Returns the path as a lenient server reads it: without parameters, and with single, plain slashes. */
     String lenientPath() {
         boolean plain =
@@ -59,11 +78,12 @@ record RequestTarget(@Nullable HostAndPort authority, String path, String query)
     private static RequestTarget of(@Nullable HostAndPort authority, String target) {
         String ascii = ascii(target);
         int mark = ascii.indexOf('?');
-        String path = decodeUnreserved(mark < 0 ? ascii : ascii.substring(0, mark));
+        String sentPath = mark < 0 ? ascii : ascii.substring(0, mark);
+        String path = decodeUnreserved(sentPath);
         if (path.indexOf('.') >= 0 && DOT_SEGMENT.matcher(path).find()) {
             throw new Refusal(400, "the path must not have . or .. segments");
         }
-        return new RequestTarget(authority, path, mark < 0 ? "" : ascii.substring(mark));
+        return new RequestTarget(authority, path, sentPath, mark < 0 ? "" : ascii.substring(mark));
     }
 
     /** Percent-encodes the bytes above ASCII, which some clients send raw. */

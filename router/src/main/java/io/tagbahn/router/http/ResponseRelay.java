@@ -9,6 +9,7 @@ import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpServerResponse;
 import io.vertx.core.http.HttpVersion;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Streams an instance's response, with its trailers, to the client. */
@@ -32,11 +33,12 @@ final class ResponseRelay {
         this.from = from;
         this.request = request;
         this.to = request.response();
-        this.flow = new Backpressure(loop, from, to, exchange::abort);
+        this.flow = new Backpressure(loop, from, to, exchange.head().grpc() ? null : exchange::abort);
         this.remaining = ProxyHeaders.length(from.getHeader(HttpHeaders.CONTENT_LENGTH));
     }
 
     void start() {
+        adjustFraming();
         if (isCloseDelimited()) {
             ConnectionGuard.of(request).resetOnClose(true); // or a part would look like the whole
         }
@@ -47,11 +49,7 @@ final class ResponseRelay {
             end();
             return;
         }
-        boolean bodiless = from.statusCode() == 204
-                || from.statusCode() == 304
-                || request.method().equals(HttpMethod.HEAD)
-                || from.headers().contains(ProxyHeaders.GRPC_STATUS);
-        boolean streamed = remaining < 0 && !bodiless;
+        boolean streamed = remaining < 0 && hasBody() && !from.headers().contains(ProxyHeaders.GRPC_STATUS);
         if (streamed) {
             to.setChunked(true);
         }
@@ -65,6 +63,35 @@ final class ResponseRelay {
             to.writeHead();
         }
         from.resume();
+    }
+
+    private void adjustFraming() {
+        if (remaining >= 0) {
+            if (from.version() == HttpVersion.HTTP_2
+                    && request.version() == HttpVersion.HTTP_1_1
+                    && hasBody()
+                    && from.headers().contains(ProxyHeaders.TRAILER)) {
+                to.headers().remove(HttpHeaders.CONTENT_LENGTH); // HTTP/1.1 has trailers only after chunks
+                remaining = -1;
+            }
+        } else if (request.version() == HttpVersion.HTTP_2 || !hasBody()) {
+            // Vert.x adds a length of 0, which a gRPC client would see as metadata and a cache would store.
+            to.headersEndHandler(ready -> to.headers().remove(HttpHeaders.CONTENT_LENGTH));
+        } else {
+            List<String> codings = ProxyHeaders.transferCodings(from);
+            if (!codings.isEmpty()) {
+                to.headersEndHandler(ready -> to.headers()
+                        .remove(HttpHeaders.CONTENT_LENGTH)
+                        .set(HttpHeaders.TRANSFER_ENCODING, String.join(", ", codings))
+                        .add(HttpHeaders.TRANSFER_ENCODING, HttpHeaders.CHUNKED));
+            }
+        }
+    }
+
+    private boolean hasBody() {
+        return from.statusCode() != 204
+                && from.statusCode() != 304
+                && !request.method().equals(HttpMethod.HEAD);
     }
 
     private void write(Buffer chunk) {
@@ -87,12 +114,16 @@ final class ResponseRelay {
         attempt.markResponseEnded();
         MultiMap trailers = from.trailers();
         if (!trailers.isEmpty()) {
-            to.trailers().addAll(trailers);
+            trailers.forEach((name, value) -> {
+                if (ProxyHeaders.isAllowedInTrailers(name)) {
+                    to.trailers().add(name, value);
+                }
+            });
         }
         if (isCloseDelimited()) {
             ConnectionGuard.of(request).resetOnClose(false);
         }
-        exchange.finish(from.statusCode(), isCloseDelimited());
+        exchange.responseEnded(isCloseDelimited());
         exchange.afterResponse(lastChunk == null ? to.end() : to.end(lastChunk));
     }
 

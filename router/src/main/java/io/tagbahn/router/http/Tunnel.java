@@ -7,7 +7,7 @@ import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.net.NetSocket;
 
-/** Copies bytes both ways between the client and the instance, after a WebSocket handshake. */
+/** Copies bytes both ways between the client and the instance, after an upgrade such as the WebSocket handshake. */
 final class Tunnel {
 
     private final Exchange exchange;
@@ -26,7 +26,7 @@ final class Tunnel {
         NetSocket instance = response.netSocket().pause();
         request.response()
                 .putHeader(HttpHeaders.CONNECTION, HttpHeaders.UPGRADE)
-                .putHeader(HttpHeaders.UPGRADE, HttpHeaders.WEBSOCKET);
+                .putHeader("Upgrade", response.headers().getAll(HttpHeaders.UPGRADE));
         request.toNetSocket()
                 .onComplete(
                         client -> {

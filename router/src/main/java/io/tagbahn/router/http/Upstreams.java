@@ -39,6 +39,9 @@ final class Upstreams {
     private static final Pattern KEEP_ALIVE_TIMEOUT = Pattern.compile("timeout=([0-9]{1,9})");
 
     private static final int HTTP2_CONNECTIONS_MAX = 64;
+    /** Keeps a burst of cancellations below the 1,000 at which Node.js closes a connection. */
+    private static final int HTTP2_STREAMS_MAX = 512;
+
     private static final int RESPONSE_HEADER_BYTES_MAX = 64 << 10;
     private static final Set<String> HTTP2 = Set.of("h2", "h2c", "http2", "grpc");
 
@@ -63,7 +66,7 @@ final class Upstreams {
                         .setCleanerPeriod(POOL_SWEEP_MILLIS)
                         .setHttp2MaxSize(HTTP2_CONNECTIONS_MAX)
                         .setMaxWaitQueueSize(RouterConfig.CONCURRENCY_MAX))
-                .withConnectHandler(connection -> connection.exceptionHandler(ProxyLoop::connectionFailed))
+                .withConnectHandler(Pipelines::prepare)
                 .build();
     }
 
@@ -76,6 +79,7 @@ final class Upstreams {
                 .setMaxHeaderSize(RESPONSE_HEADER_BYTES_MAX)
                 .setInitialSettings(
                         new Http2Settings().setPushEnabled(false).setMaxHeaderListSize(RESPONSE_HEADER_BYTES_MAX))
+                .setHttp2MultiplexingLimit(HTTP2_STREAMS_MAX)
                 .setHttp2ConnectionWindowSize(CONNECTION_WINDOW_BYTES)
                 .setVerifyHost(true);
         tls.upstreamAuthorities().ifPresent(file -> options.setTrustOptions(ProxyTls.trust(file)));
@@ -96,7 +100,7 @@ final class Upstreams {
     /** Returns whether the request needs another HTTP version than the one that the instance is registered with. */
     static boolean isUnannounced(Instance instance, RequestHead head) {
         boolean http2 = HTTP2.contains(protocol(instance));
-        return head.grpc() ? !http2 && !instance.namedPorts().containsKey("grpc") : head.webSocket() && http2;
+        return head.grpc() ? !http2 && !instance.namedPorts().containsKey("grpc") : head.upgrade() && http2;
     }
 
     static boolean speaksHttp(Instance instance) {
@@ -123,11 +127,16 @@ final class Upstreams {
                 .setSsl(protocol.equals("https")
                         || Boolean.parseBoolean(instance.metadata().get("secure")))
                 .setMethod(head.method());
-        HttpClientAgent client = head.grpc() || (HTTP2.contains(protocol) && !head.webSocket()) ? http2 : http1;
+        HttpClientAgent client = head.grpc() || (HTTP2.contains(protocol) && !head.upgrade()) ? http2 : http1;
         if (!dedicated) {
             return client.request(options);
         }
         return client.connect(options)
+                .andThen(connected -> {
+                    if (connected.succeeded()) {
+                        Pipelines.prepare(connected.result());
+                    }
+                })
                 .compose(connection -> connection.request(options).onFailure(error -> connection.close()));
     }
 }

@@ -58,12 +58,4 @@ public record Route(
         }
         return host.isEmpty() || host.equalsIgnoreCase(name);
     }
-
-    /** Returns the path that the instance gets for a matching request. */
-    public String rewrite(String path) {
-        if (!stripPrefix) {
-            return path;
-        }
-        return path.length() == prefix.length() ? "/" : path.substring(prefix.length());
-    }
 }
