@@ -37,21 +37,31 @@ function plan(topology, format) {
 
 for (const format of ['swarm', 'compose']) {
   test(`Compose accepts the ${format} format, and the user's text stays text`, () => {
-    const texts = ['$SECRET ${SECRET} $$', 'it\'s "so": #1', 'no', 'n', '0o17', '1e3', '12:30', '~', '', 'two\nlines\n', 'a\n  b', ' é😀\\', '*a', '2020-01-01'];
+    const texts = ['$SECRET ${server.port} $$', 'it\'s "so": #1', 'no', 'n', '0o17', '1e3', '12:30', '~', '', 'two\nlines\n', 'a\n  b', ' é😀\\', '*a', '2020-01-01'];
     const environment = Object.fromEntries(texts.map((value, i) => ['V' + i, value]));
     const services = plan(JSON.stringify({
       entry: 'no',
-      services: { no: { image: 'shop/$SECRET', port: 80, replicas: 2, calls: ['on'] }, on: { image: '1.10', port: 1, shared: true, environment } },
+      services: { no: { image: 'shop/${SECRET}', port: 80, replicas: 2, calls: ['on'] }, on: { image: '1.10', port: 1, shared: true, environment } },
       nodes: [{ hostname: '007', region: '"$SECRET": #1' }],
     }), format);
 
     assert.deepEqual(Object.keys(services).sort(), ['no-007', 'on', 'tagbahn-register', 'tagbahn-registry', 'tagbahn-router-007']);
     assert.deepEqual(services.on.environment, environment);
-    assert.deepEqual([services.on.image, services['no-007'].image], ['1.10', 'shop/$SECRET']);
+    assert.deepEqual([services.on.image, services['no-007'].image], ['1.10', 'shop/substituted']);
     assert.ok(services['tagbahn-router-007'].command.includes('--region="$SECRET": #1'));
     assert.deepEqual(services['no-007'].deploy.placement?.constraints, format === 'swarm' ? ['node.hostname == 007'] : undefined);
   });
 }
+
+test('Compose substitutes the variables of a topology', () => {
+  const environment = ['A=${SECRET}', 'B=${UNSET:-${SECRET}}', 'C=$${SECRET}', 'D=pa$$word', 'SECRET'];
+  const topology = { entry: 'web', services: { web: { image: 'web:${TAG:-1}', port: 80, environment } }, nodes: [{ hostname: 'a' }] };
+  const web = plan(JSON.stringify(topology), 'compose')['web-a'];
+
+  assert.equal(web.image, 'web:1');
+  assert.deepEqual(web.environment,
+    { NODE_HOSTNAME: 'a', A: 'substituted', B: 'substituted', C: '${SECRET}', D: 'pa$$word', SECRET: 'substituted' });
+});
 
 async function listen(handler) {
   const server = createServer(handler).listen(0, '127.0.0.1');

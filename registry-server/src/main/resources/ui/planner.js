@@ -10,7 +10,7 @@ import { Trouble } from './ui.js';
 
 /**
  * @typedef {import('./topology.js').Stage} Stage
- * @typedef {{ stackFile: string, topologyFile: string, topology: import('./topology.js').Topology }} Plan
+ * @typedef {{ stackFile: string, topologyFile: string, warnings: string[], topology: import('./topology.js').Topology }} Plan
  * @typedef {(focusSelector?: string) => void} Redraw
  */
 
@@ -193,11 +193,12 @@ function result(signal) {
     const lines = toLines(draft);
     put(downloads);
     try {
-      const { stackFile, topologyFile, topology } = await plan(lines.map(line => line.text).join('\n'), format.value, own);
+      const { stackFile, topologyFile, warnings, topology } = await plan(lines.map(line => line.text).join('\n'), format.value, own);
       const name = format.value === 'swarm' ? 'stack.yaml' : 'compose.yaml';
       put(downloads, button('Download ' + name, () => download(name, stackFile), { class: 'main' }),
         button('Download topology.yaml', () => download('topology.yaml', topologyFile)));
-      put(output, h('div', { class: 'drawing' }, diagram(topology)), h('pre', { tabindex: 0, 'aria-label': name }, stackFile));
+      const notes = warnings.map(warning => h('p', { class: 'note' }, 'Warning: ' + warning.replace(/^topology:\d+: /, '')));
+      put(output, ...notes, h('div', { class: 'drawing' }, diagram(topology)), h('pre', { tabindex: 0, 'aria-label': name }, stackFile));
       trouble.show(null);
     } catch (error) {
       if (error instanceof Problem) {

@@ -218,6 +218,7 @@ final class Tagbahn {
             } catch (UsageError e) {
                 return report(e, false);
             }
+            JoinedOptions.warnings(last(parsed)).forEach(environment::printWarning);
             return new RunLast().execute(parsed);
         });
         command.setExecutionExceptionHandler((error, at, parsed) -> report(error, verbosity(parsed) > 0));

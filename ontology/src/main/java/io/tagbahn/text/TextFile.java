@@ -7,10 +7,12 @@ import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
 import java.nio.charset.Charset;
 import java.nio.charset.CharsetDecoder;
+import java.nio.charset.CoderResult;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Iterator;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
@@ -22,6 +24,10 @@ public final class TextFile {
     private static final char BYTE_ORDER_MARK = '\uFEFF';
     private static final Charset UTF_32BE = Charset.forName("UTF-32BE");
     private static final Charset UTF_32LE = Charset.forName("UTF-32LE");
+    private static final int DECODED_CHARS = 4_096;
+    private static final int GZIP_MAGIC = 0x1F8B;
+    private static final int ZIP_MAGIC = 0x504B;
+    private static final int ZIP_ENTRY = 0x0304;
 
     private final String name;
     private final String text;
@@ -57,6 +63,9 @@ public final class TextFile {
      */
     public static byte[] readBytes(Path file, int bytesMax) throws BadTextFile {
         try (InputStream in = Files.newInputStream(file)) {
+            if (Files.isRegularFile(file) && Files.size(file) > bytesMax) {
+                throw tooLarge(file.toString(), bytesMax);
+            }
             return readBytes(file.toString(), in, bytesMax);
         } catch (BadTextFile e) {
             throw e;
@@ -70,15 +79,17 @@ public final class TextFile {
     }
 
     private static byte[] readBytes(String name, InputStream in, int bytesMax) throws BadTextFile {
+        Optional<byte[]> bytes;
         try {
-            byte[] bytes = in.readNBytes(bytesMax);
-            if (bytes.length < bytesMax || in.read() < 0) {
-                return bytes;
-            }
+            bytes = LimitedInput.readAll(in, bytesMax);
         } catch (IOException e) {
             throw new BadTextFile(name, e);
         }
-        throw new BadTextFile(name, "larger than the limit of " + bytesMax + " bytes");
+        return bytes.orElseThrow(() -> tooLarge(name, bytesMax));
+    }
+
+    private static BadTextFile tooLarge(String name, int bytesMax) {
+        return new BadTextFile(name, "larger than the limit of " + bytesMax + " bytes");
     }
 
     /**
@@ -90,14 +101,30 @@ public final class TextFile {
     public static TextFile decode(String name, byte[] bytes) throws BadTextFile {
         Charset charset = charset(bytes);
         CharsetDecoder decoder = charset.newDecoder();
-        CharBuffer chars = CharBuffer.allocate(bytes.length);
-        boolean invalid = decoder.decode(ByteBuffer.wrap(bytes), chars, true).isError();
-        chars.flip();
-        if (invalid) {
-            long line = (chars + "x").lines().count();
+        ByteBuffer rest = ByteBuffer.wrap(bytes);
+        CharBuffer discarded = CharBuffer.allocate(DECODED_CHARS);
+        CoderResult result;
+        do {
+            result = decoder.decode(rest, discarded.clear(), true);
+        } while (result.isOverflow());
+        if (result.isError()) {
+            checkNotArchive(name, bytes);
+            long line = (new String(bytes, 0, rest.position(), charset) + "x")
+                    .lines()
+                    .count();
             throw new BadTextFile(name + ":" + line, "not valid " + charset + "; save the file as UTF-8");
         }
-        return new TextFile(name, withoutByteOrderMarks(chars.toString()));
+        return new TextFile(name, withoutByteOrderMarks(new String(bytes, charset)));
+    }
+
+    private static void checkNotArchive(String name, byte[] bytes) throws BadTextFile {
+        if (unit(bytes, 0) == GZIP_MAGIC) {
+            throw new BadTextFile(name, "this is a gzip file, not text; unpack it first");
+        } else if (unit(bytes, 0) == ZIP_MAGIC && unit(bytes, 2) == ZIP_ENTRY) {
+            throw new BadTextFile(
+                    name,
+                    "this is a ZIP archive, not text; unpack it or, if it is a snapshot, use 'tagbahn snapshot restore'");
+        }
     }
 
     /**

@@ -14,7 +14,6 @@ import io.tagbahn.text.Causes;
 import io.tagbahn.text.DurableFiles;
 import io.tagbahn.text.Plural;
 import io.tagbahn.text.TextFile;
-import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.EOFException;
 import java.io.IOException;
@@ -24,13 +23,11 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipException;
-import java.util.zip.ZipInputStream;
 import java.util.zip.ZipOutputStream;
 import org.jspecify.annotations.Nullable;
 
@@ -44,12 +41,9 @@ import org.jspecify.annotations.Nullable;
 record Snapshot(List<OntologyFile> ontologies, AdminState admin, List<RegisterRequest> registrations) {
 
     private static final int VERSION = 1;
-    private static final String MANIFEST = "manifest.json";
+    private static final String MANIFEST = SnapshotArchive.MANIFEST;
     private static final String INSTANCES = "instances.yaml";
     private static final String ONTOLOGIES = "ontologies/";
-
-    /** The limit on all entries together, after decompression. */
-    private static final int BYTES_MAX = 1 << 30;
 
     private record Manifest(
             int version, List<OntologyEntry> ontologies, List<String> tokens, List<OverrideEntry> overrides) {}
@@ -103,17 +97,13 @@ record Snapshot(List<OntologyFile> ontologies, AdminState admin, List<RegisterRe
         for (int i = 0; i < ontologies.size(); i++) {
             entries.put(ONTOLOGIES + i, ontologies.get(i).document());
         }
-        if (entries.values().stream().mapToLong(bytes -> bytes.length).sum() > BYTES_MAX) {
-            throw tooLarge();
+        if (entries.values().stream().mapToLong(bytes -> bytes.length).sum() > SnapshotArchive.BYTES_MAX) {
+            throw SnapshotArchive.tooLarge();
         }
         for (Map.Entry<String, byte[]> entry : entries.entrySet()) {
             zip.putNextEntry(new ZipEntry(entry.getKey()));
             zip.write(entry.getValue());
         }
-    }
-
-    private static IOException tooLarge() {
-        return new IOException("a snapshot may hold at most " + BYTES_MAX + " bytes");
     }
 
     /**
@@ -122,33 +112,13 @@ record Snapshot(List<OntologyFile> ontologies, AdminState admin, List<RegisterRe
      * @throws InvalidArgument if it is unreadable, damaged or has another version
      */
     static Snapshot load(Path file) {
-        try (ZipInputStream zip = new ZipInputStream(new BufferedInputStream(Files.newInputStream(file)))) {
-            return of(readEntries(zip));
+        try {
+            return of(SnapshotArchive.read(file));
         } catch (ZipException | EOFException | JsonParseException | IllegalArgumentException e) {
             throw new InvalidArgument(file.toString(), "the snapshot is damaged: " + Causes.reason(e));
         } catch (IOException e) {
             throw new InvalidArgument(file.toString(), Causes.reason(e));
         }
-    }
-
-    private static Map<String, byte[]> readEntries(ZipInputStream zip) throws IOException {
-        Map<String, byte[]> entries = new HashMap<>();
-        int left = BYTES_MAX;
-        for (ZipEntry entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {
-            if (entries.isEmpty() && !entry.getName().equals(MANIFEST)) {
-                break;
-            }
-            byte[] bytes = zip.readNBytes(left);
-            if (zip.read() >= 0) {
-                throw tooLarge();
-            }
-            left -= bytes.length;
-            entries.put(entry.getName(), bytes);
-        }
-        if (entries.isEmpty()) {
-            throw new IOException("not a file from 'tagbahn snapshot save'");
-        }
-        return entries;
     }
 
     private static Snapshot of(Map<String, byte[]> entries) throws IOException {

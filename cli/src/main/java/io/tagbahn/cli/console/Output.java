@@ -57,7 +57,7 @@ public final class Output {
     /** Writes a document: unchanged to a file or pipe, and as escaped text to a terminal. */
     public void bytes(byte[] bytes) {
         if (isTerminal.getAsBoolean()) {
-            write(TerminalText.lines(new String(bytes, TextFile.charset(bytes))));
+            write(TerminalText.lines(new String(bytes, TextFile.charset(bytes)).replaceFirst("^\uFEFF", "")));
             return;
         }
         try {

@@ -34,8 +34,8 @@ final class TopologyReader {
     /** A name becomes part of a host name and of an environment variable's name. */
     private static final Pattern NAME = Pattern.compile("[a-z]([a-z0-9-]{0,28}[a-z0-9])?");
 
-    private static final Pattern HOSTNAME = Pattern.compile("[A-Za-z0-9]([A-Za-z0-9._-]{0,62}[A-Za-z0-9])?");
-    private static final Pattern IMAGE = Pattern.compile("[!-~]{1,255}");
+    private static final Pattern HOSTNAME = Pattern.compile("[A-Za-z0-9]([A-Za-z0-9._-]{0,62}[A-Za-z0-9])?\\.?");
+    private static final Pattern IMAGE = Pattern.compile("(?=.{1,255}$)(\\$\\{[ -|~]*+}|[!-~])++");
     private static final Pattern VARIABLE = Pattern.compile("[A-Za-z_][A-Za-z0-9_.-]*");
 
     private final Map<String, YamlValue> declared;
@@ -125,24 +125,55 @@ final class TopologyReader {
         return false;
     }
 
+    /** Reads either of Compose's forms: a mapping, or a list of {@code NAME=value}. */
     private Map<String, String> environment(YamlValue value) throws BadTextFile {
         Map<String, String> environment = new LinkedHashMap<>();
-        for (Map.Entry<String, YamlValue> variable : value.entries().entrySet()) {
-            String text = variable.getValue().text();
-            environmentChars += variable.getKey().length() + text.length();
-            if (environmentChars > ENVIRONMENT_CHARS_MAX) {
-                throw value.error("the variables of all services must have at most " + ENVIRONMENT_CHARS_MAX
-                        + " characters together");
+        if (value.isList()) {
+            for (YamlValue item : value.items()) {
+                String[] parts = item.text().split("=", 2);
+                addVariable(environment, parts[0], parts.length == 1 ? inherited(parts[0], item) : parts[1], item);
             }
-            if (!VARIABLE.matcher(variable.getKey()).matches()) {
-                throw variable.getValue().error("is not a variable name; use letters, digits and underscores");
+        } else {
+            for (Map.Entry<String, YamlValue> variable : value.entries().entrySet()) {
+                String name = variable.getKey();
+                YamlValue text = variable.getValue();
+                addVariable(environment, name, text.isAbsent() ? inherited(name, text) : text.text(), text);
             }
-            if (text.codePoints().anyMatch(c -> c == 0 || Character.getType(c) == Character.SURROGATE)) {
-                throw variable.getValue().error("a variable cannot hold a NUL character or half a surrogate pair");
-            }
-            environment.put(variable.getKey(), text);
         }
         return Collections.unmodifiableMap(environment);
+    }
+
+    /** A variable without a value gets the one that it has where the stack is deployed. */
+    private static String inherited(String name, YamlValue at) throws BadTextFile {
+        if (name.contains(".") || name.contains("-")) {
+            throw at.error("'" + name + "' needs a value, because Docker substitutes no name with '.' or '-'");
+        }
+        return "${" + name + "}";
+    }
+
+    private void addVariable(Map<String, String> environment, String name, String text, YamlValue at)
+            throws BadTextFile {
+        environmentChars += name.length() + text.length();
+        if (environmentChars > ENVIRONMENT_CHARS_MAX) {
+            throw at.error("the variables of all services must have at most " + ENVIRONMENT_CHARS_MAX
+                    + " characters together");
+        }
+        if (!VARIABLE.matcher(name).matches()) {
+            throw at.error("'" + name + "' is not a variable name; use letters, digits and underscores");
+        }
+        if (text.codePoints().anyMatch(c -> c == 0 || Character.getType(c) == Character.SURROGATE)) {
+            throw at.error("a variable cannot hold a NUL character or half a surrogate pair");
+        }
+        if (environment.putIfAbsent(name, text) != null) {
+            throw at.error("'" + name + "' is set twice; remove one");
+        }
+        warnOfVariable(at, text);
+    }
+
+    private static void warnOfVariable(YamlValue at, String text) {
+        Variables.withoutBraces(text)
+                .ifPresent(name ->
+                        at.warn("$" + name + " stays text; write ${" + name + "} for Docker to substitute a variable"));
     }
 
     private static List<Machine> machines(YamlValue nodes) throws BadTextFile {
@@ -152,9 +183,10 @@ final class TopologyReader {
             YamlValue.Fields fields = node.fields("hostname", "provider", "region", "zone");
             Machine machine = new Machine(
                     matching(
-                            fields.get("hostname"),
-                            HOSTNAME,
-                            "a host name as 'docker node ls' prints it, of at most 64 characters"),
+                                    fields.get("hostname"),
+                                    HOSTNAME,
+                                    "a host name as 'docker node ls' prints it, of at most 64 characters")
+                            .replaceFirst("\\.$", ""),
                     place(fields.get("provider")),
                     place(fields.get("region")),
                     place(fields.get("zone")));
@@ -175,6 +207,7 @@ final class TopologyReader {
                         .anyMatch(c -> Character.isISOControl(c) || Character.getType(c) == Character.SURROGATE)) {
             throw value.error("must be one line of at most " + PLACE_BYTES_MAX + " bytes");
         }
+        warnOfVariable(value, text);
         return Optional.of(text).filter(name -> !name.isEmpty());
     }
 

@@ -14,6 +14,7 @@ import io.opentelemetry.sdk.trace.SdkTracerProvider;
 import io.opentelemetry.sdk.trace.export.BatchSpanProcessor;
 import io.opentelemetry.sdk.trace.export.SpanExporter;
 import io.opentelemetry.sdk.trace.samplers.Sampler;
+import io.tagbahn.concurrent.Futures;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -127,8 +128,9 @@ public final class Tracing implements AutoCloseable {
         @Override
         public void end(@Nullable Throwable error) {
             if (error != null) {
-                span.setStatus(StatusCode.ERROR, String.valueOf(error.getMessage()));
-                span.setAttribute("error.type", error.getClass().getSimpleName());
+                Throwable cause = Futures.cause(error);
+                span.setStatus(StatusCode.ERROR, String.valueOf(cause.getMessage()));
+                span.setAttribute("error.type", cause.getClass().getSimpleName());
             }
             span.end();
         }

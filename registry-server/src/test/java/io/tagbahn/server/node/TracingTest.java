@@ -160,6 +160,23 @@ class TracingTest {
         assertTrace(1, "GET /v1/sparql", "none", Set.of());
     }
 
+    @Test
+    void aFailedRequestReportsItsCause() {
+        cluster = new TestingCluster(
+                folder, 1, Map.of("trace.endpoint", collector.endpoint(), "http.listen", "127.0.0.1:0"));
+        cluster.start("n1");
+
+        assertThat(get("/v1/instances/nobody", 1).statusCode()).isEqualTo(404);
+
+        eventually(() -> !spans(1).isEmpty());
+        Span span = spans(1).get(0);
+        assertThat(span.getAttributesList())
+                .filteredOn(attribute -> attribute.getKey().equals("error.type"))
+                .map(attribute -> attribute.getValue().getStringValue())
+                .containsExactly("NotFound");
+        assertThat(span.getStatus().getMessage()).doesNotContain("io.tagbahn");
+    }
+
     private HttpResponse<String> get(String path, int trace) {
         int port = cluster.node("n1").httpAddress().orElseThrow().getPort();
         HttpRequest request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + path))

@@ -11,6 +11,7 @@ import io.tagbahn.text.TextFile;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -53,7 +54,9 @@ final class PlannerTest {
                             .asText())
                     .isEqualTo("node.hostname == London.1");
         }
-        assertThat(services.get("mongo")).isEqualTo(tree("{image: mongo, networks: [mesh], deploy: {replicas: 1}}"));
+        assertThat(services.get("mongo")).isEqualTo(tree("""
+                {image: mongo, networks: [mesh], deploy: {replicas: 1}, sysctls: {net.ipv4.tcp_keepalive_time: '600'}}
+                """));
         assertThat(services.at("/user-auth-london-1/deploy/replicas").asInt()).isEqualTo(2);
         assertThat(services.at("/front-london-1/environment")).isEqualTo(tree("""
                 NODE_HOSTNAME: London.1
@@ -102,6 +105,22 @@ final class PlannerTest {
     }
 
     @Test
+    void dollarSignsAreTextOrVariablesThatDockerCanRead() {
+        SplittableRandom random = new SplittableRandom(23);
+        List<String> pieces = List.of("$", "$", "{", "}", "A", ":-", ".", " ", "${A}");
+        for (int i = 0; i < 5_000; i++) {
+            String text = random.ints(random.nextInt(8), 0, pieces.size())
+                    .mapToObj(pieces::get)
+                    .collect(Collectors.joining());
+
+            assertThat(Variables.escapeText(text)).as(text).matches("([^$]|\\$\\$|\\$\\{A+(}|:-.*}))*");
+            if (!text.contains("${A")) {
+                assertThat(Variables.escapeText(text)).isEqualTo(text.replace("$", "$$"));
+            }
+        }
+    }
+
+    @Test
     void longHostNamesGiveShortDistinctNames() throws BadTextFile {
         String host = "ip-172-31-20-100.eu-west-2.compute.internal";
         JsonNode services =
@@ -137,7 +156,10 @@ final class PlannerTest {
             replicas: 2    | replicas: 0           | 4: replicas: '0' is not a whole number
             image: redis   | image: my redis       | 5: image: 'my redis' is not an image name
             shared: true   | shard: true           | 6: shard: unknown key; did you mean 'shared'?
-            shared: true   | environment: {a b: c} | 6: a b: is not a variable name
+            shared: true   | environment: {a b: c} | 6: a b: 'a b' is not a variable name
+            shared: true   | environment: [A=1, A] | 6: environment: 'A' is set twice
+            shared: true   | environment: [a.b]    | 6: environment: 'a.b' needs a value
+            image: redis   | image: redis:${TAG}   | 5: between brackets or braces, a value with ${...} needs quotes
             mongo          | my_db                 | 6: my_db: a service's name becomes a host name
             mongo          | tagbahn-registry      | 6: tagbahn-registry: names that start with 'tagbahn' are reserved
             mongo          | cache-london-1        | 6: cache-london-1: this service and 'cache' would both run as

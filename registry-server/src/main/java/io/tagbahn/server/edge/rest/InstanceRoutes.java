@@ -161,6 +161,7 @@ final class InstanceRoutes {
                     JsonViews.list(json, "instances", filtered(page, filter, service, tags), JsonViews::registered);
                     JsonViews.optional(json, "nextCursor", page.nextCursor());
                     JsonViews.degraded(json, page);
+                    JoinedParameters.of(call).write(json);
                     json.writeEndObject();
                 }));
     }
@@ -217,6 +218,7 @@ final class InstanceRoutes {
             json.writeStringField("service", call.pathVariable());
             JsonViews.peers(json, "instances", filter.of(peers.peers()));
             JsonViews.degraded(json, peers);
+            JoinedParameters.of(call).write(json);
             json.writeEndObject();
         }));
     }
@@ -255,6 +257,7 @@ final class InstanceRoutes {
                     json.writeStartObject();
                     JsonViews.byTag(json, filtered);
                     JsonViews.degraded(json, found);
+                    JoinedParameters.of(call).write(json);
                     json.writeEndObject();
                 }));
     }

@@ -62,6 +62,7 @@ final class QueryRoutes {
                 .thenApply(result -> HttpReply.json(json -> {
                     json.writeStartObject();
                     write(json, result);
+                    JoinedParameters.of(call).write(json);
                     json.writeEndObject();
                 }));
     }

@@ -111,6 +111,7 @@ final class SemanticRoutes {
                 .thenApply(found -> HttpReply.json(json -> {
                     json.writeStartObject();
                     JsonViews.matches(json, found, query.explain());
+                    JoinedParameters.of(call).write(json);
                     json.writeEndObject();
                 }));
     }

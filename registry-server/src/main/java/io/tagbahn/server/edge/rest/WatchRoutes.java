@@ -110,6 +110,7 @@ final class WatchRoutes {
     }
 
     private static CompletionStage<HttpReply> reply(HttpCall call, Poll poll, boolean explained) {
+        JoinedParameters joined = JoinedParameters.of(call);
         if (call.wantsEvents()) {
             CallContext streamContext = streamContext(call);
             return stream(
@@ -119,18 +120,20 @@ final class WatchRoutes {
                                     update.token(),
                                     update.changed()
                                             ? Optional.of(new Events.Data(
-                                                    new EventKey(update, explained),
-                                                    json -> write(json, update, explained)))
+                                                    new EventKey(update, explained, joined),
+                                                    json -> write(json, update, explained, joined)))
                                             : Optional.empty())));
         }
         return poll.next(call.token(), call.millis("waitMillis"), call.context())
-                .thenApply(update -> HttpReply.json(json -> write(json, update, explained)));
+                .thenApply(update -> HttpReply.json(json -> write(json, update, explained, joined)));
     }
 
     /** The cache key of an event: everything that determines its JSON. */
-    private record EventKey(WatchService.Update update, boolean explained) {}
+    private record EventKey(WatchService.Update update, boolean explained, JoinedParameters joined) {}
 
-    private static void write(JsonGenerator json, WatchService.Update update, boolean explained) throws IOException {
+    private static void write(
+            JsonGenerator json, WatchService.Update update, boolean explained, JoinedParameters joined)
+            throws IOException {
         json.writeStartObject();
         json.writeStringField("token", update.token());
         json.writeBooleanField("changed", update.changed());
@@ -144,6 +147,7 @@ final class WatchRoutes {
         if (update.query().isPresent()) {
             QueryRoutes.write(json, update.query().get());
         }
+        joined.write(json);
         json.writeEndObject();
     }
 
