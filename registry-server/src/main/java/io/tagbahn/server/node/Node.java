@@ -86,9 +86,6 @@ import org.slf4j.LoggerFactory;
 public final class Node implements AutoCloseable {
 
     private static final Logger log = LoggerFactory.getLogger(Node.class);
-    private static final String REGISTRATIONS = "persistent-registrations";
-    private static final String OPERATOR_STATUSES = "operator-statuses";
-    private static final String ONTOLOGIES = "ontologies";
 
     private static final long COUNTERS_MILLIS = 500;
 
@@ -132,10 +129,8 @@ public final class Node implements AutoCloseable {
             this.id = resources.id();
             this.keys = resources.keys();
             this.access = resources.access();
-            OperatorStatusFile statuses =
-                    opened.add(new OperatorStatusFile(directory.file(OPERATOR_STATUSES), directory.writer()));
-            PersistentLog registrations =
-                    opened.add(new PersistentLog(directory.file(REGISTRATIONS), directory.writer()));
+            OperatorStatusFile statuses = opened.add(new OperatorStatusFile(directory));
+            PersistentLog registrations = opened.add(new PersistentLog(directory));
             LocalStore store = opened.add(new LocalStore(
                     config.limits().store(),
                     config.lease(),
@@ -146,7 +141,7 @@ public final class Node implements AutoCloseable {
                     statuses));
             InferenceEngine inference = opened.add(new InferenceEngine(
                     config.ontologies(),
-                    new OntologyFolder(directory.file(ONTOLOGIES), directory.writer()),
+                    new OntologyFolder(directory),
                     Runtime.getRuntime().availableProcessors(),
                     config.limits().service().answerBytesMax(),
                     sources.ticker()));

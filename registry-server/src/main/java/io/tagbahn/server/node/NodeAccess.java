@@ -10,7 +10,7 @@ import io.tagbahn.server.access.cluster.TokenTable;
 import io.tagbahn.server.cluster.Cluster;
 import io.tagbahn.server.node.config.AccessSettings;
 import io.tagbahn.server.node.disk.AccessFiles;
-import io.tagbahn.server.node.disk.DiskWriter;
+import io.tagbahn.server.node.disk.DataDirectory;
 import io.tagbahn.server.security.BadKeys;
 import io.tagbahn.server.security.ReloadingTls;
 import io.tagbahn.server.security.TlsFiles;
@@ -44,19 +44,19 @@ final class NodeAccess implements AutoCloseable {
     private final Optional<ReloadingTls> tls;
     private volatile @Nullable TokenReplicator replicator;
 
-    private NodeAccess(AccessMode mode, NodeConfig config, DiskWriter writer, Node.Sources sources) {
+    private NodeAccess(AccessMode mode, NodeConfig config, DataDirectory directory, Node.Sources sources) {
         this.config = config;
         this.sources = sources;
         this.tls = config.access().tls().map(tlsFiles -> tls(tlsFiles, sources.clock()));
-        this.files = new AccessFiles(config.dataDirectory(), writer, tls);
+        this.files = new AccessFiles(directory, tls);
         this.tokens = new TokenTable(files, config.access().tokensMax(), sources.clock());
         this.access =
                 new Access(mode, config.access().anonymousReads(), tokens::current, this::knowsTokens, sources.clock());
     }
 
     /** @throws InvalidConfig if the certificate cannot be loaded */
-    static NodeAccess open(AccessMode mode, NodeConfig config, DiskWriter writer, Node.Sources sources) {
-        return new NodeAccess(mode, config, writer, sources);
+    static NodeAccess open(AccessMode mode, NodeConfig config, DataDirectory directory, Node.Sources sources) {
+        return new NodeAccess(mode, config, directory, sources);
     }
 
     private static ReloadingTls tls(TlsFiles tlsFiles, InstantSource clock) {

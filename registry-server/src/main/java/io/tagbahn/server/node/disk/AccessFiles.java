@@ -10,8 +10,6 @@ import io.tagbahn.server.security.ReloadingTls;
 import io.tagbahn.text.Causes;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -32,11 +30,13 @@ import org.slf4j.LoggerFactory;
  */
 public final class AccessFiles implements TokenStore, AutoCloseable {
 
+    static final String NAME = TokenInbox.FOLDER + "/tokens";
+
     private static final Logger log = LoggerFactory.getLogger(AccessFiles.class);
     private static final Duration POLL = Duration.ofSeconds(1);
     private static final String HEADER = "tagbahn tokens 1";
 
-    private final Path file;
+    private final StoredFile file;
     private final DiskWriter writer;
     private final Optional<ReloadingTls> tls;
     private final TokenInbox inbox;
@@ -45,12 +45,12 @@ public final class AccessFiles implements TokenStore, AutoCloseable {
     private List<Token> latest = List.of();
     private @Nullable CompletableFuture<Boolean> next;
 
-    public AccessFiles(Path dataDirectory, DiskWriter writer, Optional<ReloadingTls> tls) {
-        this.writer = writer;
-        Path folder = dataDirectory.resolve(TokenInbox.FOLDER);
-        this.file = folder.resolve("tokens");
+    public AccessFiles(DataDirectory directory, Optional<ReloadingTls> tls) {
+        this.writer = directory.writer();
+        Path folder = directory.file(TokenInbox.FOLDER);
+        this.file = directory.stored(NAME, DiskWriter.Content.TOKENS);
         this.tls = tls;
-        this.inbox = TokenInbox.of(dataDirectory);
+        this.inbox = TokenInbox.of(directory.file(""));
         this.executor = new ScheduledThreadPoolExecutor(1, Threads.daemon("access-keeper"));
         executor.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
         try {
@@ -79,16 +79,19 @@ public final class AccessFiles implements TokenStore, AutoCloseable {
     @Override
     public List<Token> load() {
         try {
-            return Files.exists(file) ? parse(Files.readAllLines(file, StandardCharsets.UTF_8)) : List.of();
+            Optional<List<String>> lines = file.loadLines();
+            return lines.isPresent() ? parse(lines.get()) : List.of();
         } catch (IOException e) {
-            throw new UncheckedIOException(file + ": " + Causes.reason(e), e);
+            file.disown();
+            throw new UncheckedIOException(
+                    file.path() + ": " + Causes.reason(e) + "; move the file away to start without its tokens", e);
         }
     }
 
     private static List<Token> parse(List<String> lines) throws IOException {
         int last = lines.size() - 1;
         if (last < 1 || !lines.get(0).equals(HEADER) || !lines.get(last).equals(end(last - 1))) {
-            throw new IOException("the token file is truncated or corrupt; move it away to start without its tokens");
+            throw new IOException("the token file is truncated or corrupt");
         }
         List<Token> tokens = new ArrayList<>();
         for (String line : lines.subList(1, last)) {
@@ -142,8 +145,8 @@ public final class AccessFiles implements TokenStore, AutoCloseable {
         StringBuilder text = new StringBuilder(HEADER).append('\n');
         tokens.forEach(token -> text.append(TokenLine.of(token)).append('\n'));
         text.append(end(tokens.size())).append('\n');
-        written.complete(writer.writeOrRetry(
-                DiskWriter.Content.TOKENS, file, () -> DataDirectory.replace(file, text.toString())));
+        written.complete(
+                writer.writeOrRetry(DiskWriter.Content.TOKENS, file.path(), () -> file.replace(text.toString())));
     }
 
     /** Waits up to two seconds for a pending write. */
@@ -152,7 +155,7 @@ public final class AccessFiles implements TokenStore, AutoCloseable {
         executor.shutdown();
         try {
             if (!executor.awaitTermination(2, TimeUnit.SECONDS)) {
-                log.error("token changes may be lost: timed out writing {}", file);
+                log.error("token changes may be lost: timed out writing {}", file.path());
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

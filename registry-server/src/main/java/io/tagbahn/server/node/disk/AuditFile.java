@@ -4,15 +4,16 @@ package io.tagbahn.server.node.disk;
 import io.tagbahn.concurrent.Threads;
 import io.tagbahn.server.service.Audit;
 import io.tagbahn.server.service.AuditEntry;
+import io.tagbahn.text.DurableFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.util.Iterator;
 import java.util.Queue;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -83,24 +84,34 @@ public final class AuditFile implements Audit, AutoCloseable {
     }
 
     private void writeWaiting() throws IOException {
-        for (String line = waiting.peek(); line != null; line = waiting.peek()) {
+        while (!waiting.isEmpty()) {
             if (size() >= bytesMax) {
                 rotate();
             }
-            append(line);
-            waiting.remove();
+            long room = bytesMax - size();
+            StringBuilder text = new StringBuilder(endsInMidLine() ? "\n" : ""); // ends a line that a crash has cut off
+            int count = 0;
+            for (Iterator<String> lines = waiting.iterator();
+                    lines.hasNext() && (count == 0 || text.length() < room);
+                    count++) {
+                text.append(lines.next()).append('\n');
+            }
+            append(text.toString());
+            for (int i = 0; i < count; i++) {
+                waiting.remove();
+            }
         }
     }
 
-    /** Appends a complete line or nothing. A line that a crash has cut off is ended first. */
-    private void append(String line) throws IOException {
-        String text = (endsInMidLine() ? "\n" : "") + line + "\n";
+    /** Appends and syncs all of the text, or nothing. */
+    private void append(String text) throws IOException {
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.APPEND)) {
             long size = channel.size();
-            ByteBuffer bytes = StandardCharsets.UTF_8.encode(text);
             try {
-                while (bytes.hasRemaining()) {
-                    channel.write(bytes);
+                DurableFiles.Content.of(text).writeTo(channel);
+                channel.force(false);
+                if (size == 0) {
+                    DurableFiles.syncDirectoryOf(file); // which also covers the renames of a rotation
                 }
             } catch (IOException e) {
                 channel.truncate(size);

@@ -35,7 +35,8 @@ public final class DiskWriter implements AutoCloseable {
         OVERRIDES,
         AUDIT,
         MEMBERS,
-        REGISTRATIONS
+        REGISTRATIONS,
+        MANIFEST
     }
 
     /** Writes a file. May run more than once. */
@@ -91,6 +92,16 @@ public final class DiskWriter implements AutoCloseable {
                     scheduleRetry(content, RETRY_MIN);
                 }
                 return false;
+            }
+        }
+    }
+
+    /** Like {@link #writeOrRetry}, but does nothing while an earlier write of the file is being retried. */
+    void writeUnlessRetrying(Content content, Path file, Write write) {
+        Backlog backlog = backlog(content);
+        synchronized (backlog) {
+            if (!backlog.unsaved.containsKey(file)) {
+                writeOrRetry(content, file, write);
             }
         }
     }

@@ -6,6 +6,7 @@ import io.tagbahn.server.edge.peer.WirePersistent;
 import io.tagbahn.server.protocol.PersistentCopy;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -28,9 +29,9 @@ import java.util.zip.CRC32C;
  * commit:  -1 (4 bytes), the frame's own offset in the file (8 bytes)
  * </pre>
  *
- * <p>A commit is written only after everything before it has been synced. That tells the two kinds of invalid frame
- * apart. If a commit follows, data that was once durable has been damaged. If none does, a crash has torn a write that
- * was never acknowledged.
+ * <p>A commit is written only after everything before it has been synced. If a commit follows an invalid frame, data
+ * that was once durable has been damaged. If none does, the frame may be a write that a crash has torn, or the log may
+ * have lost its end. The {@link Manifest} tells these two apart.
  */
 final class LogFormat {
 
@@ -56,31 +57,36 @@ final class LogFormat {
 
     private LogFormat() {}
 
-    static void writeHeader(FileChannel channel) throws IOException {
-        output(channel).write(HEADER);
+    /** Writes a whole log. */
+    static void write(OutputStream target, Collection<PersistentCopy> copies) throws IOException {
+        DataOutputStream out = new DataOutputStream(new BufferedOutputStream(target, BUFFER_BYTES));
+        out.write(HEADER);
+        long offset = HEADER.length + writeRecords(out, copies);
+        out.write(commit(offset));
+        out.flush();
     }
 
-    static void writeRecords(FileChannel channel, Collection<PersistentCopy> copies) throws IOException {
-        DataOutputStream out = new DataOutputStream(new BufferedOutputStream(output(channel)));
+    static byte[] records(Collection<PersistentCopy> copies) throws IOException {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        writeRecords(new DataOutputStream(bytes), copies);
+        return bytes.toByteArray();
+    }
+
+    /** Returns the number of bytes written. */
+    private static long writeRecords(DataOutputStream out, Collection<PersistentCopy> copies) throws IOException {
+        long bytes = 0;
         for (PersistentCopy copy : copies) {
             byte[] payload = WirePersistent.encode(copy);
             out.writeInt(payload.length);
             out.writeInt(checksum(payload));
             out.write(payload);
+            bytes += RECORD_HEADER_BYTES + payload.length;
         }
-        out.flush();
+        return bytes;
     }
 
-    static void writeCommit(FileChannel channel) throws IOException {
-        output(channel)
-                .write(ByteBuffer.allocate(COMMIT_BYTES)
-                        .putInt(COMMIT)
-                        .putLong(channel.position())
-                        .array());
-    }
-
-    private static OutputStream output(FileChannel channel) {
-        return Channels.newOutputStream(channel);
+    static byte[] commit(long offset) {
+        return ByteBuffer.allocate(COMMIT_BYTES).putInt(COMMIT).putLong(offset).array();
     }
 
     private static DataInputStream input(FileChannel channel, long offset) throws IOException {

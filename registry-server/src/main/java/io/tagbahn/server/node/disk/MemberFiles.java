@@ -7,9 +7,7 @@ import io.tagbahn.server.gossip.MembershipStore;
 import io.tagbahn.server.swim.ClusterId;
 import io.tagbahn.text.Causes;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -24,30 +22,34 @@ import org.slf4j.LoggerFactory;
  */
 public final class MemberFiles implements MembershipStore {
 
+    static final String INCARNATION = "incarnation";
+    static final String PEERS = "peers";
+
     private static final Logger log = LoggerFactory.getLogger(MemberFiles.class);
 
     /** Further lines are ignored. */
     private static final int PEERS_MAX = 256;
 
     private final DiskWriter writer;
-    private final Path clusterId;
-    private final Path incarnation;
-    private final Path peers;
+    private final StoredFile clusterId;
+    private final StoredFile incarnation;
+    private final StoredFile peers;
 
     public MemberFiles(DataDirectory directory) {
         this.writer = directory.writer();
-        this.clusterId = directory.file("cluster-id");
-        this.incarnation = directory.file("incarnation");
-        this.peers = directory.file("peers");
+        this.clusterId = directory.stored("cluster-id", DiskWriter.Content.MEMBERS);
+        this.incarnation = directory.stored(INCARNATION, DiskWriter.Content.MEMBERS);
+        this.peers = directory.stored(PEERS, DiskWriter.Content.MEMBERS);
     }
 
     @Override
     public Optional<ClusterId> clusterId() {
         Optional<ClusterId> id =
                 ClusterId.parse(String.join("\n", read(clusterId)).strip());
-        if (id.isEmpty() && Files.exists(clusterId)) {
+        if (id.isEmpty() && Files.exists(clusterId.path())) {
             log.warn(
-                    "{} does not contain a cluster id; this node takes the id of the cluster that it joins", clusterId);
+                    "{} does not contain a cluster id; this node takes the id of the cluster that it joins",
+                    clusterId.path());
         }
         return id;
     }
@@ -63,7 +65,7 @@ public final class MemberFiles implements MembershipStore {
         try {
             return lines.isEmpty() ? 0 : Math.max(0, Long.parseLong(lines.get(0).strip()));
         } catch (NumberFormatException e) {
-            log.warn("{} does not contain a number; starting at incarnation 0", incarnation);
+            log.warn("{} does not contain a number; starting at incarnation 0", incarnation.path());
             return 0;
         }
     }
@@ -80,7 +82,7 @@ public final class MemberFiles implements MembershipStore {
             try {
                 known.add(HostPort.parse(line.strip()));
             } catch (InvalidArgument e) {
-                log.warn("{}: ignoring invalid address '{}'", peers, line);
+                log.warn("{}: ignoring invalid address '{}'", peers.path(), line);
             }
             if (known.size() == PEERS_MAX) {
                 break;
@@ -96,16 +98,16 @@ public final class MemberFiles implements MembershipStore {
         replace(peers, text.toString());
     }
 
-    private static List<String> read(Path file) {
+    private static List<String> read(StoredFile file) {
         try {
-            return Files.exists(file) ? Files.readAllLines(file, StandardCharsets.UTF_8) : List.of();
+            return file.loadLines().orElse(List.of());
         } catch (IOException e) {
-            log.warn("cannot read {}: {}", file, Causes.reason(e));
+            log.warn("cannot read {}: {}", file.path(), Causes.reason(e));
             return List.of();
         }
     }
 
-    private void replace(Path file, String text) {
-        writer.writeOrRetry(DiskWriter.Content.MEMBERS, file, () -> DataDirectory.replace(file, text));
+    private void replace(StoredFile file, String text) {
+        writer.writeOrRetry(DiskWriter.Content.MEMBERS, file.path(), () -> file.replace(text));
     }
 }

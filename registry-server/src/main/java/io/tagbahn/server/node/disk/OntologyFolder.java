@@ -4,22 +4,22 @@ package io.tagbahn.server.node.disk;
 import io.tagbahn.server.ontology.OntologyFiles;
 import io.tagbahn.server.ontology.Sha256;
 import io.tagbahn.server.protocol.OntologyHead;
+import io.tagbahn.text.Causes;
 import io.tagbahn.text.DurableFiles;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -32,20 +32,43 @@ import org.slf4j.LoggerFactory;
  */
 public final class OntologyFolder implements OntologyFiles {
 
+    static final String NAME = "ontologies";
+
     private static final Logger log = LoggerFactory.getLogger(OntologyFolder.class);
     private static final String TITLE = "tagbahn ontology 1";
     private static final String SUFFIX = ".ontology";
     private static final int HEADER_LINES = 7;
 
+    /** Documents may be larger than the heap, so only this many bytes are kept to restore a lost file. */
+    private static final long COPY_BYTES_MAX = Runtime.getRuntime().maxMemory() / 32;
+
+    private final DataDirectory directory;
     private final Path folder;
     private final DiskWriter writer;
+    private final Map<String, StoredFile> filesByIri = new ConcurrentHashMap<>();
+    private final AtomicLong copyBytes = new AtomicLong();
     /** The documents that could not be written yet, by IRI. */
     private final Map<String, StoredDocument> unsaved = new ConcurrentHashMap<>();
 
-    /** @param folder created on the first write */
-    public OntologyFolder(Path folder, DiskWriter writer) {
-        this.writer = writer;
-        this.folder = folder;
+    public OntologyFolder(DataDirectory directory) {
+        this.directory = directory;
+        this.writer = directory.writer();
+        this.folder = directory.file(NAME);
+    }
+
+    /** Returns true if a name within the data directory is that of an ontology's file. */
+    static boolean holds(String name) {
+        return name.startsWith(NAME + "/");
+    }
+
+    /** Returns true if {@link #load} will rename the file. */
+    static boolean isDamaged(Path file) {
+        try {
+            parse(Files.readAllBytes(file));
+            return false;
+        } catch (IOException e) {
+            return Files.exists(file);
+        }
     }
 
     private static final class StoredDocument {
@@ -77,10 +100,14 @@ public final class OntologyFolder implements OntologyFiles {
         List<OntologyHead> heads = new ArrayList<>();
         for (Path file : files) {
             try {
-                StoredDocument stored = parse(Files.readAllBytes(file));
+                byte[] content = Files.readAllBytes(file);
+                StoredDocument stored = parse(content);
                 if (!file.equals(file(stored.head.iri()))) {
                     throw new IOException("file name does not match the IRI " + stored.head.iri());
                 }
+                StoredFile adopted = stored(stored.head.iri());
+                adopted.adopt(content);
+                limitCopies(adopted, 0);
                 heads.add(stored.head);
             } catch (IOException e) {
                 setAside(file, e);
@@ -91,8 +118,12 @@ public final class OntologyFolder implements OntologyFiles {
 
     private static void setAside(Path file, IOException reason) throws IOException {
         Path damaged = file.resolveSibling(file.getFileName() + ".damaged");
-        Files.move(file, damaged, StandardCopyOption.REPLACE_EXISTING);
-        log.warn("cannot read ontology file {}: {}; moved it to {}", file, reason.getMessage(), damaged);
+        DurableFiles.rename(file, damaged);
+        log.warn(
+                "cannot read ontology file {}: {}; moved it to {}. Upload the ontology again, unless another node has it",
+                file,
+                Causes.reason(reason),
+                damaged);
     }
 
     private static StoredDocument parse(byte[] bytes) throws IOException {
@@ -133,7 +164,23 @@ public final class OntologyFolder implements OntologyFiles {
     }
 
     private Path file(String iri) {
-        return folder.resolve(Sha256.of(iri) + SUFFIX);
+        return directory.file(name(iri));
+    }
+
+    private static String name(String iri) {
+        return NAME + "/" + Sha256.of(iri) + SUFFIX;
+    }
+
+    private StoredFile stored(String iri) {
+        return filesByIri.computeIfAbsent(iri, key -> directory.stored(name(iri), DiskWriter.Content.ONTOLOGIES));
+    }
+
+    /** Accounts for a file's new content, which has replaced a copy of the given size. */
+    private void limitCopies(StoredFile file, int bytesBefore) {
+        if (copyBytes.addAndGet(file.copyBytes() - bytesBefore) > COPY_BYTES_MAX) {
+            copyBytes.addAndGet(-file.copyBytes());
+            file.dropCopy();
+        }
     }
 
     @Override
@@ -158,7 +205,6 @@ public final class OntologyFolder implements OntologyFiles {
     }
 
     private void save(OntologyHead head, byte[] document) throws IOException {
-        Files.createDirectories(folder);
         String text = String.join(
                 "\n",
                 TITLE,
@@ -172,17 +218,23 @@ public final class OntologyFolder implements OntologyFiles {
         out.writeBytes(text.getBytes(StandardCharsets.UTF_8));
         out.writeBytes((Sha256.of(text) + "\n").getBytes(StandardCharsets.UTF_8));
         out.writeBytes(document);
-        DurableFiles.replace(file(head.iri()), DurableFiles.Content.of(out.toByteArray()));
+        StoredFile file = stored(head.iri());
+        int bytesBefore = file.copyBytes();
+        file.replace(out.toByteArray());
+        limitCopies(file, bytesBefore);
     }
 
     @Override
     public Optional<byte[]> read(OntologyHead head) throws IOException {
-        try {
-            StoredDocument inMemory = unsaved.get(head.iri());
-            StoredDocument stored = inMemory != null ? inMemory : parse(Files.readAllBytes(file(head.iri())));
-            return stored.head.equals(head) ? Optional.of(stored.document) : Optional.empty();
-        } catch (NoSuchFileException e) {
-            return Optional.empty();
+        StoredDocument stored = unsaved.get(head.iri());
+        if (stored == null) {
+            StoredFile file = filesByIri.get(head.iri());
+            Optional<byte[]> content = file == null ? Optional.empty() : file.read();
+            if (content.isEmpty()) {
+                return Optional.empty();
+            }
+            stored = parse(content.get());
         }
+        return stored.head.equals(head) ? Optional.of(stored.document) : Optional.empty();
     }
 }

@@ -10,12 +10,10 @@ import io.tagbahn.server.store.OperatorStatus;
 import io.tagbahn.text.Causes;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -42,6 +40,8 @@ import org.slf4j.LoggerFactory;
  */
 public final class OperatorStatusFile implements StatusOverrideStore, AutoCloseable {
 
+    static final String NAME = "operator-statuses";
+
     private static final Logger log = LoggerFactory.getLogger(OperatorStatusFile.class);
     private static final String HEADER = "tagbahn operator statuses 2";
     /** The header of the older format, which has no version field. */
@@ -49,21 +49,24 @@ public final class OperatorStatusFile implements StatusOverrideStore, AutoClosea
 
     private static final String PRESENT = "-";
 
-    private final Path file;
-    private final Path clearedFile;
+    private final StoredFile file;
+    private final StoredFile clearedFile;
     private final ExecutorService writer;
     private final DiskWriter disk;
 
     /** Used by one write at a time. */
     private List<OperatorStatus> savedCleared = List.of();
 
+    /** Null if the file's content is unknown. Used by one write at a time. */
+    private @Nullable Set<OperatorStatus> savedActive;
+
     private List<OperatorStatus> latest = List.of();
     private @Nullable CompletableFuture<Void> next;
 
-    public OperatorStatusFile(Path file, DiskWriter disk) {
-        this.disk = disk;
-        this.file = file;
-        this.clearedFile = file.resolveSibling(file.getFileName() + "-cleared");
+    public OperatorStatusFile(DataDirectory directory) {
+        this.disk = directory.writer();
+        this.file = directory.stored(NAME, DiskWriter.Content.OVERRIDES);
+        this.clearedFile = directory.stored(NAME + "-cleared", DiskWriter.Content.OVERRIDES);
         this.writer = Executors.newSingleThreadExecutor(Threads.daemon("operator-status-file"));
     }
 
@@ -73,11 +76,14 @@ public final class OperatorStatusFile implements StatusOverrideStore, AutoClosea
         return Stream.concat(load(file).stream(), savedCleared.stream()).toList();
     }
 
-    private static List<OperatorStatus> load(Path file) {
+    private static List<OperatorStatus> load(StoredFile file) {
         try {
-            return Files.exists(file) ? parse(Files.readAllLines(file, StandardCharsets.UTF_8)) : List.of();
+            Optional<List<String>> lines = file.loadLines();
+            return lines.isPresent() ? parse(lines.get()) : List.of();
         } catch (IOException e) {
-            throw new UncheckedIOException(file + ": " + Causes.reason(e), e);
+            file.disown();
+            throw new UncheckedIOException(
+                    file.path() + ": " + Causes.reason(e) + "; move the file away to start without its overrides", e);
         }
     }
 
@@ -87,8 +93,7 @@ public final class OperatorStatusFile implements StatusOverrideStore, AutoClosea
         if (last < 1
                 || !(version1 || lines.get(0).equals(HEADER))
                 || !lines.get(last).equals(end(last - 1))) {
-            throw new IOException(
-                    "the status override file is truncated or corrupt; move it away to start without its overrides");
+            throw new IOException("the status override file is truncated or corrupt");
         }
         List<OperatorStatus> overrides = new ArrayList<>();
         for (int i = 1; i < last; i++) {
@@ -148,7 +153,7 @@ public final class OperatorStatusFile implements StatusOverrideStore, AutoClosea
         if (written == null) {
             return;
         }
-        if (disk.writeOrRetry(DiskWriter.Content.OVERRIDES, file, () -> replace(overrides))) {
+        if (disk.writeOrRetry(DiskWriter.Content.OVERRIDES, file.path(), () -> replace(overrides))) {
             written.complete(null);
         } else {
             written.completeExceptionally(new NotReady(
@@ -166,10 +171,29 @@ public final class OperatorStatusFile implements StatusOverrideStore, AutoClosea
         if (!new HashSet<>(savedCleared).containsAll(cleared)) {
             Set<InstanceId> setAgain = active.stream().map(OperatorStatus::id).collect(Collectors.toSet());
             savedCleared.stream().filter(old -> setAgain.contains(old.id())).forEach(cleared::add);
-            DataDirectory.replace(clearedFile, format(cleared));
+            clearedFile.replace(format(cleared));
             savedCleared = cleared;
         }
-        DataDirectory.replace(file, format(active));
+        Set<OperatorStatus> before = savedActive;
+        Set<OperatorStatus> after = new HashSet<>(active);
+        if (after.equals(before)) {
+            return;
+        }
+        savedActive = null;
+        if (before != null && before.containsAll(after) && areCleared(before, after)) {
+            file.tidy(format(active));
+        } else {
+            file.replace(format(active));
+        }
+        savedActive = after;
+    }
+
+    /** Returns true if the file of cleared overrides already supersedes each one that has gone. */
+    private boolean areCleared(Set<OperatorStatus> before, Set<OperatorStatus> after) {
+        Map<InstanceId, Long> versions =
+                savedCleared.stream().collect(Collectors.toMap(OperatorStatus::id, OperatorStatus::version, Math::max));
+        return before.stream()
+                .allMatch(old -> after.contains(old) || versions.getOrDefault(old.id(), 0L) > old.version());
     }
 
     /** Waits up to two seconds for a pending write. */
@@ -178,7 +202,7 @@ public final class OperatorStatusFile implements StatusOverrideStore, AutoClosea
         writer.shutdown();
         try {
             if (!writer.awaitTermination(2, TimeUnit.SECONDS)) {
-                log.error("status overrides may be lost: timed out writing {}", file);
+                log.error("status overrides may be lost: timed out writing {}", file.path());
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

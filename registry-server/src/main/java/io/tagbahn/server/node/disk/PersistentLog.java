@@ -8,14 +8,17 @@ import io.tagbahn.server.cluster.replica.PersistentStore;
 import io.tagbahn.server.protocol.PersistentCopy;
 import io.tagbahn.text.Causes;
 import io.tagbahn.text.DurableFiles;
+import io.tagbahn.text.FileState;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -27,6 +30,9 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import java.util.zip.CRC32C;
+import java.util.zip.CheckedOutputStream;
+import java.util.zip.Checksum;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -36,9 +42,12 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Copies that arrive during one write and sync go into the next. A failed write is cut off and retried, so the file
  * never has a gap. The file is created by the first write, and rewritten atomically once it has doubled in size. See
- * {@link LogFormat} for its content.
+ * {@link LogFormat} for its content. The {@link Manifest} records how much of it has been acknowledged. If something
+ * removes or damages the file, it is written again from memory.
  */
 public final class PersistentLog implements PersistentStore, AutoCloseable {
+
+    static final String NAME = "persistent-registrations";
 
     /** A small log is not worth compacting. */
     private static final long COMPACTION_SLACK_BYTES = 1 << 20;
@@ -47,6 +56,7 @@ public final class PersistentLog implements PersistentStore, AutoCloseable {
 
     private static final Logger log = LoggerFactory.getLogger(PersistentLog.class);
 
+    private final DataDirectory directory;
     private final Path file;
     private final DiskWriter disk;
     private final ExecutorService writer = Executors.newSingleThreadExecutor(Threads.daemon("persistent-log"));
@@ -58,12 +68,25 @@ public final class PersistentLog implements PersistentStore, AutoCloseable {
     private boolean compacting;
 
     // Changed by one write at a time.
-    private volatile long validBytes;
+    /** The last copy of each instance, including those that have failed to be written. */
+    private final Map<InstanceId, PersistentCopy> copies = new HashMap<>();
+    /** The valid part of the file. */
+    private volatile Fingerprint valid = Fingerprint.ABSENT;
+    /** The running checksum of the valid part. */
+    private Checksum checksum = new CRC32C();
+    /** The valid part without the last commit frame, which is not synced. */
+    private Fingerprint synced = Fingerprint.ABSENT;
+    /** The file as the last write left it. */
+    private volatile FileState state = FileState.MISSING;
+    /** Whether the file is unfit for appending, whatever it contains. */
+    private boolean mustRewrite;
+
     private volatile long compactAtBytes = COMPACTION_SLACK_BYTES;
 
-    public PersistentLog(Path file, DiskWriter disk) {
-        this.file = file;
-        this.disk = disk;
+    public PersistentLog(DataDirectory directory) {
+        this.directory = directory;
+        this.file = directory.file(NAME);
+        this.disk = directory.writer();
     }
 
     /**
@@ -72,9 +95,15 @@ public final class PersistentLog implements PersistentStore, AutoCloseable {
      * @throws UncheckedIOException if the file is unreadable or damaged; a registration must never be lost silently
      */
     public Collection<PersistentCopy> load() {
-        if (Files.notExists(file)) {
-            return List.of();
+        if (!Files.notExists(file)) {
+            read();
         }
+        Collection<PersistentCopy> loaded = List.copyOf(copies.values());
+        directory.watch(this::restoreIfAltered);
+        return loaded;
+    }
+
+    private void read() {
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
             LogFormat.Contents contents = LogFormat.read(channel);
             if (channel.size() > contents.bytes()) {
@@ -86,12 +115,14 @@ public final class PersistentLog implements PersistentStore, AutoCloseable {
             }
             // A killed process may have left its last records in the page cache only.
             channel.force(false);
-            validBytes = contents.bytes();
-            scheduleCompaction(validBytes
-                    / Math.max(1, contents.records())
-                    * contents.copies().size());
-            return contents.copies();
+            contents.copies().forEach(copy -> copies.put(copy.id(), copy));
+            valid = Fingerprint.ofBeginning(file, contents.bytes(), checksum);
+            synced = valid;
+            state = FileState.of(file);
+            directory.manifest().put(NAME, synced, synced);
+            scheduleCompaction(valid.bytes() / Math.max(1, contents.records()) * copies.size());
         } catch (IOException e) {
+            directory.manifest().put(NAME, Fingerprint.ABSENT, Fingerprint.ABSENT); // so that it can be moved away
             throw new UncheckedIOException(file + ": " + Causes.reason(e), e);
         }
     }
@@ -124,7 +155,7 @@ public final class PersistentLog implements PersistentStore, AutoCloseable {
 
     @Override
     public synchronized void compactIfDue(Supplier<List<PersistentCopy>> all) {
-        if (!compacting && validBytes >= compactAtBytes) {
+        if (!compacting && valid.bytes() >= compactAtBytes) {
             compacting = true;
             snapshot = all.get();
             sync();
@@ -152,61 +183,128 @@ public final class PersistentLog implements PersistentStore, AutoCloseable {
             pending = new LinkedHashMap<>();
             snapshot = null;
         }
+        if (all != null) {
+            copies.clear();
+            all.forEach(copy -> copies.put(copy.id(), copy));
+        }
+        copies.putAll(batch);
         try {
-            if (all != null) {
-                compact(all);
+            directory.prepareFor(NAME);
+            if (all == null || !compact()) {
+                write(batch.values());
             }
-            if (!batch.isEmpty()) {
-                append(batch.values());
-            }
+            batch.clear(); // If only the manifest fails, the retry must not append these again.
+            directory.manifest().confirm(NAME, synced);
         } catch (IOException e) {
             synchronized (this) {
                 batch.putAll(pending);
                 pending = batch;
             }
             throw e;
+        } finally {
+            if (all != null) {
+                synchronized (this) {
+                    compacting = false;
+                }
+            }
         }
     }
 
-    private void compact(List<PersistentCopy> all) {
+    /** Returns true if the file now has all copies. */
+    private boolean compact() {
         try {
-            rewrite(all);
-            scheduleCompaction(validBytes);
+            rewrite();
+            return true;
         } catch (IOException e) {
             log.warn("cannot compact {}; it keeps growing: {}", file, Causes.reason(e));
-            compactAtBytes = validBytes + validBytes / 4;
-        }
-        synchronized (this) {
-            compacting = false;
+            compactAtBytes = valid.bytes() + valid.bytes() / 4;
+            return false;
         }
     }
 
-    private void rewrite(List<PersistentCopy> all) throws IOException {
-        long[] bytes = new long[1];
-        DurableFiles.replace(file, channel -> {
-            LogFormat.writeHeader(channel);
-            LogFormat.writeRecords(channel, all);
-            LogFormat.writeCommit(channel);
-            bytes[0] = channel.position();
-        });
-        validBytes = bytes[0];
+    private void write(Collection<PersistentCopy> batch) throws IOException {
+        if (mustRewrite || (valid.isAbsent() && !batch.isEmpty())) {
+            rewrite();
+        } else if (!isIntact()) {
+            rewrite();
+            log.warn("{} was removed or changed while the node was running; wrote it again from memory", file);
+        } else if (!batch.isEmpty()) {
+            append(batch);
+        }
     }
 
-    private void append(Collection<PersistentCopy> copies) throws IOException {
-        if (validBytes == 0) {
-            rewrite(List.of());
+    private void restoreIfAltered(DataDirectory.Depth depth) {
+        if (!valid.isAbsent() && (depth == DataDirectory.Depth.CONTENT || !isUntouched())) {
+            disk.writeOrRetry(DiskWriter.Content.REGISTRATIONS, file, () -> {
+                if (depth == DataDirectory.Depth.CONTENT) {
+                    state = FileState.MISSING;
+                }
+                writePending();
+            });
         }
-        try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
-            if (channel.size() < validBytes) {
-                throw new IOException("another process has truncated the file");
+    }
+
+    private boolean isUntouched() {
+        FileState now = FileState.of(file);
+        return now.equals(state) && now.bytes() >= valid.bytes();
+    }
+
+    private boolean isIntact() {
+        if (valid.isAbsent() || isUntouched()) {
+            return true;
+        }
+        FileState now = FileState.of(file);
+        try {
+            if (valid.begins(file)) {
+                state = now;
+                return true;
             }
-            // After a failed sync the kernel may have dropped the data, so it is written again, not synced again.
-            channel.truncate(validBytes).position(validBytes);
-            LogFormat.writeRecords(channel, copies);
-            channel.force(false);
-            LogFormat.writeCommit(channel);
-            validBytes = channel.position();
+        } catch (IOException e) {
+            log.debug("cannot read {}", file, e);
         }
+        return false;
+    }
+
+    private void rewrite() throws IOException {
+        Checksum written = new CRC32C();
+        long[] bytes = new long[1];
+        String identity = FileState.of(file).identity();
+        try {
+            DurableFiles.replace(file, channel -> {
+                LogFormat.write(new CheckedOutputStream(Channels.newOutputStream(channel), written), copies.values());
+                bytes[0] = channel.position();
+                directory.manifest().expect(NAME, Fingerprint.of(bytes[0], written));
+            });
+        } catch (IOException e) {
+            // If only the sync of the directory failed, either file may be there after a power failure.
+            mustRewrite |= !identity.equals(FileState.of(file).identity());
+            throw e;
+        }
+        mustRewrite = false;
+        checksum = written;
+        valid = Fingerprint.of(bytes[0], written);
+        synced = valid;
+        state = FileState.of(file);
+        scheduleCompaction(valid.bytes());
+    }
+
+    private void append(Collection<PersistentCopy> batch) throws IOException {
+        byte[] records = LogFormat.records(batch);
+        long end = valid.bytes() + records.length;
+        byte[] commit = LogFormat.commit(end);
+        try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
+            // After a failed sync the kernel may have dropped the data, so it is written again, not synced again.
+            channel.truncate(valid.bytes()).position(valid.bytes());
+            DurableFiles.Content.of(records).writeTo(channel);
+            channel.force(false);
+            DurableFiles.Content.of(commit).writeTo(channel);
+        } finally {
+            state = FileState.of(file);
+        }
+        checksum.update(records);
+        synced = Fingerprint.of(end, checksum);
+        checksum.update(commit);
+        valid = Fingerprint.of(end + commit.length, checksum);
     }
 
     /** Waits for the queued writes. */

@@ -25,9 +25,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The log loses nothing that it has synced, and reports damage. */
 class PersistentLogTest {
@@ -37,15 +38,8 @@ class PersistentLogTest {
     @TempDir
     private Path folder;
 
-    private final DiskWriter disk = new DiskWriter();
-
-    @AfterEach
-    void closeDisk() {
-        disk.close();
-    }
-
     private Path file() {
-        return folder.resolve("log");
+        return folder.resolve(PersistentLog.NAME);
     }
 
     private static PersistentCopy record(String name, long generation, String metadata) {
@@ -62,7 +56,8 @@ class PersistentLogTest {
     }
 
     private Collection<PersistentCopy> reopen(PersistentCopy... appended) {
-        try (PersistentLog log = new PersistentLog(file(), disk)) {
+        try (DataDirectory directory = DataDirectory.open(folder);
+                PersistentLog log = new PersistentLog(directory)) {
             Collection<PersistentCopy> loaded = log.load();
             write(log, appended);
             return loaded;
@@ -84,6 +79,7 @@ class PersistentLogTest {
     void writeThatIsTornAtAnyByteLosesNothingEarlier() throws IOException {
         reopen(record("a", 1, ""));
         int synced = (int) Files.size(file());
+        byte[] manifest = Files.readAllBytes(folder.resolve(Manifest.NAME));
         reopen(record("b", 1, ""), record("c", 1, ""));
         byte[] whole = Files.readAllBytes(file());
 
@@ -97,6 +93,7 @@ class PersistentLogTest {
             }
         }
         Files.write(file(), Arrays.copyOf(whole, synced + 20));
+        Files.write(folder.resolve(Manifest.NAME), manifest);
         reopen(record("d", 1, ""));
         assertThat(reopen()).containsExactlyInAnyOrder(record("a", 1, ""), record("d", 1, ""));
     }
@@ -116,10 +113,86 @@ class PersistentLogTest {
                     .hasMessageContaining("move the file away");
         }
         long size = Files.size(file());
+        Files.delete(folder.resolve(Manifest.NAME)); // as an earlier release leaves the directory
         assertThatThrownBy(this::reopen)
                 .isInstanceOf(UncheckedIOException.class)
                 .hasMessageContainingAll(file().toString(), "is damaged at byte");
         assertThat(file()).hasSize(size);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void logThatIsCutOrDamagedAtAnyByteIsWholeOrRefused(boolean crashed) throws IOException {
+        PersistentCopy deleted = PersistentCopy.tombstone(record("a", 1, "").id(), 1, 20_000);
+        byte[] whole;
+        byte[] manifest;
+        try (DataDirectory directory = DataDirectory.open(folder);
+                PersistentLog log = new PersistentLog(directory)) {
+            write(log, record("a", 1, ""));
+            write(log, record("b", 1, ""), record("c", 1, ""));
+            write(log, deleted);
+            whole = Files.readAllBytes(file());
+            manifest = Files.readAllBytes(folder.resolve(Manifest.NAME));
+        }
+        if (!crashed) {
+            reopen();
+            whole = Files.readAllBytes(file());
+            manifest = Files.readAllBytes(folder.resolve(Manifest.NAME));
+        }
+
+        for (int at = 0; at < whole.length; at++) {
+            byte[] cut = Arrays.copyOf(whole, at);
+            byte[] flipped = whole.clone();
+            flipped[at] ^= 1;
+            for (byte[] damaged : List.of(cut, Arrays.copyOf(cut, whole.length), flipped)) {
+                Files.write(file(), damaged);
+                try {
+                    assertThat(reopen())
+                            .as("byte %d", at)
+                            .containsExactlyInAnyOrder(deleted, record("b", 1, ""), record("c", 1, ""));
+                    Files.write(folder.resolve(Manifest.NAME), manifest);
+                } catch (UncheckedIOException e) {
+                    assertThat(e).hasMessageContainingAll(file().toString(), "move the file away");
+                    assertThat(file()).hasBinaryContent(damaged);
+                }
+            }
+        }
+    }
+
+    /** The manifest is written last, so a crash in the middle of a write leaves the earlier one. */
+    @Test
+    void crashAtAnyByteOfAnUnacknowledgedWriteNeedsNoOperator() throws IOException {
+        reopen(record("a", 1, ""));
+        int acknowledged = (int) Files.size(file());
+        byte[] manifest = Files.readAllBytes(folder.resolve(Manifest.NAME));
+        reopen(record("b", 1, ""));
+        byte[] whole = Files.readAllBytes(file());
+
+        for (int end = acknowledged; end <= whole.length; end++) {
+            byte[] cut = Arrays.copyOf(whole, end);
+            for (byte[] torn : List.of(cut, Arrays.copyOf(cut, whole.length))) {
+                Files.write(file(), torn);
+                Files.write(folder.resolve(Manifest.NAME), manifest);
+                assertThat(reopen()).as("torn at %d", end).contains(record("a", 1, ""));
+            }
+        }
+    }
+
+    @Test
+    void writeIsNotAcknowledgedUntilTheManifestHasIt() throws IOException {
+        try (DataDirectory directory = DataDirectory.open(folder);
+                PersistentLog log = new PersistentLog(directory)) {
+            write(log, record("a", 1, ""));
+            Path obstacle = Files.createDirectory(folder.resolve(Manifest.NAME + ".new"));
+            Files.delete(folder.resolve(Manifest.NAME));
+            assertThatThrownBy(() -> write(log, record("b", 1, ""))).hasCauseInstanceOf(NotReady.class);
+            long size = Files.size(file());
+            assertThatThrownBy(() -> write(log)).hasCauseInstanceOf(NotReady.class);
+            assertThat(file()).as("a retry does not append again").hasSize(size);
+            Files.delete(obstacle);
+            write(log);
+        }
+        assertThat(reopen()).containsExactlyInAnyOrder(record("a", 1, ""), record("b", 1, ""));
     }
 
     @Test
@@ -136,16 +209,20 @@ class PersistentLogTest {
 
     @Test
     void failedWriteIsNotAcknowledgedAndIsRepeatedOverItsRemains() throws IOException {
-        try (PersistentLog log = new PersistentLog(file(), disk)) {
+        try (DataDirectory directory = DataDirectory.open(folder);
+                PersistentLog log = new PersistentLog(directory)) {
             write(log, record("a", 1, ""));
+            Path obstacle = Files.createDirectory(folder.resolve(PersistentLog.NAME + ".new"));
             Path away = Files.move(file(), folder.resolve("away"));
             assertThatThrownBy(() -> write(log, record("b", 1, ""))).hasCauseInstanceOf(NotReady.class);
             assertThatThrownBy(() -> write(log)).hasCauseInstanceOf(NotReady.class);
-            assertThat(disk.unsaved(DiskWriter.Content.REGISTRATIONS)).isOne();
+            assertThat(directory.writer().unsaved(DiskWriter.Content.REGISTRATIONS))
+                    .isOne();
 
             Files.write(away, new byte[1_000], StandardOpenOption.APPEND); // as a full disk leaves it
             Files.move(away, file());
             write(log, record("c", 1, ""));
+            Files.delete(obstacle);
         }
         assertThat(reopen()).containsExactlyInAnyOrder(record("a", 1, ""), record("b", 1, ""), record("c", 1, ""));
     }
@@ -154,7 +231,8 @@ class PersistentLogTest {
     void compactionBoundsTheFileAndKeepsConcurrentWrites() throws IOException {
         String large = "x".repeat(60_000);
         Map<InstanceId, PersistentCopy> current = new HashMap<>();
-        try (PersistentLog log = new PersistentLog(file(), disk)) {
+        try (DataDirectory directory = DataDirectory.open(folder);
+                PersistentLog log = new PersistentLog(directory)) {
             for (int generation = 1; generation <= 60; generation++) {
                 log.compactIfDue(() -> List.copyOf(current.values()));
                 PersistentCopy[] batch = {record("large", generation, large), record("small" + generation, 1, "")};
