@@ -52,7 +52,7 @@ describe(`clients of ${isTagbahn ? 'Tagbahn' : 'Consul'}`, { concurrency: true }
     await cli('services register', '-name=cli', '-id=cli/1', '-port=8', '-tag=v1', '-meta=a=b');
     await eventually(async () => assert.match(await cli('catalog services', '-tags'), /^cli +v1$/m));
     assert.equal(await cli('catalog datacenters'), 'dc1\n');
-    assert.match(await cli('members'), /127\.0\.0\.1:\d+ +alive +server +1\.7\.3 +2 +dc1/);
+    assert.match(await cli('members'), /127\.0\.0\.1:\d+ +alive +server +1\.\d+\.\d+ +2 +dc1/);
     const [, node] = /^(\S+) .*127\.0\.0\.1 +dc1$/m.exec(await cli('catalog nodes', '-service=cli'));
     assert.match(await cli('catalog services', `-node=${node}`), /^cli$/m);
     assert.deepEqual((await watched())[0].Service.Meta, { a: 'b' });

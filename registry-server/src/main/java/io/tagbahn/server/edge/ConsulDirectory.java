@@ -14,12 +14,13 @@ public interface ConsulDirectory {
     /**
      * Returns the instances of a service or concept that are not critical, with Consul's weights.
      *
+     * @param port selects the instances that have a port of this name, and makes it their main port
      * @return fails with {@link io.tagbahn.model.NotFound} if no instance has the name, whatever its health
      */
-    CompletionStage<Collection<Instance>> service(String name, Optional<String> tag);
+    CompletionStage<Collection<Instance>> service(String name, Optional<String> tag, Optional<String> port);
 
     /**
-     * Returns an instance whose host is the node's address.
+     * Returns an instance with the node's address and metadata.
      *
      * @return fails with {@link io.tagbahn.model.NotFound} if there is no such node
      */

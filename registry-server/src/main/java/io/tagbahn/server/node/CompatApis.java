@@ -7,6 +7,7 @@ import io.tagbahn.model.HostPort;
 import io.tagbahn.server.edge.ConsulDirectory;
 import io.tagbahn.server.edge.consul.ConsulApi;
 import io.tagbahn.server.edge.consul.ConsulConfig;
+import io.tagbahn.server.edge.dns.DnsTerms;
 import io.tagbahn.server.edge.eureka.EurekaApi;
 import io.tagbahn.server.edge.http.Route;
 import io.tagbahn.server.node.disk.DataDirectory;
@@ -51,6 +52,7 @@ final class CompatApis {
                         new ConsulConfig(
                                 compat.consulDatacenter(),
                                 compat::isTrustedProxy,
+                                config.dns().map(DnsTerms::listen),
                                 config.watches().readersMax(),
                                 config.watches().targetsMax()),
                         services,

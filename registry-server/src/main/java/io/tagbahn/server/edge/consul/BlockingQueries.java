@@ -4,7 +4,6 @@ package io.tagbahn.server.edge.consul;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.tagbahn.concurrent.Scheduler;
-import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Overloaded;
 import io.tagbahn.model.RegistryException;
 import io.tagbahn.model.Signal;
@@ -16,6 +15,7 @@ import io.tagbahn.server.service.RegistryMirror;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.IdentityHashMap;
@@ -30,18 +30,16 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Answers reads from a cache of rendered results, and parks blocking queries until their result changes. Thread-safe.
  *
  * <p>A cache hit is answered on the caller's thread. Everything else runs on one scheduler, so a large result or an
  * expensive filter delays no event loop. Equal queries share one evaluation and one body. A parked request holds no
- * result, only the index that its client sent.
+ * result, only its digest.
  */
 final class BlockingQueries implements AutoCloseable {
-
-    /** Consul may answer early, and proxies close connections that are idle for longer. */
-    static final Duration WAIT_MAX = Duration.ofSeconds(55);
 
     private static final long CACHE_BYTES_MAX = 32 << 20;
     private static final int CACHE_ENTRY_BYTES = 512;
@@ -54,7 +52,7 @@ final class BlockingQueries implements AutoCloseable {
 
     /** The parameters that select what a result contains. */
     private static final List<String> SELECTING =
-            List.of("tag", "passing", "filter", "node-meta", "concepts", "format");
+            List.of("tag", "passing", "filter", "node-meta", "concepts", "pretty");
 
     private final RegistryMirror mirror;
     private final ConsulIndex index;
@@ -80,20 +78,22 @@ final class BlockingQueries implements AutoCloseable {
 
     private record Key(String path, String scope, List<List<String>> parameters, Optional<String> limitedToken) {}
 
-    private record Cached(Result result, long version) {}
+    /** @param tick rises whenever the result changes, so that the index does so even for a client that sends none */
+    private record Cached(Result result, long version, long tick) {}
 
-    /** @param index the index that the client sent, or 0 */
     private record Request(
             Key key,
             Query query,
             RegistryMirror.Viewer viewer,
-            long index,
-            Duration patience,
+            ReadOptions options,
             CompletableFuture<HttpReply> reply) {}
 
-    /** The parked requests of one query, each with its timer. */
+    /** @param digest that of the result when the wait began. An index holds only a part of it */
+    private record Parked(Scheduler.Scheduled timer, int digest) {}
+
+    /** The parked requests of one query. */
     private static final class Watch {
-        private final IdentityHashMap<Request, Scheduler.Scheduled> parked = new IdentityHashMap<>(1);
+        private final IdentityHashMap<Request, Parked> parked = new IdentityHashMap<>(1);
         private long restsUntilNanos;
         private boolean scheduled;
 
@@ -123,43 +123,41 @@ final class BlockingQueries implements AutoCloseable {
     }
 
     private CompletionStage<HttpReply> answer(HttpCall call, Query query) {
-        if (!config.isOwn(ConsulDialect.parameter(call, "dc"))) {
-            return CompletableFuture.completedFuture(ConsulDialect.NO_PATH);
-        }
-        long given = indexOf(call);
-        Duration wait = given == 0
-                ? Duration.ZERO
-                : GoDuration.parse("wait", ConsulDialect.parameter(call, "wait"))
-                        .filter(asked -> asked.compareTo(WAIT_MAX) < 0)
-                        .orElse(WAIT_MAX);
-        boolean consistent = query.consistent() || call.request().parameters().containsKey("consistent");
+        ReadOptions options = ReadOptions.of(call, query.consistency());
         List<List<String>> parameters = new ArrayList<>(SELECTING.size());
         SELECTING.forEach(name -> parameters.add(call.parameters(name)));
         return mirror.read(call.context()).thenCompose(viewer -> {
             Key key = new Key(call.request().path(), query.scope(), parameters, viewer.limitedToken());
-            Cached cached = (given != 0 || consistent) ? null : cache.getIfPresent(key);
+            Request request = new Request(key, query, viewer, options, new CompletableFuture<>());
+            Cached cached = (options.mayBlock() || options.mustCatchUp()) ? null : cache.getIfPresent(key);
             return cached != null && cached.version() == index.version(query.topics())
-                    ? CompletableFuture.completedFuture(cached.result().reply(0, clock.millis() / 1_000))
-                    : submit(new Request(key, query, viewer, given, wait, new CompletableFuture<>()), consistent);
+                    ? CompletableFuture.completedFuture(response(request, cached, false))
+                    : submit(request);
         });
     }
 
-    private static long indexOf(HttpCall call) {
-        String text = ConsulDialect.parameter(call, "index");
-        try {
-            return text.isEmpty() ? 0 : Long.parseUnsignedLong(text);
-        } catch (NumberFormatException e) {
-            throw new InvalidArgument("index", "must be an unsigned 64-bit integer, got '" + text + "'");
-        }
+    /** @param changed whether the result has changed while the request waited */
+    private static HttpReply response(Request request, Cached cached, boolean changed) {
+        Result result = cached.result();
+        QueryIndex sent = request.options().index();
+        long next =
+                !changed && sent.matches(result.digest()) ? sent.given() : sent.next(cached.tick(), result.digest());
+        Map<String, String> headers = new HashMap<>();
+        headers.put("X-Consul-Index", Long.toString(next));
+        request.options().describe(headers);
+        result.contentHash().ifPresent(hash -> headers.put("X-Consul-ContentHash", hash));
+        // Sent to every limited token, because its absence would reveal that nothing is hidden.
+        request.key().limitedToken().ifPresent(token -> headers.put("X-Consul-Results-Filtered-By-ACLs", "true"));
+        return result.reply(headers);
     }
 
-    private CompletionStage<HttpReply> submit(Request request, boolean consistent) {
+    private CompletionStage<HttpReply> submit(Request request) {
         // Parked requests must not lock out plain reads, which their connections and admission control bound.
-        if (waiting.incrementAndGet() > config.waitingMax() && request.index() != 0) {
+        if (waiting.incrementAndGet() > config.waitingMax() && request.options().mayBlock()) {
             waiting.decrementAndGet();
             throw full("requests are waiting", config.waitingMax(), "watch.readers");
         }
-        if (consistent) {
+        if (request.options().mustCatchUp()) {
             catchUp(request);
         } else {
             thread.execute(() -> begin(request, false));
@@ -183,11 +181,16 @@ final class BlockingQueries implements AutoCloseable {
     }
 
     private void begin(Request request, boolean caughtUp) {
-        evaluate(List.of(request)).ifPresent(result -> {
-            if (result.isKnownAt(request.index()) && !closed) {
-                park(request);
-            } else if (request.index() == 0 || caughtUp || closed) {
-                reply(request, result);
+        ReadOptions options = request.options();
+        evaluate(List.of(request)).ifPresent(cached -> {
+            if (closed || !options.mayBlock()) {
+                reply(request, cached);
+            } else if (options.knows(cached.result())) {
+                park(request, cached, options.patience());
+            } else if (caughtUp && options.index().isOfEarlierRelease()) {
+                park(request, cached, Collections.min(List.of(options.patience(), ReadOptions.UPGRADE_PAUSE)));
+            } else if (caughtUp) {
+                reply(request, cached);
             } else {
                 // The client may come from a node that is ahead of this one, and must not be sent back in time.
                 catchUp(request);
@@ -196,17 +199,18 @@ final class BlockingQueries implements AutoCloseable {
     }
 
     /** Returns the current result of requests with the same key. If there is none, it fails them. */
-    private Optional<Result> evaluate(List<Request> requests) {
+    private Optional<Cached> evaluate(List<Request> requests) {
         Request first = requests.get(0);
         try {
             mirror.checkComplete();
             long version = index.version(first.query().topics());
             Cached cached = cache.getIfPresent(first.key());
             if (cached == null || cached.version() != version) {
-                cached = new Cached(first.query().result().apply(first.viewer()), version);
+                Result result = first.query().result().apply(first.viewer());
+                cached = new Cached(first.options().pretty() ? result.pretty() : result, version, tick(cached, result));
                 cache.put(first.key(), cached);
             }
-            return Optional.of(cached.result());
+            return Optional.of(cached);
         } catch (RuntimeException | Error e) {
             requests.forEach(request -> {
                 unpark(request);
@@ -216,11 +220,21 @@ final class BlockingQueries implements AutoCloseable {
         }
     }
 
-    private void reply(Request request, Result result) {
-        unpark(request);
+    private long tick(@Nullable Cached earlier, Result result) {
+        long now = QueryIndex.tickAt(clock.millis());
+        if (earlier == null) {
+            return now;
+        }
+        return earlier.result().digest() == result.digest() ? earlier.tick() : Math.max(now, earlier.tick() + 1);
+    }
+
+    private void reply(Request request, Cached cached) {
+        boolean changed = unpark(request)
+                .filter(parked -> parked.digest() != cached.result().digest())
+                .isPresent();
         try {
             request.viewer().recheck();
-            request.reply().complete(result.reply(request.index(), clock.millis() / 1_000));
+            request.reply().complete(response(request, cached, changed));
         } catch (RegistryException e) {
             request.reply().completeExceptionally(e);
         }
@@ -228,7 +242,7 @@ final class BlockingQueries implements AutoCloseable {
 
     // ------------------------------------------------------------ waiting
 
-    private void park(Request request) {
+    private void park(Request request, Cached cached, Duration patience) {
         if (!watches.containsKey(request.key()) && watches.size() >= config.queriesMax()) {
             request.reply().completeExceptionally(full("queries are watched", config.queriesMax(), "watch.targets"));
             return;
@@ -238,16 +252,20 @@ final class BlockingQueries implements AutoCloseable {
                 .topics()
                 .forEach(topic ->
                         byTopic.computeIfAbsent(topic, first -> new HashSet<>()).add(watch));
-        watch.parked.put(request, thread.after(request.patience(), () -> timeOut(request)));
+        watch.parked.put(
+                request,
+                new Parked(
+                        thread.after(patience, () -> timeOut(request)),
+                        cached.result().digest()));
     }
 
-    private void unpark(Request request) {
+    private Optional<Parked> unpark(Request request) {
         Watch watch = watches.get(request.key());
-        Scheduler.Scheduled timer = watch == null ? null : watch.parked.remove(request);
-        if (watch == null || timer == null) {
-            return;
+        Parked parked = watch == null ? null : watch.parked.remove(request);
+        if (watch == null || parked == null) {
+            return Optional.empty();
         }
-        timer.cancel();
+        parked.timer().cancel();
         if (watch.parked.isEmpty()) {
             watches.remove(request.key());
             request.query()
@@ -257,10 +275,11 @@ final class BlockingQueries implements AutoCloseable {
                         return all.isEmpty() ? null : all;
                     }));
         }
+        return Optional.of(parked);
     }
 
     private void timeOut(Request request) {
-        evaluate(List.of(request)).ifPresent(result -> reply(request, result));
+        evaluate(List.of(request)).ifPresent(cached -> reply(request, cached));
     }
 
     /** Reports a change of the index. */
@@ -292,14 +311,17 @@ final class BlockingQueries implements AutoCloseable {
             return;
         }
         long begunNanos = ticker.getAsLong();
-        evaluate(requests).ifPresent(result -> {
+        evaluate(requests).ifPresent(cached -> {
+            Result result = cached.result();
             long nowNanos = ticker.getAsLong();
             watch.restsUntilNanos = nowNanos + REST_FACTOR * (nowNanos - begunNanos);
-            List<Request> woken = requests.stream()
-                    .filter(request -> !result.isKnownAt(request.index()))
+            List<Request> woken = watch.parked.entrySet().stream()
+                    .filter(parked -> parked.getValue().digest() != result.digest())
+                    .map(Map.Entry::getKey)
                     .toList();
-            Result shared =
-                    (long) woken.size() * result.body().remaining() > COPIED_BYTES_MAX ? result.offHeap() : result;
+            Cached shared = (long) woken.size() * result.body().remaining() > COPIED_BYTES_MAX
+                    ? new Cached(result.offHeap(), cached.version(), cached.tick())
+                    : cached;
             woken.forEach(request -> reply(request, shared));
         });
     }

@@ -1,14 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.edge.consul;
 
+import io.tagbahn.model.Instance;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.server.edge.Operation;
 import io.tagbahn.server.edge.http.HttpCall;
 import io.tagbahn.server.edge.http.Route;
 import io.tagbahn.server.protocol.CheckStatus;
 import java.util.HashSet;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -17,9 +21,12 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** The reads of {@code catalog} and {@code health}. */
-record CatalogRoutes(ConsulIndex index, BlockingQueries queries, Documents documents) {
+record CatalogRoutes(ConsulIndex index, BlockingQueries queries, Documents documents, ConsulConfig config) {
 
     private static final List<Topic> ALL = List.of(Topic.ALL);
+
+    /** The multiplier of Fibonacci hashing. */
+    private static final long GOLDEN_RATIO = 0x9E3779B97F4A7C15L;
 
     /** Builds the document of a read. */
     private interface Read {
@@ -32,7 +39,7 @@ record CatalogRoutes(ConsulIndex index, BlockingQueries queries, Documents docum
         Result datacenters = Result.json(List.of(documents.datacenter()));
         return List.of(
                 queries.route("catalog/datacenters", Operation.MEMBERS, call -> Query.constant(datacenters)),
-                listing("catalog/services", this::services),
+                queries.route("catalog/services", Operation.LIST_INSTANCES, call -> query(call, ALL, this::services)),
                 listing(
                         "catalog/nodes",
                         (selection, topics) -> selection.documents(selection.nodes(topics), documents::node)),
@@ -70,37 +77,79 @@ record CatalogRoutes(ConsulIndex index, BlockingQueries queries, Documents docum
     }
 
     private Route listing(String path, Read read) {
-        return queries.route(path, Operation.LIST_INSTANCES, call -> query(call, ALL, read));
+        return queries.route(path, Operation.LIST_INSTANCES, call -> jsonQuery(call, ALL, read));
     }
 
     private Route lookup(String path, Function<HttpCall, List<Topic>> topics, Read read) {
-        return queries.route(path, Operation.DISCOVER, call -> query(call, topics.apply(call), read));
+        return queries.route(path, Operation.DISCOVER, call -> jsonQuery(call, topics.apply(call), read));
     }
 
-    private Query query(HttpCall call, List<Topic> topics, Read read) {
-        return Query.of(topics, viewer -> Result.json(read.document(new Selection(index, call, viewer), topics)));
+    private Query jsonQuery(HttpCall call, List<Topic> topics, Read read) {
+        return query(call, topics, selection -> Result.json(read.document(selection, topics)));
+    }
+
+    private Query query(HttpCall call, List<Topic> topics, Function<Selection, Result> result) {
+        Optional<String> near = near(call);
+        List<Topic> watched = near.map(node -> Stream.concat(topics.stream(), Stream.of(Topic.node(node)))
+                        .toList())
+                .orElse(topics);
+        return new Query(
+                near.orElse(""),
+                watched,
+                ReadOptions.Consistency.STALE,
+                viewer -> result.apply(new Selection(index, call, viewer, near)));
+    }
+
+    private Optional<String> near(HttpCall call) {
+        String node = ConsulDialect.parameter(call, "near");
+        return switch (node) {
+            case "" -> Optional.empty();
+            case "_agent", "_ip" ->
+                Optional.of(ConsulNode.of(call, config.trustedProxy()).name());
+            default -> Optional.of(node);
+        };
     }
 
     /**
      * Lists concepts only on request, and without tags. Traefik drops a route that two services define, and Prometheus
      * would scrape an instance once for each name.
+     *
+     * <p>As in Consul, the index changes with every instance, even if the names and tags stay. Spring Boot Admin and
+     * Traefik watch only this list to learn that they must look again.
      */
-    private Object services(Selection selection, List<Topic> topics) {
+    private Result services(Selection selection) {
         boolean concepts = ConsulDialect.flag(selection.call(), "concepts");
         boolean filtered = !ConsulDialect.parameter(selection.call(), "filter").isEmpty();
         Predicate<Object> filter = selection.filter(documents::catalogEntry);
         Map<String, Set<String>> tags = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
         Set<String> offered = new HashSet<>();
-        selection
-                .instances(topics)
-                .filter(instance -> !filtered || filter.test(documents.catalogEntry(instance)))
-                .forEach(instance -> {
-                    tags.computeIfAbsent(instance.service(), first -> new TreeSet<>())
-                            .addAll(instance.tags());
-                    offered.addAll(concepts ? instance.concepts() : List.of());
-                });
+        long fingerprint = 0;
+        for (Iterator<ConsulInstance> each = selection.instances(ALL).iterator(); each.hasNext(); ) {
+            ConsulInstance instance = each.next();
+            if (!filtered || filter.test(documents.catalogEntry(instance))) {
+                tags.computeIfAbsent(instance.service(), first -> new TreeSet<>())
+                        .addAll(instance.tags());
+                offered.addAll(concepts ? instance.concepts() : List.of());
+                fingerprint = (fingerprint + fingerprint(instance)) * GOLDEN_RATIO;
+            }
+        }
         offered.forEach(concept -> tags.putIfAbsent(concept, Set.of()));
-        return tags;
+        return Result.json(tags).covering(fingerprint);
+    }
+
+    /** Hashes what an instance has registered, but not its health. The hash codes of these types are the same in every JVM. */
+    private static int fingerprint(ConsulInstance of) {
+        Instance instance = of.instance();
+        return Objects.hash(
+                instance.id().value(),
+                of.service(),
+                of.nodeName(),
+                instance.host().toString(),
+                instance.port(),
+                instance.namedPorts(),
+                instance.weight(),
+                instance.metadata(),
+                of.tags());
     }
 
     private Object nodeWithServices(
@@ -127,10 +176,12 @@ record CatalogRoutes(ConsulIndex index, BlockingQueries queries, Documents docum
 
     private Stream<Map<String, Object>> checks(Selection selection, List<Topic> topics, Stream<ConsulInstance> nodes) {
         Function<ConsulInstance, List<Map<String, Object>>> checksOf = of -> documents.checks(of, of.listedChecks());
-        return Stream.concat(
-                        nodes.map(instance -> List.of(documents.nodeCheck(instance))),
-                        selection.instances(topics).map(checksOf))
-                .flatMap(List::stream)
+        Stream<Map.Entry<ConsulInstance, List<Map<String, Object>>>> checks = Stream.concat(
+                nodes.map(instance -> Map.entry(instance, List.of(documents.nodeCheck(instance)))),
+                selection.instances(topics).map(instance -> Map.entry(instance, checksOf.apply(instance))));
+        return selection
+                .nearestFirst(checks, Map.Entry::getKey)
+                .flatMap(each -> each.getValue().stream())
                 .filter(selection.filter(sample -> checksOf.apply(sample).get(0)));
     }
 }

@@ -40,12 +40,14 @@ public final class ConsulApi implements AutoCloseable {
         ConsulIndex index = new ConsulIndex();
         Documents documents = new Documents(config.datacenter());
         this.queries = new BlockingQueries(mirror, index, config, thread, ticker, clock);
-        this.directory = new ConsulLookups(config.datacenter(), mirror, index);
+        this.directory = new ConsulLookups(config.datacenter(), mirror, index, advertised);
         mirror.follow((updated, removed) -> queries.changed(index.apply(updated, removed)));
-        routes.addAll(new CatalogRoutes(index, queries, documents).routes());
-        routes.addAll(new AgentRoutes(services, mirror, index, queries, documents, config, advertised).routes());
+        routes.addAll(new CatalogRoutes(index, queries, documents, config).routes());
+        routes.addAll(new AgentRoutes(index, queries, documents, config).routes());
+        routes.addAll(new MemberRoutes(services, mirror, config, advertised).routes());
         routes.addAll(new WriteRoutes(services, checks, mirror, index, config, new InstanceWrites()).routes());
         routes.addAll(new UnsupportedRoutes(queries).routes());
+        routes.replaceAll(new Tenancy(config)::guarded);
     }
 
     public List<Route> routes() {

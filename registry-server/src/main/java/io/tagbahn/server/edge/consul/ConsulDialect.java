@@ -27,7 +27,7 @@ final class ConsulDialect implements Dialect {
 
     private ConsulDialect() {}
 
-    /** Creates a route below {@code /v1/}. Like Consul's, it ignores unknown parameters. */
+    /** Creates a route below {@code /v1/}. Like Consul's, it ignores parameters that Consul does not define. */
     static Route route(String method, String path, Operation operation, Route.Handler handler) {
         return new Route(method, "/v1/" + path, ANY_PARAMETER, operation, handler, INSTANCE);
     }
@@ -50,6 +50,11 @@ final class ConsulDialect implements Dialect {
         };
     }
 
+    /** Returns true if the request has a parameter, whatever its value. */
+    static boolean has(HttpCall call, String name) {
+        return call.request().parameters().containsKey(name);
+    }
+
     /** Returns a parameter's first value, or an empty string. */
     static String parameter(HttpCall call, String name) {
         return call.request().parameter(name).orElse("");
@@ -66,7 +71,8 @@ final class ConsulDialect implements Dialect {
     @Override
     public Operation operation(Route route, Map<String, List<String>> parameters) {
         String index = parameters.getOrDefault("index", List.of("")).get(0);
-        boolean blocks = route.method().equals("GET") && !index.isEmpty() && !index.equals("0");
+        String hash = parameters.getOrDefault("hash", List.of("")).get(0);
+        boolean blocks = route.method().equals("GET") && (!hash.isEmpty() || !(index.isEmpty() || index.equals("0")));
         return blocks ? Operation.WATCH : route.operation();
     }
 

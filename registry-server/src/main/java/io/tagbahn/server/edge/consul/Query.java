@@ -10,16 +10,16 @@ import java.util.function.Function;
  *
  * @param scope whatever the result depends on besides the path, the parameters and the token
  * @param topics the result can change only with these
- * @param consistent whether the result must include every acknowledged write
+ * @param consistency the mode of a request that asks for none
  */
-record Query(String scope, List<Topic> topics, boolean consistent, Function<RegistryMirror.Viewer, Result> result) {
-
-    static Query of(List<Topic> topics, Function<RegistryMirror.Viewer, Result> result) {
-        return new Query("", topics, false, result);
-    }
+record Query(
+        String scope,
+        List<Topic> topics,
+        ReadOptions.Consistency consistency,
+        Function<RegistryMirror.Viewer, Result> result) {
 
     /** Returns the query whose result never changes. */
     static Query constant(Result result) {
-        return of(List.of(), viewer -> result);
+        return new Query("", List.of(), ReadOptions.Consistency.STALE, viewer -> result);
     }
 }

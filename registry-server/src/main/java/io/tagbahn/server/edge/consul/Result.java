@@ -1,25 +1,33 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.edge.consul;
 
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.util.DefaultIndenter;
+import com.fasterxml.jackson.core.util.DefaultPrettyPrinter;
+import com.fasterxml.jackson.core.util.Separators;
+import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.server.edge.http.HttpReply;
 import io.tagbahn.server.edge.http.Json;
 import io.tagbahn.server.edge.http.WebResponse;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.HexFormat;
+import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.zip.CRC32C;
 
 /**
- * A rendered response that requests share, and the source of its {@code X-Consul-Index}.
+ * A rendered response that requests share.
  *
- * <p>Consul's index is one counter for the cluster. Here it is {@code T << 32 | H}, where H is a hash of the body and T
- * counts seconds. Any node can thus tell whether a client has the current result, and a client sees rising numbers at
- * whichever node it asks.
+ * @param digest changes with the result, and is the same at every node
+ * @param contentHash present if clients wait for this result with {@code hash}
  */
-record Result(int status, String contentType, ByteBuffer body, int hash) {
-
-    /** The start of 2020. */
-    private static final long EPOCH_SECOND = 1_577_836_800L;
+record Result(int status, String contentType, ByteBuffer body, int digest, Optional<String> contentHash) {
 
     static Result json(Object document) {
         return json(200, document);
@@ -33,43 +41,68 @@ record Result(int status, String contentType, ByteBuffer body, int hash) {
         return of(status, ConsulDialect.TEXT, StandardCharsets.UTF_8.encode(text));
     }
 
+    /** Renders a document together with its {@code ContentHash}. */
+    static Result hashed(Map<String, Object> document) {
+        int digest = json(document).digest();
+        String hash = HexFormat.of().toHexDigits(digest);
+        Map<String, Object> withHash = new LinkedHashMap<>(document);
+        withHash.put("ContentHash", hash);
+        return new Result(200, Json.TYPE, Documents.json(withHash), digest, Optional.of(hash));
+    }
+
     private static Result of(int status, String contentType, ByteBuffer body) {
-        CRC32C hash = new CRC32C();
-        hash.update(body.duplicate());
-        return new Result(status, contentType, body, (int) hash.getValue());
+        CRC32C digest = new CRC32C();
+        digest.update(body.duplicate());
+        return new Result(status, contentType, body, (int) digest.getValue(), Optional.empty());
     }
 
-    /** Returns true if a client that sends this index has this result. */
-    boolean isKnownAt(long index) {
-        return index != 0 && (int) index == hash;
+    /** Returns a copy whose digest also changes with a fingerprint of something that the body does not show. */
+    Result covering(long fingerprint) {
+        return new Result(status, contentType, body, digest ^ Long.hashCode(fingerprint), contentHash);
     }
 
-    /** Returns the index for a client that sent the given one, or 0 if it sent none. */
-    long index(long given, long epochSecond) {
-        if (isKnownAt(given)) {
-            return given;
-        }
-        long clock = Math.max(1, Math.min(Integer.MAX_VALUE, epochSecond - EPOCH_SECOND));
-        long next = (given >>> 32) + 1;
-        return ((next > Integer.MAX_VALUE ? clock : Math.max(clock, next)) << 32) | Integer.toUnsignedLong(hash);
+    private Result withBody(ByteBuffer other) {
+        return new Result(status, contentType, other, digest, contentHash);
     }
 
     /** Returns a copy whose body is outside the heap. Connections send such a body without each making its own copy. */
     Result offHeap() {
-        return new Result(
-                status,
-                contentType,
-                ByteBuffer.allocateDirect(body.remaining())
-                        .put(body.duplicate())
-                        .flip(),
-                hash);
+        return withBody(ByteBuffer.allocateDirect(body.remaining())
+                .put(body.duplicate())
+                .flip());
     }
 
-    HttpReply reply(long given, long epochSecond) {
-        Map<String, String> headers = Map.of(
-                "X-Consul-Index", Long.toString(index(given, epochSecond)),
-                "X-Consul-KnownLeader", "true",
-                "X-Consul-LastContact", "0");
+    /** Returns a copy whose JSON is indented. The body must be on the heap. */
+    Result pretty() {
+        if (!contentType.equals(Json.TYPE)) {
+            return this;
+        }
+        DefaultIndenter indenter = new DefaultIndenter("    ", "\n");
+        Separators separators = Separators.createDefaultInstance()
+                .withObjectFieldValueSpacing(Separators.Spacing.AFTER)
+                .withObjectEmptySeparator("")
+                .withArrayEmptySeparator("");
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        try (JsonParser in = Json.FACTORY.createParser(body.array(), body.arrayOffset(), body.limit());
+                JsonGenerator out = Json.FACTORY.createGenerator(bytes)) {
+            out.setPrettyPrinter(new DefaultPrettyPrinter(separators)
+                    .withObjectIndenter(indenter)
+                    .withArrayIndenter(indenter));
+            while (in.nextToken() != null) {
+                if (bytes.size() > Documents.BYTES_MAX) {
+                    throw new InvalidArgument(
+                            "pretty", "the response would exceed " + Documents.BYTES_MAX + " bytes; narrow the query");
+                }
+                out.copyCurrentEvent(in);
+            }
+            out.writeRaw('\n');
+        } catch (IOException e) {
+            throw new UncheckedIOException(e); // cannot happen with in-memory streams
+        }
+        return withBody(ByteBuffer.wrap(bytes.toByteArray()));
+    }
+
+    HttpReply reply(Map<String, String> headers) {
         return HttpReply.of(() -> new WebResponse(status, contentType, body, headers));
     }
 }

@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.edge.consul;
 
+import io.tagbahn.model.Locality;
 import io.tagbahn.server.edge.http.HttpCall;
 import io.tagbahn.server.service.RegistryMirror;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -11,19 +13,50 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/** Applies a request's token and its parameters {@code tag}, {@code node-meta} and {@code filter} to the index. */
-record Selection(ConsulIndex index, HttpCall call, RegistryMirror.Viewer viewer) {
+/**
+ * Applies a request's token and its parameters {@code tag}, {@code node-meta}, {@code near} and {@code filter} to the
+ * index.
+ *
+ * @param near the node by whose distance the results are sorted
+ */
+record Selection(ConsulIndex index, HttpCall call, RegistryMirror.Viewer viewer, Optional<String> near) {
 
     /** Returns the selected instances of the first topic that has any instances. */
     Stream<ConsulInstance> instances(List<Topic> topics) {
-        return index.first(topics).stream()
-                .map(instance -> instance.visibleTo(viewer))
-                .filter(Optional::isPresent)
-                .map(Optional::get)
+        return visible(topics)
                 .filter(instance ->
                         call.parameters("tag").stream().allMatch(tag -> tag.isEmpty() || instance.hasTag(tag)))
                 .filter(instance ->
                         call.parameters("node-meta").stream().allMatch(pair -> hasNodeMeta(instance, pair)));
+    }
+
+    private Stream<ConsulInstance> visible(List<Topic> topics) {
+        return index.first(topics).stream()
+                .map(instance -> instance.visibleTo(viewer))
+                .filter(Optional::isPresent)
+                .map(Optional::get);
+    }
+
+    /**
+     * Sorts by distance if the request asks for that. Consul estimates round-trip times; here the node itself comes first,
+     * then its zone, and then its region. As in Consul, an unknown node leaves the order as it is.
+     */
+    <T> Stream<T> nearestFirst(Stream<T> items, Function<T, ConsulInstance> instance) {
+        return near.flatMap(node -> visible(List.of(Topic.node(node))).findFirst())
+                .map(origin -> items.sorted(Comparator.comparingInt(item -> distance(origin, instance.apply(item)))))
+                .orElse(items);
+    }
+
+    private static int distance(ConsulInstance origin, ConsulInstance other) {
+        if (origin.nodeName().equalsIgnoreCase(other.nodeName())) {
+            return 0;
+        }
+        Locality here = origin.instance().locality();
+        Locality there = other.instance().locality();
+        if (!here.region().equals(there.region())) {
+            return 3;
+        }
+        return here.zone().isPresent() && here.zone().equals(there.zone()) ? 1 : 2;
     }
 
     private static boolean hasNodeMeta(ConsulInstance instance, String pair) {
@@ -46,7 +79,7 @@ record Selection(ConsulIndex index, HttpCall call, RegistryMirror.Viewer viewer)
     /** Returns the instances' documents that pass the filter. */
     Stream<Map<String, Object>> documents(
             Stream<ConsulInstance> instances, Function<ConsulInstance, Map<String, Object>> document) {
-        return instances.map(document).filter(filter(document::apply));
+        return nearestFirst(instances, Function.identity()).map(document).filter(filter(document::apply));
     }
 
     /** Returns documents as one object, keyed by one of their fields. */

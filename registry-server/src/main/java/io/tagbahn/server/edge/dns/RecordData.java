@@ -15,6 +15,7 @@ final class RecordData {
     static final DnsRecordType HINFO = DnsRecordType.valueOf(13);
 
     private static final int SERVICE_FIXED_BYTES = 6;
+    private static final int STRING_BYTES_MAX = 255;
 
     private final DnsRecordType type;
     private final byte[] bytes;
@@ -61,6 +62,22 @@ final class RecordData {
 
     static RecordData nameServer(DomainName name, Optional<InetAddress> address) {
         return new RecordData(DnsRecordType.NS, name.bytes(), address.map(known -> new Glue(name, 0, known)));
+    }
+
+    /**
+     * Creates a TXT record {@code KEY=VALUE} (RFC 1464). As in Consul, a key that starts with {@code rfc1035-} is left out.
+     */
+    static RecordData attribute(String key, String value) {
+        String name = key.replace("`", "``").replace("=", "`=");
+        byte[] text = (key.startsWith("rfc1035-") ? value : name + "=" + value.replace("`", "``"))
+                .getBytes(StandardCharsets.UTF_8);
+        int strings = Math.max(1, (text.length + STRING_BYTES_MAX - 1) / STRING_BYTES_MAX);
+        ByteBuffer bytes = ByteBuffer.allocate(strings + text.length);
+        for (int at = 0; bytes.hasRemaining(); at += STRING_BYTES_MAX) {
+            int length = Math.min(STRING_BYTES_MAX, text.length - at);
+            bytes.put((byte) length).put(text, at, length);
+        }
+        return new RecordData(DnsRecordType.TXT, bytes.array(), Optional.empty());
     }
 
     /** Creates the minimal HINFO response to an ANY query (RFC 8482, section 4.2). */

@@ -278,7 +278,8 @@ final class Resolver {
         if (instances.isEmpty()) {
             return noInstances(target);
         }
-        if (type.equals(DnsRecordType.SRV) && target.source() instanceof Target.Listed listed && !listed.hasPorts()) {
+        boolean machine = target.source() instanceof Target.Listed listed && !listed.hasPorts();
+        if (machine && type.equals(DnsRecordType.SRV)) {
             return Resolution.NO_DATA;
         }
         if (target.form() == Target.Form.NAMED_PORT
@@ -291,6 +292,12 @@ final class Resolver {
             if (alias.isPresent()) {
                 return found(List.of(alias.get()));
             }
+        }
+        if (machine && type.equals(DnsRecordType.TXT)) {
+            return found(instances.stream()
+                    .flatMap(each -> each.metadata().entrySet().stream())
+                    .map(entry -> RecordData.attribute(entry.getKey(), entry.getValue()))
+                    .toList());
         }
         if (type.equals(DnsRecordType.ANY)) {
             return target.form() == Target.Form.BETWEEN ? Resolution.NO_DATA : found(List.of(RecordData.minimalAny()));

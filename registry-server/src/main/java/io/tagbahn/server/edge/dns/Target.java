@@ -60,7 +60,7 @@ sealed interface Target {
     /**
      * The instances that a lookup lists.
      *
-     * @param hasPorts false if only their addresses have a meaning
+     * @param hasPorts false if they stand for machines, which have an address, and their metadata as text records
      */
     record Listed(Supplier<CompletionStage<Collection<Instance>>> lookup, boolean hasPorts) implements Source {}
 

@@ -172,20 +172,4 @@ final class ConsulRegistrationTest {
                     .hasSizeLessThan(2);
         }
     }
-
-    @Test
-    void anIndexRisesWithEveryChangeAndStaysPositive() {
-        Result first = Result.json(List.of(1));
-        Result second = Result.json(List.of(2));
-        long second2026 = 1_790_000_000L;
-        long index = first.index(0, second2026);
-        assertThat(first.index(index, second2026 + 60)).isEqualTo(index);
-        assertThat(second.index(index, second2026 - 60))
-                .as("at a node whose clock is behind")
-                .isGreaterThan(index);
-        assertThat(second.index(-1, second2026))
-                .isEqualTo(second.index(Long.MAX_VALUE, second2026))
-                .isPositive();
-        assertThat(Result.text(404, "").index(0, 0)).isPositive();
-    }
 }
