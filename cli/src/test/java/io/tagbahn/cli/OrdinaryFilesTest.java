@@ -240,6 +240,12 @@ final class OrdinaryFilesTest {
     }
 
     @Test
+    void anEmptyPrefixGetsAWarning() throws IOException {
+        assertThat(assertAccepted(read(Format.ROUTES, "routes: [{match: {prefix: }, to: {service: hay}}]")))
+                .contains("prefix: has no value, so it matches every request");
+    }
+
+    @Test
     void anEntryMaySayThatItIsPersistentAndHaveAnAbsoluteHostName() throws IOException {
         String entry = "instances: [{id: silo, service: silo, host: Silo.Zoo.Example., port: 7, persistent: %s}]";
 

@@ -36,7 +36,7 @@ final class FormatDetector {
             Pattern.compile("(?m)^[ \\t]*+" + NODE + NODE + "(?:" + NODE + "|" + LITERAL + ")" + NODE + "\\.");
 
     /** A document marker, or a key. No RDF syntax can start with one, because its prefix would be undeclared. */
-    private static final Pattern YAML = Pattern.compile("---|%YAML|[\"']?+[\\w-]++[\"']?+[ \\t]*+:(\\s|$)");
+    private static final Pattern YAML = Pattern.compile("---|%YAML|[\"']?+[\\w-]++[\"']?+\\h*+:([\\s\\h]|$)");
 
     private static final Pattern CONCEPTS_KEY = Pattern.compile("(?im)^[ \\t]*+[\"']?+concepts[\"']?+[ \\t]*+:");
 

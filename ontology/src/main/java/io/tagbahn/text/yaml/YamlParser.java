@@ -17,14 +17,12 @@ import org.yaml.snakeyaml.error.Mark;
 import org.yaml.snakeyaml.error.MarkedYAMLException;
 import org.yaml.snakeyaml.error.YAMLException;
 import org.yaml.snakeyaml.events.AliasEvent;
-import org.yaml.snakeyaml.events.CollectionStartEvent;
 import org.yaml.snakeyaml.events.Event;
 import org.yaml.snakeyaml.events.NodeEvent;
 import org.yaml.snakeyaml.events.ScalarEvent;
 import org.yaml.snakeyaml.parser.Parser;
 import org.yaml.snakeyaml.parser.ParserImpl;
 import org.yaml.snakeyaml.reader.StreamReader;
-import org.yaml.snakeyaml.scanner.ScannerException;
 
 /** Builds values from SnakeYAML's events. No Java object is constructed from a tag, and no type is guessed. */
 final class YamlParser {
@@ -71,10 +69,7 @@ final class YamlParser {
         try {
             try {
                 return parser.document();
-            } catch (ScannerException e) {
-                if (!text.contains("\t") && !text.contains("\\/")) {
-                    throw e;
-                }
+            } catch (MarkedYAMLException e) {
                 // Only as a second attempt, because the lenient source can alter block scalars that have tabs.
                 parser = new YamlParser(file, format, text, true);
                 return parser.document();
@@ -115,6 +110,12 @@ final class YamlParser {
         }
         if (problem.contains("(TAB)")) {
             return file.error(line, "YAML does not allow tabs here; indent with spaces");
+        }
+        if (text.startsWith("```", mark.getIndex())) {
+            return file.error(line, "remove the Markdown code fence (```)");
+        }
+        if (text.startsWith("//", lastEvent.getIndex())) {
+            return file.error(lastEvent.getLine() + 1, "a comment starts with '#', not with '//'");
         }
         if (text.startsWith("${", mark.getIndex() - 1)) {
             return file.error(line, "between brackets or braces, a value with ${...} needs quotes");
@@ -193,15 +194,7 @@ final class YamlParser {
         if (event instanceof ScalarEvent scalar) {
             return scalar(scalar);
         }
-        boolean isFlow = ((CollectionStartEvent) event).isFlow();
-        if (isFlow) {
-            source.enterFlow();
-        }
-        YamlValue.Content content = event.is(Event.ID.MappingStart) ? mapping(depth) : sequence(name, depth);
-        if (isFlow) {
-            source.leaveFlow();
-        }
-        return content;
+        return event.is(Event.ID.MappingStart) ? mapping(depth) : sequence(name, depth);
     }
 
     private YamlValue.@Nullable Scalar scalar(ScalarEvent event) throws BadTextFile {

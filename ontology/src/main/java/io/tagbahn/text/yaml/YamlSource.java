@@ -9,14 +9,16 @@ import org.yaml.snakeyaml.scanner.Constant;
  * Feeds text to SnakeYAML's scanner. Its own reader copies a buffer for every 1,024 characters of a word, which takes
  * quadratic time. Positions here count UTF-16 units, which the scanner passes through unchanged.
  *
- * <p>The scanner implements YAML 1.1. A lenient source also gets two forms of YAML 1.2 past it: tabs that separate
- * tokens, and the escape {@code \/}.
+ * <p>The scanner implements YAML 1.1. A lenient source also gets these forms of YAML 1.2 past it: tabs that separate
+ * tokens, the escape {@code \/}, {@code [a?b, :c]} and {@code &a.b}. It shows the scanner harmless characters in their
+ * place, while the text of a token stays as it was written.
  */
 final class YamlSource extends StreamReader {
 
     /** Stands for the backslash of {@code \/}. It is not printable, so no file contains it. */
     private static final char HIDDEN_BACKSLASH = '\uFFFF';
 
+    private static final char LETTER = 'x';
     private static final int[] NO_SNIPPET = {};
 
     private final String text;
@@ -24,6 +26,8 @@ final class YamlSource extends StreamReader {
     private int index;
     private int line;
     private int column;
+
+    /** Between brackets or braces, indentation has no meaning. */
     private int flowDepth;
 
     /** The result for the last run of spaces and tabs that was examined, so that a long run is scanned once. */
@@ -36,7 +40,6 @@ final class YamlSource extends StreamReader {
         super("");
         this.text = lenient ? withHiddenBackslashes(text) : text;
         this.lenient = lenient;
-        this.flowDepth = text.stripLeading().startsWith("{") ? 1 : 0;
     }
 
     private static String withHiddenBackslashes(String text) {
@@ -54,15 +57,6 @@ final class YamlSource extends StreamReader {
         return lenient ? scanned.replace(HIDDEN_BACKSLASH + "/", isDoubleQuoted ? "/" : "\\/") : scanned;
     }
 
-    /** Between brackets or braces, indentation has no meaning. */
-    void enterFlow() {
-        flowDepth++;
-    }
-
-    void leaveFlow() {
-        flowDepth--;
-    }
-
     @Override
     public int peek() {
         return peek(0);
@@ -75,7 +69,21 @@ final class YamlSource extends StreamReader {
             return 0;
         }
         char c = text.charAt(at);
-        return c == '\t' && lenient && isSeparator(at) ? ' ' : c;
+        if (!lenient || text.startsWith("\\", at - 1)) {
+            return c;
+        }
+        return switch (c) {
+            case '\t' -> isSeparator(at) ? ' ' : c;
+            case '?' -> at > 0 && " \t\n[{,".indexOf(text.charAt(at - 1)) < 0 ? LETTER : c;
+            case ':' ->
+                (text.startsWith("[", at - 1) || text.startsWith(", ", at - 2)) && isLetter(at + 1) ? LETTER : c;
+            case '.' -> isLetter(at + 1) ? LETTER : c;
+            default -> c;
+        };
+    }
+
+    private boolean isLetter(int at) {
+        return at < text.length() && Character.isLetter(text.charAt(at));
     }
 
     private boolean isSeparator(int tab) {
@@ -94,8 +102,7 @@ final class YamlSource extends StreamReader {
                     start == 0 || text.charAt(start - 1) == '\n',
                     end == text.length() || text.charAt(end) == '\n' || text.charAt(end) == '#');
         }
-        boolean isEscaped = text.startsWith("\\", tab - 1);
-        return !isEscaped && (!blanks.startsLine() || blanks.endsLine() || flowDepth > 0);
+        return !blanks.startsLine() || blanks.endsLine() || flowDepth > 0;
     }
 
     private static boolean isBlank(char c) {
@@ -111,6 +118,8 @@ final class YamlSource extends StreamReader {
     public void forward(int length) {
         for (int end = Math.min(index + length, text.length()); index < end; index++) {
             char c = text.charAt(index);
+            // The scanner takes scalars and comments with prefixForward, so these brackets are syntax.
+            flowDepth += c == '[' || c == '{' ? 1 : c == ']' || c == '}' ? -1 : 0;
             if (Constant.LINEBR.has(c)) {
                 line++;
                 column = 0;

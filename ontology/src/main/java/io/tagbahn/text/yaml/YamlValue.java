@@ -55,6 +55,11 @@ public final class YamlValue {
         public boolean has(String name) {
             return !get(name).isAbsent();
         }
+
+        /** Returns whether the key is there without a value, as a template leaves it for an unset variable. */
+        public boolean isEmpty(String name) {
+            return byName.containsKey(name) && !has(name);
+        }
     }
 
     /** Compose's prefix for keys that only hold anchors or notes. */
@@ -126,9 +131,10 @@ public final class YamlValue {
     }
 
     public int integer(int min, int max) throws BadTextFile {
-        String text = text().strip();
+        // Some JSON encoders write every number with a fraction.
+        String text = text().strip().replaceFirst("(?<=[0-9])\\.0$", "");
         if (!text.matches("[+-]?[0-9]{1,18}") || Long.parseLong(text) < min || Long.parseLong(text) > max) {
-            throw error("'" + text + "' is not a whole number from " + min + " to " + max);
+            throw error("'" + text().strip() + "' is not a whole number from " + min + " to " + max);
         }
         return Integer.parseInt(text);
     }

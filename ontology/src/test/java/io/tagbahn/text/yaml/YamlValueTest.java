@@ -20,7 +20,7 @@ class YamlValueTest {
 
     private static final String SAMPLE = """
             ---
-            defaults: &defaults {port: 80, shared: Yes}
+            defaults: &defaults {port: 80.0, shared: Yes}
             web:
               <<: *defaults
               Strip_Prefix: no   # stays text
@@ -64,6 +64,9 @@ class YamlValueTest {
             zone:;\tport: 1      | f.yaml:2: YAML does not allow tabs here; indent with spaces
             port: 1;---;port: 2  | f.yaml:3: expected one YAML document, but another starts here; remove '---'
             port: 1;zone: a\1b   | f.yaml:2: remove the control character U+0001
+            zone: {a: b};\tport: 1 | f.yaml:2: YAML does not allow tabs here; indent with spaces
+            // note;{;"port": 1} | f.yaml:1: a comment starts with '#', not with '//'
+            port: 1.000          | f.yaml:1: port: '1.000' is not a whole number from 1 to 9
             zone: !prod          | f.yaml:1: quote text that starts with '!'
             zone: &a [*a]        | f.yaml:1: '*a' refers to no earlier anchor; quote text that starts with '*'
             """)
@@ -76,21 +79,23 @@ class YamlValueTest {
     }
 
     @Test
-    void tabsThatSeparateTokensAndEscapedSlashesAreRead() throws BadTextFile {
+    void validYamlThatSnakeYamlRefusesIsRead() throws BadTextFile {
         String text = """
                 a:\t"x\\/y\\\\/z"\t# note
                 \t
                 b: 'p\\/q'
                 c: [
-                \tone\ttwo,\t&k three
+                \tone\ttwo,\t&k.ey three, http://a/?b=c, :d
                 ]
-                *k : !!str null
+                *k.ey : !!str null
                 """;
         YamlValue.Fields fields = parse(text).fields("a", "b", "c", "three");
 
         assertThat(fields.get("a").text()).isEqualTo("x/y\\/z");
         assertThat(fields.get("b").text()).isEqualTo("p\\/q");
-        assertThat(fields.get("c").items().get(0).text()).isEqualTo("one\ttwo");
+        assertThat(fields.get("c").items())
+                .map(YamlValue::text)
+                .containsExactly("one\ttwo", "three", "http://a/?b=c", ":d");
         assertThat(fields.get("three").text()).isEqualTo("null");
         assertThat(parse("a: |\n  \tx\n  \t# y\n").fields("a").get("a").text()).isEqualTo("\tx\n\t# y\n");
     }
@@ -129,6 +134,11 @@ class YamlValueTest {
         String word = "x".repeat(24 << 20);
 
         assertThat(parse("a: " + word).fields("a").get("a").text()).hasSameSizeAs(word);
+    }
+
+    @Test
+    void aCodeFenceIsNamed() {
+        assertThatThrownBy(() -> parse("```yaml\na: b\n```")).hasMessageStartingWith("f.yaml:1: remove the Markdown");
     }
 
     @Test

@@ -69,6 +69,11 @@ final class RoutesParser {
         YamlValue.Fields fields =
                 rule.fields("match", "to", "strip-prefix", "timeout", "idempotent", "rate-limit", "target-rate-limit");
         YamlValue.Fields match = fields.get("match").fields("host", "prefix");
+        for (String key : List.of("host", "prefix")) {
+            if (match.isEmpty(key)) {
+                match.get(key).warn("has no value, so it matches every request; give it one, or remove it");
+            }
+        }
         return new Route(
                 match.has("host") ? host(match.get("host")) : "",
                 match.has("prefix") ? prefix(match.get("prefix")) : "",
