@@ -40,23 +40,16 @@ final class RegisterIT {
                         script)) {
             register.awaitLine("started ");
             await().atMost(Duration.ofMinutes(1)).until(() -> register.err().contains("registered web"));
-            signal(register, "USR1");
+            register.signal("USR1");
             register.awaitLine("reloading ");
             assertThat(TestingRun.at(node, "discover", "web").exitCode()).isZero();
 
-            signal(register, "TERM");
+            register.signal("TERM");
             register.awaitLine("stopping ");
             assertThat(TestingRun.at(node, "discover", "web").exitCode()).isOne();
 
-            signal(register, "USR1");
+            register.signal("USR1");
             assertThat(register.exitCode(Duration.ofMinutes(1))).isEqualTo(5);
         }
-    }
-
-    private static void signal(TestingProcess process, String name) throws IOException, InterruptedException {
-        assertThat(new ProcessBuilder("sh", "-c", "kill -s " + name + " " + process.pid())
-                        .start()
-                        .waitFor())
-                .isZero();
     }
 }

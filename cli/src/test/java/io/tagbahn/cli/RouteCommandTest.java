@@ -12,7 +12,6 @@ import io.tagbahn.client.RegistryClient;
 import io.tagbahn.model.HostPort;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.ServiceName;
-import io.tagbahn.net.Pem;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -22,7 +21,6 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -44,7 +42,7 @@ final class RouteCommandTest {
     void routesFromHttpsToMutualTlsUntilItIsStopped() throws Exception {
         TestingCertificates files = new TestingCertificates(folder.resolve("tls"));
         files.issue("local", "ip:127.0.0.1");
-        SSLContext tls = context(files);
+        SSLContext tls = files.context();
         HttpsServer backend = HttpsServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         backend.setHttpsConfigurator(new HttpsConfigurator(tls) {
             @Override
@@ -109,17 +107,6 @@ final class RouteCommandTest {
             run.stop().raise();
             backend.stop(0);
         }
-    }
-
-    private static SSLContext context(TestingCertificates files) throws Exception {
-        List<X509Certificate> chain = Pem.chain(files.certificate(), "");
-        SSLContext context = SSLContext.getInstance("TLS");
-        context.init(
-                Pem.keyManagers(
-                        Pem.privateKey(files.key(), chain.get(0).getPublicKey(), files.certificate(), ""), chain),
-                Pem.trustManagers(Pem.certificates(files.authority(), "")),
-                null);
-        return context;
     }
 
     @Test

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.cli;
 
+import io.tagbahn.net.Pem;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -9,10 +10,12 @@ import java.nio.file.StandardCopyOption;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.cert.Certificate;
+import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import javax.net.ssl.SSLContext;
 
 /** A certificate authority and certificates for local hosts, as an operator would provide them. */
 final class TestingCertificates {
@@ -34,6 +37,17 @@ final class TestingCertificates {
 
     Path certificate() {
         return folder.resolve("node.pem");
+    }
+
+    /** Returns a context that presents the current certificate and trusts the authority. */
+    SSLContext context() throws Exception {
+        List<X509Certificate> chain = Pem.chain(certificate(), "");
+        SSLContext context = SSLContext.getInstance("TLS");
+        context.init(
+                Pem.keyManagers(Pem.privateKey(key(), chain.get(0).getPublicKey(), certificate(), ""), chain),
+                Pem.trustManagers(Pem.certificates(authority(), "")),
+                null);
+        return context;
     }
 
     Path key() {

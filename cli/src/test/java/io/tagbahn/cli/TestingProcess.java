@@ -116,6 +116,13 @@ final class TestingProcess implements AutoCloseable {
         return process.exitValue();
     }
 
+    void signal(String name) throws IOException, InterruptedException {
+        assertThat(new ProcessBuilder("sh", "-c", "kill -s " + name + " " + pid())
+                        .start()
+                        .waitFor())
+                .isZero();
+    }
+
     @Override
     public void close() {
         process.destroyForcibly();

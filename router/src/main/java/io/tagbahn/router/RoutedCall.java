@@ -167,6 +167,16 @@ public final class RoutedCall {
         }
 
         @Override
+        public boolean isConnecting() {
+            return call.isConnecting();
+        }
+
+        @Override
+        public boolean wasDeclined() {
+            return call.wasDeclined();
+        }
+
+        @Override
         public boolean isStream() {
             return call.isStream();
         }

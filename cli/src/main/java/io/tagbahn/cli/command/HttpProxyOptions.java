@@ -5,6 +5,7 @@ import io.tagbahn.cli.console.HelpGroup;
 import io.tagbahn.cli.console.HelpGroup.Section;
 import io.tagbahn.cli.console.UsageError;
 import io.tagbahn.client.calls.CallTarget;
+import io.tagbahn.model.Host;
 import io.tagbahn.model.HostPort;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.router.Listener;
@@ -21,6 +22,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -60,6 +62,13 @@ final class HttpProxyOptions {
             description = "Believe X-Forwarded-* headers. Use it only behind a proxy that sets them.")
     private boolean trustForwarded;
 
+    @Option(
+            names = "--allowed-host",
+            paramLabel = "NAME",
+            split = ",",
+            description = "Accept this Host at --listen, besides local names and those in --routes. Refuse all others.")
+    private List<String> allowedHosts = new ArrayList<>();
+
     @Option(names = "--threads", paramLabel = "N", description = "Run this many event loops. Default: one per core.")
     private int threads = Math.min(THREADS_MAX, Runtime.getRuntime().availableProcessors());
 
@@ -97,7 +106,7 @@ final class HttpProxyOptions {
             listeners.add(HttpListener.factory(config.ingressOn(address("--ingress", ingress))));
         }
         if (admin != null) {
-            listeners.add(AdminListener.factory(address("--admin", admin)));
+            listeners.add(AdminListener.factory(address("--admin", admin), config.allowedHosts()));
         }
         return listeners;
     }
@@ -119,7 +128,16 @@ final class HttpProxyOptions {
                         identity("--listen", listenCertificate, listenKey),
                         Optional.ofNullable(upstreamAuthorities),
                         identity("--upstream", upstreamCertificate, upstreamKey)),
-                ClientLimits.DEFAULTS);
+                ClientLimits.DEFAULTS,
+                allowedHosts.stream().map(HttpProxyOptions::hostName).collect(Collectors.toUnmodifiableSet()));
+    }
+
+    private static String hostName(String text) {
+        try {
+            return Host.parse(text.strip()).toString();
+        } catch (InvalidArgument e) {
+            throw e.at("--allowed-host");
+        }
     }
 
     private static CallTarget service(String name) {

@@ -59,7 +59,8 @@ public final class RouteCommand implements Callable<Integer> {
         Optional<Listener.Factory> hyperbahn = tchannel.listener();
         List<Listener.Factory> listeners = new ArrayList<>(http.listeners(hyperbahn.isPresent()));
         hyperbahn.ifPresent(listeners::add);
-        environment.stop().enableGracefulStop();
+        // Log rotation sends this signal to proxies. The access log notices by itself that its file has moved.
+        environment.stop().intercept(List.of("USR1"), signal -> {});
         try (OutputStream accessLog = options.openAccessLog(environment);
                 RegistryClient client = registry.connect(environment);
                 Router router =

@@ -11,15 +11,14 @@ import io.tagbahn.client.calls.SpreadConfig;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Locality;
 import io.tagbahn.router.RateLimit;
+import io.tagbahn.router.RotatedFile;
 import io.tagbahn.router.RouterConfig;
 import io.tagbahn.text.Causes;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.URI;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.Optional;
@@ -172,7 +171,7 @@ public final class RouterOptions {
             };
         }
         try {
-            return Files.newOutputStream(accessLog, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+            return new RotatedFile(accessLog);
         } catch (IOException e) {
             throw new InvalidArgument("--access-log", "cannot write " + accessLog + ": " + Causes.reason(e));
         }

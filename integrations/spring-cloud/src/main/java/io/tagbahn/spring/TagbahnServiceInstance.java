@@ -63,7 +63,9 @@ public record TagbahnServiceInstance(String serviceId, Instance instance, Map<St
     @Override
     public boolean isSecure() {
         String said = metadata.get(SECURE);
-        return said == null ? instance.port() == HTTPS : Boolean.parseBoolean(said);
+        return said == null
+                ? instance.port() == HTTPS || instance.namedPorts().getOrDefault(SECURE, 0) == instance.port()
+                : Boolean.parseBoolean(said);
     }
 
     @Override

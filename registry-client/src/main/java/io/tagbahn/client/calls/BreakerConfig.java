@@ -14,6 +14,8 @@ import java.time.Duration;
  * @param probes successful probes needed to close the breaker. The first runs alone, and one failure reopens it; 1 to
  *     16, default 2
  * @param probeTimeout time after which an unfinished probe's slot goes to another call; 1 ms to 1 h, default 2 s
+ * @param panicThreshold if a smaller share of the hosts is available, the cause is probably not the hosts, and those that
+ *     accept connections get calls in spite of their open breakers. 0 turns this off; 0 to 1, default 0.5
  */
 public record BreakerConfig(
         double failureShare,
@@ -22,10 +24,12 @@ public record BreakerConfig(
         Duration window,
         Duration openFor,
         int probes,
-        Duration probeTimeout) {
+        Duration probeTimeout,
+        double panicThreshold) {
 
     static final int PROBES_MAX = 16;
     private static final int CALLS_MAX = 10_000;
+    private static final double PANIC_THRESHOLD_DEFAULT = 0.5;
 
     public BreakerConfig {
         Limits.check("breaker.failureShare", failureShare, Double.MIN_VALUE, 1);
@@ -35,6 +39,19 @@ public record BreakerConfig(
         Limits.check("breaker.openFor", openFor, Limits.TIME_MIN, Limits.TIME_MAX);
         Limits.check("breaker.probes", probes, 1, PROBES_MAX);
         Limits.check("breaker.probeTimeout", probeTimeout, Limits.TIME_MIN, Limits.TIME_MAX);
+        Limits.check("breaker.panicThreshold", panicThreshold, 0, 1);
+    }
+
+    /** Creates settings with the default panic threshold. */
+    public BreakerConfig(
+            double failureShare,
+            int callsMin,
+            int failuresInRow,
+            Duration window,
+            Duration openFor,
+            int probes,
+            Duration probeTimeout) {
+        this(failureShare, callsMin, failuresInRow, window, openFor, probes, probeTimeout, PANIC_THRESHOLD_DEFAULT);
     }
 
     /** Returns the defaults, which are listed with the record's components. */
@@ -43,18 +60,27 @@ public record BreakerConfig(
     }
 
     public BreakerConfig withFailureShare(double newShare) {
-        return new BreakerConfig(newShare, callsMin, failuresInRow, window, openFor, probes, probeTimeout);
+        return new BreakerConfig(
+                newShare, callsMin, failuresInRow, window, openFor, probes, probeTimeout, panicThreshold);
     }
 
     public BreakerConfig withFailuresInRow(int newFailures) {
-        return new BreakerConfig(failureShare, callsMin, newFailures, window, openFor, probes, probeTimeout);
+        return new BreakerConfig(
+                failureShare, callsMin, newFailures, window, openFor, probes, probeTimeout, panicThreshold);
     }
 
     public BreakerConfig withOpenFor(Duration newDuration) {
-        return new BreakerConfig(failureShare, callsMin, failuresInRow, window, newDuration, probes, probeTimeout);
+        return new BreakerConfig(
+                failureShare, callsMin, failuresInRow, window, newDuration, probes, probeTimeout, panicThreshold);
+    }
+
+    public BreakerConfig withPanicThreshold(double newThreshold) {
+        return new BreakerConfig(
+                failureShare, callsMin, failuresInRow, window, openFor, probes, probeTimeout, newThreshold);
     }
 
     public BreakerConfig withProbes(int newProbes, Duration newTimeout) {
-        return new BreakerConfig(failureShare, callsMin, failuresInRow, window, openFor, newProbes, newTimeout);
+        return new BreakerConfig(
+                failureShare, callsMin, failuresInRow, window, openFor, newProbes, newTimeout, panicThreshold);
     }
 }

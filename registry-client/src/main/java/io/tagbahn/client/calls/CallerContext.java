@@ -51,7 +51,7 @@ record CallerContext(
                 target,
                 config,
                 new HostRoster(config, nanos, counters),
-                new HostPicker(config.spread(), perHostMax, nanos, random),
+                new HostPicker(config, perHostMax, nanos, random),
                 config.bulkhead().map(each -> new Bulkhead(each.callsMax(), each.waitingMax())),
                 config.bulkhead().map(BulkheadConfig::waitMax).orElse(Duration.ZERO),
                 config.throttle() ? Optional.of(AdaptiveThrottle.standard(nanos, random)) : Optional.empty(),

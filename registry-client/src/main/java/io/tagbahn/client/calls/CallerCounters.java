@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -95,5 +96,37 @@ final class CallerCounters {
             throw new IllegalStateException("no counter for " + what);
         }
         return adder;
+    }
+
+    /** Counts a call by how it ended. */
+    void countEnd(@Nullable Throwable error) {
+        count(outcome(error));
+    }
+
+    private static Count outcome(@Nullable Throwable error) {
+        if (error == null) {
+            return Count.ANSWERED;
+        }
+        if (error instanceof CallRejected rejected) {
+            return switch (rejected.reason()) {
+                case BULKHEAD -> Count.BULKHEAD_FULL;
+                case BREAKER -> Count.BREAKERS_OPEN;
+                case THROTTLE -> Count.THROTTLED;
+                case CLOSED -> Count.FAILED;
+            };
+        }
+        if (error instanceof CallOutcomeUnknown) {
+            return Count.OUTCOME_UNKNOWN;
+        }
+        if (error instanceof NotSent) {
+            return Count.NOT_SENT;
+        }
+        if (error instanceof HostRejected) {
+            return Count.HOST_REJECTED;
+        }
+        if (error instanceof NoHosts) {
+            return Count.NO_HOSTS;
+        }
+        return error instanceof DeadlineExceeded ? Count.DEADLINE_EXCEEDED : Count.FAILED;
     }
 }

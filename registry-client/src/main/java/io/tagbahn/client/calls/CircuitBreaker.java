@@ -31,6 +31,9 @@ final class CircuitBreaker {
     /** Returned instead of a permit if the call is not allowed. */
     static final long REFUSED = -1;
 
+    /** The permit of a call that bypasses the breaker. Its outcome is ignored. */
+    static final long BYPASS = -2;
+
     /** If no other host is left, probing starts after {@code openFor} divided by this. */
     private static final int EARLY_PART = 10;
 

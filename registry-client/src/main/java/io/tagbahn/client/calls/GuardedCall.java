@@ -7,13 +7,11 @@ import io.tagbahn.client.resilience.AdaptiveThrottle;
 import io.tagbahn.concurrent.Futures;
 import io.tagbahn.concurrent.Scheduler;
 import io.tagbahn.model.Overloaded;
-import io.tagbahn.text.Causes;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -36,6 +34,9 @@ final class GuardedCall<T> {
     /** Declined attempts that a call repeats, in addition to its other attempts. */
     private static final int DECLINED_MAX = 5;
 
+    /** How long a proxy waits for a connection while another host could take the call. A lost SYN takes a second. */
+    private static final Duration CONNECT_MAX = Duration.ofMillis(500);
+
     private static final Logger log = LoggerFactory.getLogger(GuardedCall.class);
 
     private final CallerContext context;
@@ -54,9 +55,7 @@ final class GuardedCall<T> {
     private final List<TrackedHost> tried = new ArrayList<>(2);
 
     private volatile @Nullable Attempt attempt;
-    private volatile @Nullable Throwable lastError;
-    private volatile FailureKind lastKind = FailureKind.CALLER_FAILED;
-    private volatile boolean outcomeUnknown;
+    private volatile @Nullable FailedAttempts failures;
     private int made;
     private int declined;
 
@@ -189,6 +188,10 @@ final class GuardedCall<T> {
             return;
         }
         Optional<HostPicker.Chosen> chosen = context.picker().choose(hosts, tried);
+        if (chosen.isEmpty() && relayed != null) {
+            // The proxy's client would have tried to connect, so a host that is back must not be refused.
+            chosen = context.picker().chooseAny(hosts, tried);
+        }
         if (chosen.isEmpty()) {
             refuse(
                     CallRejected.Reason.BREAKER,
@@ -257,8 +260,10 @@ final class GuardedCall<T> {
             }
             stage = made;
             Scheduler.Scheduled over = blocking ? () -> {} : timer.after(share, this::timedOut);
+            Scheduler.Scheduled connecting = limitConnecting();
             made.whenComplete((value, error) -> {
                 over.cancel();
+                connecting.cancel();
                 if (error == null) {
                     succeeded(value);
                 } else {
@@ -268,6 +273,20 @@ final class GuardedCall<T> {
             if (result.isDone()) {
                 giveUp(); // the application cancelled while the function was running
             }
+        }
+
+        /** Leaves a proxy enough time to try another host if this one does not respond to the handshake. */
+        private Scheduler.Scheduled limitConnecting() {
+            if (relayed == null || !relayed.isConnecting() || !hasUntriedHost() || isLastAttempt()) {
+                return () -> {};
+            }
+            Duration limit = shorter(CONNECT_MAX, share.dividedBy(3));
+            return timer.after(limit, () -> {
+                if (relayed.isConnecting()) {
+                    failed(new NotSent("no connection within " + limit.toMillis() + " ms"));
+                    cancel();
+                }
+            });
         }
 
         private void succeeded(T value) {
@@ -304,7 +323,8 @@ final class GuardedCall<T> {
             boolean wasDeclined = kind == FailureKind.NOT_SENT && relayed != null && relayed.wasDeclined();
             boolean first = settle(
                     switch (kind) {
-                        case NOT_SENT, HOST_FAILED -> wasDeclined ? Outcome.NOTHING : Outcome.HOST_FAILURE;
+                        case NOT_SENT -> wasDeclined ? Outcome.NOTHING : Outcome.UNREACHABLE;
+                        case HOST_FAILED -> Outcome.HOST_FAILURE;
                         case REJECTED -> Outcome.REJECTION;
                         case ANSWERED -> Outcome.ANSWER;
                         case CALLER_FAILED -> Outcome.NOTHING;
@@ -313,18 +333,18 @@ final class GuardedCall<T> {
             if (!first) {
                 return;
             }
+            FailedAttempts failed =
+                    new FailedAttempts(kind, cause, made, kind == FailureKind.HOST_FAILED || isOutcomeUnknown());
+            failures = failed;
             if (kind == FailureKind.REJECTED) {
-                retryAfter(cause)
+                failed.retryAfter()
                         .ifPresent(each ->
                                 chosen.host().pauseFor(each, context.nanos().getAsLong()));
             }
-            lastError = cause;
-            lastKind = kind;
-            outcomeUnknown |= kind == FailureKind.HOST_FAILED;
             if (wasDeclined) {
-                repeatDeclined(chosen.host(), cause);
+                repeatDeclined(chosen.host(), failed);
             } else {
-                retryOrFail(chosen.host(), kind, cause);
+                retryOrFail(chosen.host(), failed);
             }
         }
 
@@ -355,18 +375,11 @@ final class GuardedCall<T> {
         }
     }
 
-    private static Optional<Duration> retryAfter(Throwable cause) {
-        if (cause instanceof HostRejected rejected) {
-            return rejected.retryAfter();
-        }
-        return cause instanceof Overloaded overloaded ? overloaded.retryAfter() : Optional.empty();
-    }
-
     // ------------------------------------------------------------ retries
 
-    private void repeatDeclined(TrackedHost host, Throwable cause) {
+    private void repeatDeclined(TrackedHost host, FailedAttempts failed) {
         if (declined == DECLINED_MAX || !mayRetry(FailureKind.NOT_SENT, true)) {
-            result.completeExceptionally(last(FailureKind.NOT_SENT, cause));
+            result.completeExceptionally(failed.toError(context.target()));
             return;
         }
         if (declined++ == 0) {
@@ -376,20 +389,18 @@ final class GuardedCall<T> {
         executor.execute(this::next);
     }
 
-    private void retryOrFail(TrackedHost host, FailureKind kind, Throwable cause) {
-        RetryConfig retry = context.config().retry();
-        boolean elsewhere = tried.size() < context.roster().hosts().all().size();
-        if (!mayRetry(kind, elsewhere)
-                || made - declined >= retry.attemptsMax()
-                || context.isClosed().getAsBoolean()) {
-            result.completeExceptionally(last(kind, cause));
+    private void retryOrFail(TrackedHost host, FailedAttempts failed) {
+        FailureKind kind = failed.kind();
+        boolean elsewhere = hasUntriedHost();
+        if (!mayRetry(kind, elsewhere) || isLastAttempt() || context.isClosed().getAsBoolean()) {
+            result.completeExceptionally(failed.toError(context.target()));
             return;
         }
         Duration pause = elsewhere && kind != FailureKind.HOST_FAILED
                 ? Duration.ZERO
                 : context.backoff().pause(made - 1, context.random());
         if (left().compareTo(pause) <= 0) {
-            result.completeExceptionally(last(kind, cause));
+            result.completeExceptionally(failed.toError(context.target()));
             return;
         }
         // One overloaded host says nothing about the others. Restrict the budget only if most calls end up rejected.
@@ -405,7 +416,7 @@ final class GuardedCall<T> {
         if (!granted) {
             context.counters().count(Count.BUDGET_SPENT);
             context.counters().publish(new CallEvent.BudgetSpent(kind));
-            result.completeExceptionally(last(kind, cause));
+            result.completeExceptionally(failed.toError(context.target()));
             return;
         }
         context.counters().publish(new CallEvent.Retried(host.instance(), kind, made));
@@ -416,6 +427,15 @@ final class GuardedCall<T> {
         }
     }
 
+    private boolean hasUntriedHost() {
+        return tried.size() < context.roster().hosts().all().size();
+    }
+
+    /** Returns whether the attempt that was started last is the last one allowed. */
+    private boolean isLastAttempt() {
+        return made - declined >= context.config().retry().attemptsMax();
+    }
+
     /** A proxy passes a rejection on instead of repeating the call on the same host; its client may retry. */
     private boolean mayRetry(FailureKind kind, boolean elsewhere) {
         return kind.mayGoElsewhere(idempotency)
@@ -424,41 +444,13 @@ final class GuardedCall<T> {
 
     /** Fails a call that cannot continue, with the error of its last attempt if there was one. */
     private void fail(CallFailure withoutAttempts) {
-        Throwable error = lastError;
-        result.completeExceptionally(error == null ? withoutAttempts : last(lastKind, error));
+        FailedAttempts failed = failures;
+        result.completeExceptionally(failed == null ? withoutAttempts : failed.toError(context.target()));
     }
 
-    private Throwable last(FailureKind kind, Throwable cause) {
-        switch (kind) {
-            case ANSWERED -> {
-                return cause instanceof RuntimeException || cause instanceof Error ? cause : new CallFailed(cause);
-            }
-            case CALLER_FAILED -> {
-                if (outcomeUnknown || cause instanceof InterruptedException || cause instanceof CancellationException) {
-                    return new CallOutcomeUnknown(
-                            "call to " + context.target() + " was abandoned: " + Causes.describe(cause), cause);
-                }
-                return cause instanceof RuntimeException || cause instanceof Error ? cause : new CallFailed(cause);
-            }
-            default -> {
-                return lastOfHosts(kind, cause);
-            }
-        }
-    }
-
-    private CallFailure lastOfHosts(FailureKind kind, Throwable cause) {
-        String detail = "after " + made + (made == 1 ? " attempt: " : " attempts: ") + Causes.describe(cause);
-        if (outcomeUnknown) {
-            return new CallOutcomeUnknown("no valid response from " + context.target() + ' ' + detail, cause);
-        }
-        if (kind == FailureKind.REJECTED) {
-            return cause instanceof HostRejected rejected
-                    ? rejected
-                    : new HostRejected(context.target() + " is overloaded " + detail, retryAfter(cause));
-        }
-        return cause instanceof NotSent notSent
-                ? notSent
-                : new NotSent(context.target() + " could not be reached " + detail, cause);
+    private boolean isOutcomeUnknown() {
+        FailedAttempts failed = failures;
+        return failed != null && failed.outcomeUnknown();
     }
 
     /**
@@ -466,11 +458,11 @@ final class GuardedCall<T> {
      * it promises that no host received the call.
      */
     private void refuse(CallRejected.Reason reason, String message) {
-        Throwable error = lastError;
-        if (error == null) {
+        FailedAttempts failed = failures;
+        if (failed == null) {
             reject(reason, message);
         } else {
-            result.completeExceptionally(last(lastKind, error));
+            result.completeExceptionally(failed.toError(context.target()));
         }
     }
 
@@ -482,7 +474,7 @@ final class GuardedCall<T> {
 
     /** Ends the call because the waiting thread was interrupted. */
     CallFailure interrupted(InterruptedException interruption) {
-        CallFailure failure = outcomeUnknown
+        CallFailure failure = isOutcomeUnknown()
                 ? new CallOutcomeUnknown("interrupted; a host may have executed the call", interruption)
                 : new NotSent("interrupted before the call was sent", interruption);
         result.completeExceptionally(failure);
@@ -495,43 +487,18 @@ final class GuardedCall<T> {
             under.giveUp();
             context.throttle().ifPresent(each -> learn(each, error));
         }
-        context.counters().count(outcome(error));
+        context.counters().countEnd(error);
     }
 
     /** Updates the throttle per call, not per attempt: a call that another host took counts as accepted. */
     private void learn(AdaptiveThrottle throttle, @Nullable Throwable error) {
+        FailedAttempts failed = failures;
+        FailureKind lastKind = failed == null ? FailureKind.CALLER_FAILED : failed.kind();
         if (error == null || lastKind == FailureKind.ANSWERED || lastKind == FailureKind.HOST_FAILED) {
             throttle.accepted();
         } else if (lastKind == FailureKind.REJECTED) {
             throttle.rejected();
         }
-    }
-
-    private static Count outcome(@Nullable Throwable error) {
-        if (error == null) {
-            return Count.ANSWERED;
-        }
-        if (error instanceof CallRejected rejected) {
-            return switch (rejected.reason()) {
-                case BULKHEAD -> Count.BULKHEAD_FULL;
-                case BREAKER -> Count.BREAKERS_OPEN;
-                case THROTTLE -> Count.THROTTLED;
-                case CLOSED -> Count.FAILED;
-            };
-        }
-        if (error instanceof CallOutcomeUnknown) {
-            return Count.OUTCOME_UNKNOWN;
-        }
-        if (error instanceof NotSent) {
-            return Count.NOT_SENT;
-        }
-        if (error instanceof HostRejected) {
-            return Count.HOST_REJECTED;
-        }
-        if (error instanceof NoHosts) {
-            return Count.NO_HOSTS;
-        }
-        return error instanceof DeadlineExceeded ? Count.DEADLINE_EXCEEDED : Count.FAILED;
     }
 
     private Duration left() {

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
+import java.util.function.ToLongFunction;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -21,6 +22,9 @@ import org.jspecify.annotations.Nullable;
  * <p>Capacity is learned ({@link HostConcurrencyLimit}) because weights do not reveal it. Latency times pending calls
  * would penalize hosts that serve many calls at once, and Envoy-style zone shares require knowing where the callers
  * are.
+ *
+ * <p>Open breakers are ignored while too few hosts are available ({@link BreakerConfig#panicThreshold}), as in Envoy's
+ * panic mode. Unlike there, available hosts with spare capacity still come first, and unreachable hosts stay excluded.
  */
 final class HostPicker {
 
@@ -29,13 +33,20 @@ final class HostPicker {
     /** A host wins outright if the other's expected latency is this many times higher. */
     private static final double CLEARLY = 2;
 
+    /** The most hosts that are inspected to estimate the available share. */
+    private static final int SAMPLED_MAX = 64;
+
+    private final double panicThreshold;
     private final boolean pickRandomly;
     private final boolean spillOver;
     private final int perHostMax;
     private final LongSupplier nanos;
     private final RandomGenerator random;
 
-    HostPicker(SpreadConfig spread, int perHostMax, LongSupplier nanos, RandomGenerator random) {
+    HostPicker(CallerConfig config, int perHostMax, LongSupplier nanos, RandomGenerator random) {
+        SpreadConfig spread = config.spread();
+        this.panicThreshold =
+                config.breaker().map(BreakerConfig::panicThreshold).orElse(0.0);
         this.pickRandomly = spread.choice() == SpreadConfig.Choice.RANDOM;
         this.spillOver = spread.spillOver();
         this.perHostMax = perHostMax;
@@ -56,12 +67,18 @@ final class HostPicker {
             if (best == null) {
                 return query.early();
             }
-            long permit = best.acquire(now);
+            long permit = query.bypasses(best) ? best.acquireAnyway(now) : best.acquire(now);
             if (permit != CircuitBreaker.REFUSED) {
                 return Optional.of(new Chosen(best, permit));
             }
         }
         return Optional.empty();
+    }
+
+    /** Returns an untried host even if it was unreachable a moment ago, for a call that would otherwise be refused. */
+    Optional<Chosen> chooseAny(HostSet hosts, List<TrackedHost> tried) {
+        long now = nanos.getAsLong();
+        return new Query(hosts, tried, now, 0).scan(host -> host.acquireAnyway(now));
     }
 
     /** One search for a host. */
@@ -73,6 +90,8 @@ final class HostPicker {
         private boolean needsCapacity = true;
         private boolean avoidSuspects;
         private boolean allowTried;
+        /** The share of the hosts that are available, or -1 until it is needed. */
+        private double availableShare = -1;
 
         Query(HostSet hosts, List<TrackedHost> tried, long now, double sample) {
             this.hosts = hosts;
@@ -90,6 +109,9 @@ final class HostPicker {
                 avoidSuspects = false;
                 best = untried();
             }
+            if (best == null) {
+                best = draw(hosts.ejected(), null, true);
+            }
             if (best == null && !tried.isEmpty()) {
                 allowTried = true;
                 best = untried();
@@ -102,12 +124,17 @@ final class HostPicker {
          * as a pause of the caller. With a single host, its breaker decides as usual.
          */
         Optional<Chosen> early() {
+            return hosts.all().size() < 2 ? Optional.empty() : scan(host -> host.acquireEarly(now));
+        }
+
+        /** Returns the first untried host that gives a permit, starting at a random one. */
+        Optional<Chosen> scan(ToLongFunction<TrackedHost> acquire) {
             int size = hosts.all().size();
-            int first = size < 2 ? 0 : random.nextInt(size);
-            for (int i = 0; i < size && size > 1; i++) {
+            int first = random.nextInt(size);
+            for (int i = 0; i < size; i++) {
                 TrackedHost host = hosts.all().host((first + i) % size);
                 if (!isTried(host) && host.pending() < perHostMax && host.isPauseOver(now)) {
-                    long permit = host.acquireEarly(now);
+                    long permit = acquire.applyAsLong(host);
                     if (permit != CircuitBreaker.REFUSED) {
                         return Optional.of(new Chosen(host, permit));
                     }
@@ -172,9 +199,30 @@ final class HostPicker {
             int pending = host.pending();
             return (allowTried || !isTried(host))
                     && pending < perHostMax
-                    && host.isAvailable(now)
+                    && (host.isAvailable(now) || (!needsCapacity && bypasses(host)))
                     && !(avoidSuspects && host.isSuspect(now))
                     && (!needsCapacity || host.limit().admits(pending, sample));
+        }
+
+        /** Returns whether the host takes calls although its breaker would refuse them. */
+        boolean bypasses(TrackedHost host) {
+            return !host.isAvailable(now)
+                    && host.isReachable()
+                    && host.isPauseOver(now)
+                    && availableShare() < panicThreshold;
+        }
+
+        private double availableShare() {
+            if (availableShare < 0) {
+                HostSet.Tier all = hosts.all();
+                int sampled = Math.min(all.size(), SAMPLED_MAX);
+                int available = 0;
+                for (int i = 0; i < sampled; i++) {
+                    available += all.host(i * all.size() / sampled).isAvailable(now) ? 1 : 0;
+                }
+                availableShare = (double) available / sampled;
+            }
+            return availableShare;
         }
 
         private boolean isTried(TrackedHost host) {

@@ -257,20 +257,26 @@ final class HostRoster {
 
     private void publish() {
         List<TrackedHost> all = new ArrayList<>();
+        List<TrackedHost> ejected = new ArrayList<>();
         Map<Integer, List<TrackedHost>> byTier = new TreeMap<>();
         // If only ejected hosts are left, a bad host is better than none.
         boolean noneBetter = tracked.values().stream()
                 .allMatch(each -> each.isEjected() || each.instance().weight() == 0);
         for (TrackedHost host : tracked.values()) {
-            if ((noneBetter || !host.isEjected()) && host.instance().weight() > 0) {
+            if (host.instance().weight() == 0) {
+                continue;
+            }
+            if (noneBetter || !host.isEjected()) {
                 all.add(host);
                 byTier.computeIfAbsent(tierOf(host.instance()), first -> new ArrayList<>())
                         .add(host);
+            } else {
+                ejected.add(host);
             }
         }
         List<HostSet.Tier> tiers = new ArrayList<>();
         byTier.forEach((tier, members) -> tiers.add(tier(members, turnOf(tier))));
-        HostSet now = new HostSet(true, tiers, tier(all, turnOfAll));
+        HostSet now = new HostSet(true, tiers, tier(all, turnOfAll), tier(ejected, turnOfAll));
         hosts = now;
         first.complete(now);
     }

@@ -10,13 +10,14 @@ import java.util.concurrent.atomic.AtomicLong;
  * @param known whether a list has been received yet
  * @param tiers hosts by prefer terms met and then by distance, best first; no tier is empty
  * @param all the hosts of all tiers
+ * @param ejected the outliers, which take only calls that no other host can take
  */
-record HostSet(boolean known, List<Tier> tiers, Tier all) {
+record HostSet(boolean known, List<Tier> tiers, Tier all, Tier ejected) {
 
     /** The number of distances: node, zone, region, elsewhere. */
     static final int TIERS = 4;
 
-    static final HostSet UNKNOWN = new HostSet(false, List.of(), new Tier(new TrackedHost[0], new AtomicLong()));
+    static final HostSet UNKNOWN = new HostSet(false, List.of(), Tier.NONE, Tier.NONE);
 
     HostSet {
         tiers = List.copyOf(tiers);
@@ -24,6 +25,8 @@ record HostSet(boolean known, List<Tier> tiers, Tier all) {
 
     /** Hosts that are equally preferred and equally near. */
     static final class Tier {
+        static final Tier NONE = new Tier(new TrackedHost[0], new AtomicLong());
+
         private final TrackedHost[] hosts;
         /** The turn of the host that got the last call. Carries over when the hosts change. */
         private final AtomicLong turn;

@@ -29,6 +29,11 @@ public interface RelayedCall<T> extends AsyncHostCall<T> {
         return false;
     }
 
+    /** Returns whether the current attempt has no connection yet. Such an attempt must send nothing once it is cancelled. */
+    default boolean isConnecting() {
+        return false;
+    }
+
     /** Returns whether the attempt that has just succeeded opened a stream, and is therefore no latency sample. */
     default boolean isStream() {
         return false;

@@ -42,7 +42,7 @@ final class TrackedHost {
     private volatile PeakEwma latency;
     private volatile long pausedUntilNanos;
     private volatile boolean answered;
-    private volatile boolean failedLast;
+    private volatile Outcome lastOutcome = Outcome.NOTHING;
     private volatile boolean ramping;
     /** When the host last responded, or stopped being idle. Meaningful only while calls are in flight. */
     private volatile long quietSinceNanos;
@@ -145,7 +145,12 @@ final class TrackedHost {
 
     /** Returns whether the last call failed or the host is stalled, even though its breaker is not open. */
     boolean isSuspect(long nowNanos) {
-        return failedLast || isStalled(nowNanos);
+        return lastOutcome.isFailure() || isStalled(nowNanos);
+    }
+
+    /** Returns false if the last attempt got no connection. Unlike other failures, no request can provoke that. */
+    boolean isReachable() {
+        return lastOutcome != Outcome.UNREACHABLE;
     }
 
     /** Records that a call was diverted because the host is stalled. */
@@ -207,6 +212,12 @@ final class TrackedHost {
         return counted(breaker.map(CircuitBreaker::acquireEarly).orElse(0L), nowNanos);
     }
 
+    /** Returns a permit whatever the state of the breaker. The call is a probe if one is due. */
+    long acquireAnyway(long nowNanos) {
+        long permit = acquire(nowNanos);
+        return permit == CircuitBreaker.REFUSED ? counted(CircuitBreaker.BYPASS, nowNanos) : permit;
+    }
+
     private long counted(long permit, long nowNanos) {
         if (permit != CircuitBreaker.REFUSED) {
             if (pending.get() == 0) {
@@ -227,18 +238,21 @@ final class TrackedHost {
         boolean recovering = isFailing();
         switch (outcome) {
             case ANSWER, STREAM -> breaker.ifPresent(each -> each.succeeded(permit));
-            case HOST_FAILURE -> {
-                // If it was silent throughout, the diverted calls would have failed too.
-                boolean silent = timedOut && quietSinceNanos - sentNanos <= 0;
-                int others = silent ? diverted.getAndSet(0) : 0;
-                breaker.ifPresent(each -> each.failed(permit, others));
+            case HOST_FAILURE, UNREACHABLE -> {
+                if (timedOut && respondedAfter(sentNanos)) {
+                    breaker.ifPresent(each -> each.released(permit)); // the request was slow, not the host
+                } else {
+                    // The host was silent throughout a timeout, so the diverted calls would have failed too.
+                    int others = timedOut ? diverted.getAndSet(0) : 0;
+                    breaker.ifPresent(each -> each.failed(permit, others));
+                }
             }
             case REJECTION, NOTHING -> breaker.ifPresent(each -> each.released(permit));
         }
         if (outcome == Outcome.NOTHING) {
             return;
         }
-        failedLast = outcome == Outcome.HOST_FAILURE;
+        lastOutcome = outcome;
         if (!timedOut) {
             quietSinceNanos = nowNanos;
             diverted.set(0);
@@ -257,7 +271,7 @@ final class TrackedHost {
                 latencySumNanos += nowNanos - sentNanos;
                 latencies.answered(distance, nowNanos - sentNanos, nowNanos);
                 limit.recordResponse(under, latencies.fartherNanos(distance, nowNanos), sentNanos, nowNanos);
-            } else if (outcome == Outcome.HOST_FAILURE) {
+            } else if (outcome.isFailure()) {
                 failures++;
             }
             if (outcome == Outcome.REJECTION || timedOut) {
@@ -266,14 +280,24 @@ final class TrackedHost {
         }
     }
 
+    private boolean respondedAfter(long sentNanos) {
+        return quietSinceNanos - sentNanos > 0;
+    }
+
     /** What the outcome of an attempt says about the host. */
     enum Outcome {
         ANSWER,
         /** The host accepted a stream, whose duration says nothing about latency. */
         STREAM,
         HOST_FAILURE,
+        /** The host accepted no connection. */
+        UNREACHABLE,
         REJECTION,
-        NOTHING
+        NOTHING;
+
+        boolean isFailure() {
+            return this == HOST_FAILURE || this == UNREACHABLE;
+        }
     }
 
     /** Pauses calls to the host for the retry-after delay that it requested. */

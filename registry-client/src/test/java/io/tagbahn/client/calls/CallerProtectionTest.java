@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tagbahn.model.Instance;
 import java.io.IOException;
+import java.net.ConnectException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -16,11 +17,11 @@ import org.junit.jupiter.api.Test;
 final class CallerProtectionTest extends CallerFixture {
 
     @Test
-    void hostThatFailsIsLeftAloneAndTriedAgainLater() {
+    void unreachableHostIsLeftAloneAndTriedAgainLater() {
         Caller caller = callerOf(
                 1, CallerConfig.defaults().withRetry(RetryConfig.none()).withThrottle(false));
         for (int i = 0; i < 5; i++) {
-            make(caller, Idempotency.IDEMPOTENT, host -> failing(host, new IOException("broken")));
+            make(caller, Idempotency.IDEMPOTENT, host -> failing(host, new ConnectException("refused")));
         }
         assertThat(failure(call(caller, Idempotency.IDEMPOTENT, this::answering)))
                 .isInstanceOfSatisfying(
@@ -37,7 +38,7 @@ final class CallerProtectionTest extends CallerFixture {
         Caller caller = callerOf(
                 3, CallerConfig.defaults().withRetry(RetryConfig.none()).withThrottle(false));
         for (int i = 0; i < 15; i++) {
-            caller.callAsync(Idempotency.IDEMPOTENT, host -> failing(host, new IOException("stood still")));
+            caller.callAsync(Idempotency.IDEMPOTENT, host -> failing(host, new ConnectException("refused")));
         }
         assertThat(caller.hosts()).extracting(HostView::breaker).containsOnly("OPEN");
         assertThat(failure(call(caller, Idempotency.IDEMPOTENT, this::answering)))
@@ -50,8 +51,88 @@ final class CallerProtectionTest extends CallerFixture {
     }
 
     @Test
-    void hostsThatAllHangGetFewProbes() {
-        Caller caller = callerOf(3, CallerConfig.defaults().withRetry(RetryConfig.none()));
+    void slowCallsCannotShutOffAllHosts() {
+        Caller caller = callerOf(
+                3, CallerConfig.defaults().withRetry(RetryConfig.none()).withTimeout(Duration.ofMillis(10)));
+        for (int i = 0; i < 30; i++) {
+            make(caller, Idempotency.IDEMPOTENT, this::hanging);
+        }
+        assertThat(caller.hosts()).extracting(HostView::breaker).containsOnly("OPEN");
+
+        for (int i = 0; i < 10; i++) {
+            assertThat(call(caller, Idempotency.IDEMPOTENT, this::answering)).isCompletedWithValue("page");
+        }
+    }
+
+    @Test
+    void timeoutsOfAHostThatRespondsToOtherCallsSpareItsBreaker() {
+        Caller caller = callerOf(
+                1, CallerConfig.defaults().withRetry(RetryConfig.none()).withTimeout(Duration.ofMillis(10)));
+        for (int round = 0; round < 30; round++) {
+            caller.callAsync(Idempotency.IDEMPOTENT, this::hanging);
+            caller.callAsync(Idempotency.IDEMPOTENT, this::hanging);
+            time.pass(Duration.ofMillis(1));
+            assertThat(call(caller, Idempotency.IDEMPOTENT, this::answering)).isCompletedWithValue("page");
+        }
+        assertThat(caller.counters().breakersOpened()).isZero();
+    }
+
+    @Test
+    void unreachableHostsGetNoCallsHoweverManyTheyAre() {
+        Caller caller = callerOf(
+                4,
+                CallerConfig.defaults()
+                        .withRetry(RetryConfig.none())
+                        .withSpread(SpreadConfig.defaults().chosenBy(SpreadConfig.Choice.RANDOM)));
+        AsyncHostCall<String> onlyFirstIsUp = host ->
+                host.instance().port() == 8000 ? answering(host) : failing(host, new ConnectException("refused"));
+        for (int i = 0; i < 100; i++) {
+            caller.callAsync(Idempotency.IDEMPOTENT, onlyFirstIsUp);
+        }
+
+        for (int i = 0; i < 20; i++) {
+            assertThat(call(caller, Idempotency.IDEMPOTENT, onlyFirstIsUp)).isCompletedWithValue("page");
+        }
+    }
+
+    @Test
+    void ejectedHostTakesTheCallsThatNoOtherHostCan() {
+        Caller caller = callerOf(
+                2,
+                CallerConfig.defaults()
+                        .withRetry(RetryConfig.none())
+                        .withBreaker(BreakerConfig.defaults().withFailureShare(1)));
+        for (int i = 0; i < 100; i++) {
+            make(
+                    caller,
+                    Idempotency.IDEMPOTENT,
+                    host -> host.instance().port() == 8000
+                                    && asked.stream()
+                                                            .filter(each -> each.instance()
+                                                                            .port()
+                                                                    == 8000)
+                                                            .count()
+                                                    % 2
+                                            == 0
+                            ? failing(host, new IOException("broken"))
+                            : answering(host));
+        }
+        assertThat(caller.hosts()).extracting(HostView::ejected).containsExactly(true, false);
+        for (int i = 0; i < 5; i++) {
+            make(caller, Idempotency.IDEMPOTENT, host -> failing(host, new ConnectException("refused")));
+        }
+
+        assertThat(call(caller, Idempotency.IDEMPOTENT, this::answering)).isCompletedWithValue("page");
+        assertThat(asked.get(asked.size() - 1).instance().port()).isEqualTo(8000);
+    }
+
+    @Test
+    void withoutAPanicThresholdHostsThatAllHangGetFewProbes() {
+        Caller caller = callerOf(
+                3,
+                CallerConfig.defaults()
+                        .withRetry(RetryConfig.none())
+                        .withBreaker(BreakerConfig.defaults().withPanicThreshold(0)));
         for (int i = 0; i < 15; i++) {
             caller.callAsync(Idempotency.IDEMPOTENT, host -> failing(host, new IOException("broken")));
         }

@@ -11,6 +11,7 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
@@ -21,12 +22,14 @@ public final class AdminListener implements Listener {
     private static final int CONNECTIONS_MAX = 256;
 
     private final Dispatcher dispatcher;
+    private final HostGuard hostGuard;
     private final HttpRuntime runtime;
     private final InetSocketAddress address;
 
-    private AdminListener(Dispatcher dispatcher, InetSocketAddress bind) {
+    private AdminListener(Dispatcher dispatcher, InetSocketAddress bind, Set<String> allowedHosts) {
         ClientLimits usual = ClientLimits.DEFAULTS;
         this.dispatcher = dispatcher;
+        this.hostGuard = new HostGuard(bind, bind.getAddress().isLoopbackAddress() ? allowedHosts : Set.of());
         this.runtime = new HttpRuntime(
                 1,
                 new ClientLimits(CONNECTIONS_MAX, usual.headerTimeout(), usual.stallTimeout(), usual.idleTimeout()),
@@ -37,7 +40,12 @@ public final class AdminListener implements Listener {
     }
 
     public static Listener.Factory factory(InetSocketAddress address) {
-        return dispatcher -> new AdminListener(dispatcher, address);
+        return factory(address, Set.of());
+    }
+
+    /** @param allowedHosts further host names under which a loopback address serves the metrics */
+    public static Listener.Factory factory(InetSocketAddress address, Set<String> allowedHosts) {
+        return dispatcher -> new AdminListener(dispatcher, address, allowedHosts);
     }
 
     private void respond(HttpServerRequest request) {
@@ -52,12 +60,21 @@ public final class AdminListener implements Listener {
                 response.setStatusCode(state == Dispatcher.State.READY ? 200 : 503)
                         .putHeader(HttpHeaders.CONTENT_TYPE, "text/plain")
                         .end(state.name().toLowerCase(Locale.ROOT) + "\n");
-            case "/metrics" ->
-                response.putHeader(HttpHeaders.CONTENT_TYPE, "text/plain; version=0.0.4; charset=utf-8")
-                        .end(dispatcher.scrape());
+            case "/metrics" -> sendMetrics(request);
             default -> new Refusal(404, "the admin port serves /health and /metrics").send(response, false);
         }
         guard.end();
+    }
+
+    private void sendMetrics(HttpServerRequest request) {
+        try {
+            hostGuard.check(RequestHead.of(request), request);
+            request.response()
+                    .putHeader(HttpHeaders.CONTENT_TYPE, "text/plain; version=0.0.4; charset=utf-8")
+                    .end(dispatcher.scrape());
+        } catch (Refusal refusal) {
+            refusal.send(request.response(), false);
+        }
     }
 
     @Override

@@ -119,7 +119,7 @@ final class Exchange implements RelayedCall<Attempt>, RequestBody.Observer {
 
     private void route(RequestHead head) {
         interim.readExpectation(head);
-        Route route = loop.routes.find(head, request.headers());
+        Route route = loop.routes.find(head, request);
         loop.headers.forward(request, head, route, guard.peer());
         ProxyHeaders.propagateTrace(request.headers(), call.traceParent());
         Duration timeout =
@@ -224,6 +224,11 @@ final class Exchange implements RelayedCall<Attempt>, RequestBody.Observer {
     @Override
     public boolean wasDeclined() {
         return current != null && current.delivery() == Attempt.Delivery.DECLINED;
+    }
+
+    @Override
+    public boolean isConnecting() {
+        return current != null && current.delivery() == Attempt.Delivery.NONE;
     }
 
     @Override

@@ -5,6 +5,7 @@ import io.tagbahn.client.calls.CallTarget;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * The settings of the HTTP proxy.
@@ -14,6 +15,7 @@ import java.util.Optional;
  * @param defaultTarget the target of requests that match no route and name no target
  * @param anyTarget whether requests may name their target in a header or host name
  * @param trustForwarded whether all clients are proxies, whose {@code X-Forwarded-*} headers are true
+ * @param allowedHosts further names that {@link HostGuard} accepts, in lower case
  */
 public record HttpConfig(
         String name,
@@ -24,7 +26,8 @@ public record HttpConfig(
         boolean anyTarget,
         boolean trustForwarded,
         ProxyTls tls,
-        ClientLimits limits) {
+        ClientLimits limits,
+        Set<String> allowedHosts) {
 
     /**
      * Returns the settings of a plain listener with one event loop per core and no routes. Requests may name their target
@@ -41,29 +44,56 @@ public record HttpConfig(
                 address.getAddress().isLoopbackAddress(),
                 false,
                 ProxyTls.NONE,
-                ClientLimits.DEFAULTS);
+                ClientLimits.DEFAULTS,
+                Set.of());
     }
 
     public HttpConfig withRoutes(Path file) {
         return new HttpConfig(
-                name, address, threads, Optional.of(file), defaultTarget, anyTarget, trustForwarded, tls, limits);
+                name,
+                address,
+                threads,
+                Optional.of(file),
+                defaultTarget,
+                anyTarget,
+                trustForwarded,
+                tls,
+                limits,
+                allowedHosts);
     }
 
     public HttpConfig withDefaultTarget(CallTarget target) {
         return new HttpConfig(
-                name, address, threads, routes, Optional.of(target), anyTarget, trustForwarded, tls, limits);
+                name,
+                address,
+                threads,
+                routes,
+                Optional.of(target),
+                anyTarget,
+                trustForwarded,
+                tls,
+                limits,
+                allowedHosts);
     }
 
     public HttpConfig withTls(ProxyTls newTls) {
-        return new HttpConfig(name, address, threads, routes, defaultTarget, anyTarget, trustForwarded, newTls, limits);
+        return new HttpConfig(
+                name, address, threads, routes, defaultTarget, anyTarget, trustForwarded, newTls, limits, allowedHosts);
+    }
+
+    public HttpConfig withAllowedHosts(Set<String> names) {
+        return new HttpConfig(
+                name, address, threads, routes, defaultTarget, anyTarget, trustForwarded, tls, limits, names);
     }
 
     public HttpConfig withLimits(ClientLimits newLimits) {
-        return new HttpConfig(name, address, threads, routes, defaultTarget, anyTarget, trustForwarded, tls, newLimits);
+        return new HttpConfig(
+                name, address, threads, routes, defaultTarget, anyTarget, trustForwarded, tls, newLimits, allowedHosts);
     }
 
     /** Returns the settings of a second listener for outsiders, who can reach only the routes and the default target. */
     public HttpConfig ingressOn(InetSocketAddress outside) {
-        return new HttpConfig("ingress", outside, threads, routes, defaultTarget, false, trustForwarded, tls, limits);
+        return new HttpConfig(
+                "ingress", outside, threads, routes, defaultTarget, false, trustForwarded, tls, limits, Set.of());
     }
 }

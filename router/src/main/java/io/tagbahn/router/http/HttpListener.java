@@ -37,11 +37,13 @@ public final class HttpListener implements Listener {
     private final String name;
     private final HttpRuntime runtime;
     private final Optional<RoutesFile> routesFile;
+    private final TlsReloader tlsReloader;
     private final List<ProxyLoop> loops = new CopyOnWriteArrayList<>();
     private final InetSocketAddress address;
 
     private HttpListener(Dispatcher dispatcher, HttpConfig config) {
         this.name = config.name();
+        this.tlsReloader = new TlsReloader(config.tls());
         HttpServerOptions server = serverOptions(config);
         HttpClientOptions client = Upstreams.options(config.tls());
         ProxyHeaders headers = new ProxyHeaders(config.trustForwarded());
@@ -69,6 +71,13 @@ public final class HttpListener implements Listener {
                 .description("Open connections of HTTP clients")
                 .tag("listener", name)
                 .register(dispatcher.meters());
+        tlsReloader.start(() -> reloadTls(config));
+    }
+
+    private void reloadTls(HttpConfig config) {
+        HttpServerOptions server = serverOptions(config);
+        HttpClientOptions client = Upstreams.options(config.tls());
+        loops.forEach(loop -> loop.updateTls(server, client));
     }
 
     /** Returns a factory that throws {@link InvalidArgument} if the routes file or a TLS file is invalid. */
@@ -117,6 +126,7 @@ public final class HttpListener implements Listener {
 
     @Override
     public void close() {
+        tlsReloader.close();
         routesFile.ifPresent(RoutesFile::close);
         runtime.close();
     }

@@ -14,10 +14,11 @@ import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import javax.net.ssl.X509KeyManager;
 
 /**
- * The PEM files for TLS on both sides of the proxy. They are read once, at start.
+ * The PEM files for TLS on both sides of the proxy.
  *
  * @param listener the proxy's certificate towards clients; without it, the listener is unencrypted
  * @param upstreamAuthorities the CAs that verify instances; without them, the JDK's public CAs
@@ -39,6 +40,14 @@ public record ProxyTls(Optional<Identity> listener, Optional<Path> upstreamAutho
                 throw new InvalidArgument("TLS", Causes.describe(e));
             }
         }
+    }
+
+    List<Path> files() {
+        return Stream.concat(
+                        Stream.concat(listener.stream(), upstream.stream())
+                                .flatMap(identity -> Stream.of(identity.certificate(), identity.key())),
+                        upstreamAuthorities.stream())
+                .toList();
     }
 
     static TrustOptions trust(Path authorities) {

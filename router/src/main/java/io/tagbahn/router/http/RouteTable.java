@@ -7,6 +7,7 @@ import io.tagbahn.router.Dispatcher;
 import io.tagbahn.router.Targets;
 import io.tagbahn.router.routes.Route;
 import io.vertx.core.MultiMap;
+import io.vertx.core.http.HttpServerRequest;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.stream.Stream;
@@ -20,12 +21,18 @@ final class RouteTable {
 
     private final Dispatcher dispatcher;
     private final boolean anyTarget;
+    private final HostGuard hostGuard;
+    /** Routes serve any host name, as behind a reverse proxy, unless the operator has listed the names. */
+    private final boolean guardsRoutes;
+
     private final @Nullable Route fallback;
     private volatile List<Route> rules = List.of();
 
     RouteTable(Dispatcher dispatcher, HttpConfig config) {
         this.dispatcher = dispatcher;
         this.anyTarget = config.anyTarget();
+        this.hostGuard = new HostGuard(config.address(), config.allowedHosts());
+        this.guardsRoutes = !config.allowedHosts().isEmpty();
         this.fallback = config.defaultTarget().map(Route::to).orElse(null);
     }
 
@@ -38,13 +45,16 @@ final class RouteTable {
         rules = newRules;
     }
 
-    /** @throws Refusal if the request has no route or an ambiguous path, or names an invalid target */
-    Route find(RequestHead head, MultiMap headers) {
+    /** @throws Refusal if the request has no route, an ambiguous path or a foreign host, or names an invalid target */
+    Route find(RequestHead head, HttpServerRequest request) {
         String host = head.host();
         String path = head.target().path();
         String lenientPath = head.target().lenientPath();
         for (Route rule : rules) {
             if (rule.matches(host, path)) {
+                if (guardsRoutes && rule.host().isEmpty()) {
+                    hostGuard.check(head, request);
+                }
                 return rule;
             }
             // A later rule may lead to the same instances, without this rule's limits.
@@ -52,7 +62,10 @@ final class RouteTable {
                 throw new Refusal(400, "the path is ambiguous; write it with single, unescaped slashes and without ;");
             }
         }
-        CallTarget named = anyTarget ? named(host, headers) : null;
+        CallTarget named = anyTarget ? named(host, request.headers()) : null;
+        if (named != null || guardsRoutes) {
+            hostGuard.check(head, request);
+        }
         if (named != null) {
             return Route.to(named);
         }

@@ -14,6 +14,7 @@ import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpVersion;
 import io.vertx.core.http.PoolOptions;
 import io.vertx.core.http.RequestOptions;
+import io.vertx.core.net.ClientSSLOptions;
 import io.vertx.core.net.SocketAddress;
 import java.util.Locale;
 import java.util.Set;
@@ -87,6 +88,13 @@ final class Upstreams {
         return options;
     }
 
+    /** Applies other certificates to new connections. */
+    Future<?> updateTls(ClientSSLOptions options) {
+        return Future.all(
+                http1.updateSSLOptions(options, true),
+                http2.updateSSLOptions(options.copy().setUseAlpn(true), true));
+    }
+
     /** Rewrites a response's {@code Keep-Alive}, because the pool would keep the connection for all the announced time. */
     static void shortenKeepAlive(MultiMap headers) {
         String announced = headers.get(HttpHeaders.KEEP_ALIVE);
@@ -125,6 +133,7 @@ final class Upstreams {
                 .setHost(host)
                 .setPort(port)
                 .setSsl(protocol.equals("https")
+                        || instance.namedPorts().getOrDefault("secure", 0) == port
                         || Boolean.parseBoolean(instance.metadata().get("secure")))
                 .setMethod(head.method());
         HttpClientAgent client = head.grpc() || (HTTP2.contains(protocol) && !head.upgrade()) ? http2 : http1;

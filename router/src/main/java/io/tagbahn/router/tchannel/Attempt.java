@@ -59,6 +59,10 @@ final class Attempt {
         return stage;
     }
 
+    boolean isConnecting() {
+        return connection == null && !outcome.isDone();
+    }
+
     private void onConnected(@Nullable Connection connected, @Nullable Throwable error) {
         if (outcome.isDone()) {
             return;

@@ -164,6 +164,11 @@ final class CallRelay extends IncomingCall implements RelayedCall<Void> {
     }
 
     @Override
+    public boolean isConnecting() {
+        return attempt != null && attempt.isConnecting();
+    }
+
+    @Override
     public boolean isStream() {
         return head.streaming();
     }

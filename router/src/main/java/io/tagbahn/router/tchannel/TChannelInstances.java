@@ -26,6 +26,7 @@ final class TChannelInstances {
         String declared = instance.metadata().getOrDefault(METADATA_KEY, PROTOCOL.name());
         return instance.namedPorts().containsKey(PROTOCOL.name())
                 || (declared.equalsIgnoreCase(PROTOCOL.name())
+                        && instance.namedPorts().getOrDefault("secure", 0) != instance.port()
                         && !Boolean.parseBoolean(instance.metadata().get("secure")));
     }
 

@@ -93,7 +93,8 @@ final class ProxyFixture implements AutoCloseable {
                 true,
                 trustForwarded,
                 usual.tls(),
-                usual.limits());
+                usual.limits(),
+                usual.allowedHosts());
     }
 
     static Locality on(String machine, String zone) {

@@ -9,7 +9,6 @@ import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.TooLongHttpHeaderException;
 import io.netty.handler.codec.http.TooLongHttpLineException;
-import io.netty.util.NetUtil;
 import io.tagbahn.concurrent.Futures;
 import io.tagbahn.model.CallContext;
 import io.tagbahn.model.Criticality;
@@ -17,6 +16,7 @@ import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Overloaded;
 import io.tagbahn.model.RegistryException;
 import io.tagbahn.model.Signal;
+import io.tagbahn.net.LocalNames;
 import io.tagbahn.server.edge.AdmissionController;
 import io.tagbahn.server.edge.Operation;
 import java.net.InetSocketAddress;
@@ -212,11 +212,7 @@ final class Exchange {
         // A colon inside brackets is part of an IPv6 address.
         int end = host.indexOf(':', Math.max(0, host.indexOf(']')));
         String name = (end < 0 ? host : host.substring(0, end)).toLowerCase(Locale.ROOT);
-        return name.equals("localhost")
-                || name.endsWith(".localhost")
-                || (name.startsWith("[") && name.endsWith("]"))
-                || NetUtil.isValidIpV4Address(name)
-                || shared.limits.allowedHosts().contains(name);
+        return LocalNames.isLocal(name) || shared.limits.allowedHosts().contains(name);
     }
 
     private Optional<WebResponse> admit(long waitedNanos, long nowNanos) {
