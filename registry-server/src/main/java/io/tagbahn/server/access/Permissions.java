@@ -223,12 +223,16 @@ public final class Permissions {
     /** Permits modifying or removing a stored registration. */
     public static Permission modify(Instance stored, List<String> entries) {
         return (caller, closure) -> {
-            if (!caller.isUnlimited()
-                    && outside(caller, stored, entries.stream().map(Tag::parse).toList(), true, closure)
-                            .isPresent()) {
+            if (!mayModify(caller, stored, entries, closure)) {
                 throw modifyDenial(caller, AN_INSTANCE);
             }
         };
+    }
+
+    /** Returns whether a stored registration is within the caller's limits for writes. */
+    public static boolean mayModify(Principal caller, Instance stored, List<String> entries, Supplier<Closure> closure) {
+        return caller.isUnlimited()
+                || outside(caller, stored, entries.stream().map(Tag::parse).toList(), true, closure).isEmpty();
     }
 
     /** Permits a change to an id that is not registered. A denial looks like that of {@link #modify}. */

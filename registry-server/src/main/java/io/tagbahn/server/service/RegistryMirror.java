@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.service;
 
+import java.util.function.Predicate;
 import io.tagbahn.concurrent.Scheduler;
 import io.tagbahn.model.CallContext;
 import io.tagbahn.model.InstanceId;
@@ -127,6 +128,19 @@ public final class RegistryMirror implements AutoCloseable {
                             ? CompletableFuture.completedFuture(viewer)
                             : catchUp().thenApply(done -> viewer);
                 });
+    }
+
+    /**
+     * Returns a test of whether a stored registration is within the limits for a token's writes, or empty if the token has
+     * no limits. An API uses it to choose among registrations; each write is still authorized when it is made.
+     *
+     * @throws io.tagbahn.model.Unauthorized if the token is invalid
+     */
+    public Optional<Predicate<RegistrationView>> writeLimits(CallContext context) {
+        Principal caller = guard.caller(context, Permissions.ANY_TOKEN);
+        return caller.isUnlimited()
+                ? Optional.empty()
+                : Optional.of(view -> Permissions.mayModify(caller, view.instance(), view.tags(), closures));
     }
 
     /**

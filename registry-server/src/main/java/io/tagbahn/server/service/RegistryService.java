@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.service;
 
+import io.tagbahn.server.access.ReservedKeys;
 import io.tagbahn.model.CallContext;
 import io.tagbahn.model.HeartbeatResult;
 import io.tagbahn.model.InstanceId;
@@ -103,7 +104,12 @@ public final class RegistryService {
      * @return fails with {@link InvalidArgument}, {@link StaleGeneration} or {@link NotFound}
      */
     public CompletionStage<LeaseGrant> register(RegisterRequest request, CallContext context) {
-        return register(request, context, (command, deadlineNanos) -> completed(deadlineNanos));
+        return register(request, ReservedKeys.NONE, context);
+    }
+
+    /** Registers an instance for the API of another registry, which has set the metadata keys that it reserves. */
+    public CompletionStage<LeaseGrant> register(RegisterRequest request, ReservedKeys keys, CallContext context) {
+        return register(request, keys, context, (command, deadlineNanos) -> completed(deadlineNanos));
     }
 
     /**
@@ -113,9 +119,10 @@ public final class RegistryService {
      * @param request its generation must be one above that of the registration that was read
      * @return fails with {@link StaleGeneration} if another write came first
      */
-    public CompletionStage<LeaseGrant> update(RegisterRequest request, CallContext context) {
+    public CompletionStage<LeaseGrant> update(RegisterRequest request, ReservedKeys keys, CallContext context) {
         return register(
                 request,
+                keys,
                 context,
                 (command, deadlineNanos) -> cluster.get().coordinator().claim(command, deadlineNanos));
     }
@@ -123,6 +130,7 @@ public final class RegistryService {
     /** @param prepare runs once the request is authorized, and returns the deadline for the write */
     private CompletionStage<LeaseGrant> register(
             RegisterRequest request,
+            ReservedKeys keys,
             CallContext context,
             BiFunction<RegisterCommand, Long, CompletionStage<Long>> prepare) {
         Permission permission = request.mode() == RegisterMode.REPLACE
@@ -134,6 +142,7 @@ public final class RegistryService {
                         // Checked second, because its denial names the request's service or tag, and the APIs of other
                         // registries build some requests from the stored registration.
                         guard.check(caller, permission);
+                        guard.check(caller, keys.permit(request.instance(), known.map(Change.RecordCopy::instance)));
                         known.filter(record -> request.mode() == RegisterMode.REMOVE)
                                 .ifPresent(record -> guard.check(
                                         caller,

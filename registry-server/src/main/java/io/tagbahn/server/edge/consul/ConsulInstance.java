@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.edge.consul;
 
+import io.tagbahn.model.InvalidArgument;
+import io.tagbahn.model.Host;
 import io.tagbahn.model.HealthCheck;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceStatus;
@@ -36,6 +38,8 @@ final class ConsulInstance {
     private final MirroredInstance mirrored;
     private final List<String> tags;
     private final CheckStatus status;
+    private final NodeClaim nodeClaim;
+    private final boolean isNodeNamedAfterAddress;
     private volatile @Nullable Instance forDns;
 
     /**
@@ -63,6 +67,10 @@ final class ConsulInstance {
                 .map(text -> ConsulTags.restore(text, view))
                 .orElse(view.tags());
         this.status = checks().stream().map(Check::status).reduce(CheckStatus.PASSING, CheckStatus::worse);
+        this.nodeClaim = isConsuls()
+                ? metadata(ConsulRegistration.NODE_CLAIM).map(NodeClaim::parse).orElse(NodeClaim.FULL)
+                : NodeClaim.IMPLIED;
+        this.isNodeNamedAfterAddress = isAt(ConsulNode.nameOf(nodeAddress()));
     }
 
     /** Returns this instance as a reader may see it. */
@@ -92,6 +100,24 @@ final class ConsulInstance {
     /** Returns true if the instance registered through Consul's API. */
     boolean isConsuls() {
         return metadata(ConsulRegistration.ID).isPresent();
+    }
+
+    /** Returns true if a limited token registered the instance through Consul's API. */
+    boolean isLimited() {
+        return metadata(ConsulRegistration.NODE_CLAIM).isPresent();
+    }
+
+    /** Returns true if another token's instance on this node had the service id or one of the check ids first. */
+    boolean repeatsIds() {
+        return metadata(ConsulRegistration.REPEATS_IDS).isPresent();
+    }
+
+    /**
+     * Returns true if a registration that replaces this instance inherits its checks and its override. Another service
+     * inherits nothing that a limited token may have left for it.
+     */
+    boolean isPredecessorOf(Instance next) {
+        return instance().serviceName().equals(next.serviceName()) || nodeClaim == NodeClaim.FULL;
     }
 
     String id() {
@@ -152,6 +178,33 @@ final class ConsulInstance {
                 .locality()
                 .node()
                 .orElseGet(() -> ConsulNode.at(instance().host()).name());
+    }
+
+    boolean isAt(String node) {
+        return nodeName().equalsIgnoreCase(node);
+    }
+
+    boolean isNodeNamedAfterAddress() {
+        return isNodeNamedAfterAddress;
+    }
+
+    NodeClaim nodeClaim() {
+        return nodeClaim;
+    }
+
+    /** Returns the node as this instance describes it. */
+    ConsulNode node() {
+        return new ConsulNode(
+                nodeName(), nodeHost(), nodeMeta(), metadata(ConsulRegistration.NODE_FIELDS).orElse(""));
+    }
+
+    /** Metadata that another API stored may be malformed. */
+    private Host nodeHost() {
+        try {
+            return Host.parse(nodeAddress());
+        } catch (InvalidArgument e) {
+            return instance().host();
+        }
     }
 
     String nodeAddress() {

@@ -25,7 +25,20 @@ public record ConsulNode(String name, Host address, Map<String, String> meta, St
 
     /** Returns the node that is named after its address, as one DNS label. */
     public static ConsulNode at(Host address) {
-        return new ConsulNode(address.toString().replace('.', '-').replace(':', '-'), address, Map.of(), "");
+        return new ConsulNode(nameOf(address.toString()), address, Map.of(), "");
+    }
+
+    static String nameOf(String address) {
+        return address.replace('.', '-').replace(':', '-');
+    }
+
+    boolean isNamedAfterAddress() {
+        return name.equalsIgnoreCase(nameOf(address.toString()));
+    }
+
+    /** Returns true if an instance gives its node the same metadata and further fields. */
+    boolean hasDetailsOf(ConsulInstance instance) {
+        return meta.equals(instance.nodeMeta()) && KeptFields.NODE.restore(fields).equals(instance.nodeFields());
     }
 
     /** Returns the caller's node: that of the last address in the chain of proxies that is not trusted. */
@@ -58,7 +71,7 @@ public record ConsulNode(String name, Host address, Map<String, String> meta, St
         }
     }
 
-    /** Returns the id of the instance that registers a service id at this node. */
+    /** Returns the usual id of the instance that registers a service id at this node. */
     InstanceId instanceId(String serviceId) {
         return new InstanceId(serviceId + "@" + name);
     }

@@ -27,7 +27,7 @@ import java.util.stream.Stream;
  *
  * @param instance has no checks yet; what only Consul has is in the metadata keys {@code consul.*}
  */
-public record ConsulRegistration(Instance instance, List<Tag> tags, NamedChecks checks) {
+public record ConsulRegistration(Instance instance, List<Tag> tags, NamedChecks checks, ConsulNode node) {
 
     static final String PREFIX = "consul.";
     static final String ID = PREFIX + "id";
@@ -38,6 +38,12 @@ public record ConsulRegistration(Instance instance, List<Tag> tags, NamedChecks 
     static final String NODE_META = PREFIX + "node-meta.";
     static final String FIELDS = PREFIX + "fields";
     static final String NODE_FIELDS = PREFIX + "node-fields";
+
+    /** Holds the {@link NodeClaim} of an instance that a limited token registered. */
+    static final String NODE_CLAIM = PREFIX + "node-claim";
+
+    /** Marks an instance whose service id or check id was in use on its node, outside the limits of its token. */
+    static final String REPEATS_IDS = PREFIX + "repeats-ids";
 
     /** Consul's default weight is 1. Scaling it keeps a service balanced while its instances move between the APIs. */
     static final int WEIGHT_SCALE = Instance.WEIGHT_DEFAULT;
@@ -63,6 +69,22 @@ public record ConsulRegistration(Instance instance, List<Tag> tags, NamedChecks 
                 host(body.get("Address")),
                 texts(body.get("NodeMeta")),
                 KeptFields.NODE.text(body));
+    }
+
+    /** @throws InvalidArgument if a body of {@code catalog/register} that has no service would change the node */
+    static void refuseNodeUpdate(LenientJson body, ConsulNode known) {
+        if (body.get("SkipNodeUpdate").flag()) {
+            return;
+        }
+        LenientJson address = body.get("Address");
+        Map<String, String> meta = texts(body.get("NodeMeta"));
+        String fields = KeptFields.NODE.text(body);
+        if (!(address.text().isEmpty() || host(address).equals(known.address()))
+                || !(meta.isEmpty() || meta.equals(known.meta()))
+                || !(fields.isEmpty() || fields.equals(known.fields()))) {
+            throw new InvalidArgument(
+                    "Service", "missing; a node changes only together with a service, so send it or set SkipNodeUpdate");
+        }
     }
 
     /** Maps the service in a body of {@code catalog/register}. */
@@ -151,7 +173,7 @@ public record ConsulRegistration(Instance instance, List<Tag> tags, NamedChecks 
                 Math.min(Instance.WEIGHT_MAX, passing * WEIGHT_SCALE),
                 metadata,
                 InstanceStatus.UP);
-        return new ConsulRegistration(instance, ConsulTags.toNative(tags), NamedChecks.NONE);
+        return new ConsulRegistration(instance, ConsulTags.toNative(tags), NamedChecks.NONE, node);
     }
 
     private static Map<String, Integer> namedPorts(LenientJson ports) {
@@ -232,12 +254,12 @@ public record ConsulRegistration(Instance instance, List<Tag> tags, NamedChecks 
         return texts;
     }
 
-    private String serviceId() {
+    String serviceId() {
         return instance.metadata().getOrDefault(ID, "");
     }
 
-    ConsulRegistration with(NamedChecks newChecks) {
-        return new ConsulRegistration(instance, tags, newChecks);
+    private ConsulRegistration with(NamedChecks newChecks) {
+        return new ConsulRegistration(instance, tags, newChecks, node);
     }
 
     /** Returns the earlier checks with the later ones, which replace those with the same id. */

@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.edge.consul;
 
+import io.tagbahn.server.service.RequestGuard;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Stream;
 import io.tagbahn.concurrent.Futures;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceId;
@@ -65,33 +68,28 @@ record WriteRoutes(
                 heartbeat("pass", CheckStatus.PASSING),
                 heartbeat("warn", CheckStatus.WARNING),
                 heartbeat("fail", CheckStatus.CRITICAL),
-                put("agent/check/update/{id*}", Operation.HEARTBEAT, call -> {
-                    LenientJson body = BodyFields.CHECK_UPDATE.checked(body(call));
-                    return report(
-                            call,
-                            CheckStatus.parse("Status", body.get("Status").text()),
-                            body.get("Output").text());
-                }));
+                put("agent/check/update/{id*}", Operation.HEARTBEAT, this::update));
     }
 
-    /** Authenticates first, because a handler looks into the index before it calls a service. */
-    private Route put(String path, Operation operation, Route.Handler handler) {
+    /** Handles a write. */
+    private interface Handler {
+        CompletionStage<HttpReply> run(HttpCall call, ConsulWriter writer);
+    }
+
+    /** Creating the writer authenticates, before a handler looks into the index. */
+    private Route put(String path, Operation operation, Handler handler) {
         return ConsulDialect.route("PUT", path, operation, call -> {
-            services.guard().authenticate(call.context());
-            return config.isOwn(ConsulDialect.parameter(call, "dc")) ? handler.run(call) : done(ConsulDialect.NO_PATH);
+            ConsulWriter writer = new ConsulWriter(services.registry(), mirror, index, writes, call.context());
+            return config.isOwn(ConsulDialect.parameter(call, "dc")) ? handler.run(call, writer) : done(ConsulDialect.NO_PATH);
         });
     }
 
     /** Responds once this node's reads show the write. The write stands even if they cannot catch up. */
-    private Route write(String path, Operation operation, Route.Handler handler) {
+    private Route write(String path, Operation operation, Handler handler) {
         return put(
                 path,
                 operation,
-                call -> handler.run(call).thenCompose(reply -> caughtUp().thenApply(done -> reply)));
-    }
-
-    private CompletionStage<Boolean> caughtUp() {
-        return mirror.isComplete() ? mirror.catchUp().handle((caughtUp, error) -> error == null) : done(false);
+                (call, writer) -> handler.run(call, writer).thenCompose(reply -> writer.caughtUp().thenApply(done -> reply)));
     }
 
     private static <T> CompletionStage<T> done(T value) {
@@ -106,120 +104,86 @@ record WriteRoutes(
         return ConsulNode.of(call, config.trustedProxy());
     }
 
-    /**
-     * Finds the instance with an id at the caller's node, or else the only one elsewhere: the caller may be an operator,
-     * or may have changed its address.
-     */
-    private CompletionStage<Optional<ConsulInstance>> find(HttpCall call, Topic id) {
+    /** Finds the instances that an id means to the caller. */
+    private CompletionStage<List<ConsulInstance>> find(HttpCall call, ConsulWriter writer, Topic id) {
         String node = node(call).name();
-        Predicate<ConsulInstance> elsewhere =
-                found -> !hasDefaultId(found) || found.instance().id().value().equals(id.name());
-        Optional<ConsulInstance> own = index.at(node, id);
-        return own.isPresent()
-                ? done(own)
-                : mirror.catchUp()
-                        .thenApply(caughtUp ->
-                                index.at(node, id).or(() -> index.only(id).filter(elsewhere)));
+        List<ConsulInstance> here = writer.ids().at(node, id);
+        return here.isEmpty()
+                ? mirror.catchUp().thenApply(caughtUp -> ownOrForeign(writer, ids -> ids.find(node, id, found -> !ConsulIds.hasDefaultId(found))))
+                : done(here);
+    }
+
+    /** If nothing matches within the token's limits, returns what matches outside them, so that the write is denied. */
+    private List<ConsulInstance> ownOrForeign(ConsulWriter writer, Function<ConsulIds, List<ConsulInstance>> lookup) {
+        List<ConsulInstance> own = lookup.apply(writer.ids());
+        return own.isEmpty() ? lookup.apply(new ConsulIds(index, any -> true)) : own;
     }
 
     /**
-     * A default id is the same on every host, so a host that lacks it must not act on another host's. Consul's is the
-     * service's name, and Spring's adds the profiles and the port.
+     * Applies a write to each instance that an id means. The write may be invalid for all but one, because the others can
+     * belong to another service that has chosen the same id.
      */
-    private static boolean hasDefaultId(ConsulInstance instance) {
-        String pattern = Pattern.quote(instance.service()) + "([-:][-:,a-z]*" + instance.port() + ")?";
-        return Pattern.compile(pattern, Pattern.CASE_INSENSITIVE)
-                .matcher(instance.id())
-                .matches();
+    private static CompletionStage<Void> toEach(
+            List<ConsulInstance> instances, String id, Function<ConsulInstance, CompletionStage<Void>> write) {
+        List<Throwable> refusals = new CopyOnWriteArrayList<>();
+        CompletionStage<Void> written = CompletableFuture.completedFuture(null);
+        for (ConsulInstance instance : instances) {
+            written = written.thenCompose(previous -> done(instance).thenCompose(write).exceptionallyCompose(error -> {
+                Throwable cause = Futures.cause(error);
+                if (!(cause instanceof NotFound || cause instanceof InvalidArgument)) {
+                    return CompletableFuture.failedFuture(cause);
+                }
+                refusals.add(cause);
+                return CompletableFuture.completedFuture(null);
+            }));
+        }
+        return written.thenCompose(all -> refusals.size() < instances.size()
+                ? CompletableFuture.completedFuture(null)
+                : CompletableFuture.failedFuture(refusals.isEmpty() ? ConsulWriter.unknownService(id) : refusals.get(0)));
+    }
+
+    private static List<InstanceId> idsOf(Stream<ConsulInstance> instances) {
+        return instances.map(each -> each.instance().id()).distinct().toList();
     }
 
     // ------------------------------------------------------------ services
 
-    private CompletionStage<HttpReply> register(HttpCall call) {
+    private CompletionStage<HttpReply> register(HttpCall call, ConsulWriter writer) {
         boolean replaces = ConsulDialect.flag(call, "replace-existing-checks");
         // Fixed checks stand in for those of an imported service, which now brings its own.
         Predicate<NamedCheck> kept = check -> !replaces && !(check.kind() instanceof NamedCheck.Fixed);
-        return register(ConsulRegistration.ofAgent(body(call), node(call)), kept, call)
-                .thenApply(grant -> DONE);
+        return writer.register(ConsulRegistration.ofAgent(body(call), node(call)), kept)
+                .thenApply(written -> DONE);
     }
 
-    /** Like Consul, keeps the earlier checks that the registration does not mention. */
-    private CompletionStage<LeaseGrant> register(
-            ConsulRegistration registration, Predicate<NamedCheck> kept, HttpCall call) {
-        return writes.inTurn(
-                registration.instance().id(),
-                () -> caughtUp()
-                        .thenCompose(current -> registerMerged(registration, kept, call))
-                        .thenCompose(grant -> caughtUp().thenApply(done -> grant)));
-    }
-
-    private CompletionStage<LeaseGrant> registerMerged(
-            ConsulRegistration registration, Predicate<NamedCheck> kept, HttpCall call) {
-        Optional<ConsulInstance> existing = index.get(registration.instance().id());
-        List<NamedCheck> earlier = existing.stream()
-                .flatMap(known -> NamedChecks.of(known.instance()).all().stream())
-                .filter(kept)
-                .toList();
-        ConsulRegistration merged = registration.with(ConsulRegistration.merged(earlier, registration.checks()));
-        RegisterRequest request = merged.request();
-        return existing.isEmpty()
-                ? services.registry().register(request, call.context())
-                : update(existing.get().registration(), request.instance(), request.tags(), call);
-    }
-
-    /** Replaces the registration that was read. Its generation detects a write that came in between. */
-    private CompletionStage<LeaseGrant> update(
-            RegistrationView known, Instance instance, List<Tag> tags, HttpCall call) {
-        OptionalLong next = OptionalLong.of(known.generation() + 1);
-        return services.registry()
-                .update(
-                        new RegisterRequest(instance, tags, Optional.empty(), RegisterMode.REPLACE, next, true),
-                        call.context());
-    }
-
-    private CompletionStage<HttpReply> deregister(HttpCall call) {
-        InstanceId own = node(call).instanceId(call.pathVariable());
-        return find(call, Topic.serviceId(call.pathVariable()))
-                .thenCompose(found ->
-                        remove(found.map(instance -> instance.instance().id()).orElse(own), call))
+    private CompletionStage<HttpReply> deregister(HttpCall call, ConsulWriter writer) {
+        InstanceId usual = node(call).instanceId(call.pathVariable());
+        return find(call, writer, Topic.serviceId(call.pathVariable()))
+                .thenCompose(found -> {
+                    if (found.isEmpty()) {
+                        // The tombstone stops a delayed registration. The id may belong to an instance that has moved.
+                        return writer.remove(index.get(usual).filter(ConsulInstance::isConsuls).isPresent() ? List.of() : List.of(usual));
+                    }
+                    Stream<ConsulInstance> copies = found.stream()
+                            .filter(each -> each.isNodeNamedAfterAddress() && each.id().equals(call.pathVariable()))
+                            .flatMap(each -> writer.ids().copies(each.id(), each.instance(), each.nodeName()));
+                    return writer.remove(idsOf(Stream.concat(found.stream(), copies)));
+                })
                 .thenApply(removed -> DONE);
     }
 
-    /** Maintenance ends with the registration, as in Consul, if the token may end it. An operator's override stays. */
-    private CompletionStage<Void> remove(InstanceId id, HttpCall call) {
-        boolean maintained = index.get(id)
-                .flatMap(instance -> instance.registration().operatorReason())
-                .filter(reason -> reason.startsWith(ConsulInstance.MAINTENANCE))
-                .isPresent();
-        return services.registry()
-                .deregister(new LeaseRef(id, 0), call.context())
-                .thenCompose(removed -> maintained
-                        ? services.registry()
-                                .setStatus(id, InstanceStatus.UP, Optional.empty(), call.context())
-                                .exceptionally(error -> null)
-                        : CompletableFuture.completedFuture(null));
-    }
-
-    private CompletionStage<HttpReply> maintain(HttpCall call) {
+    private CompletionStage<HttpReply> maintain(HttpCall call, ConsulWriter writer) {
         if (ConsulDialect.parameter(call, "enable").isEmpty()) {
             throw new InvalidArgument("enable", "missing; must be true or false");
         }
-        boolean enable = ConsulDialect.flag(call, "enable");
-        String reason = CheckDefinition.or(ConsulDialect.parameter(call, "reason"), "no reason was given");
-        return find(call, Topic.serviceId(call.pathVariable()))
-                .thenCompose(found -> services.registry()
-                        .setStatus(
-                                found.orElseThrow(() -> unknownService(call.pathVariable()))
-                                        .instance()
-                                        .id(),
-                                enable ? InstanceStatus.OUT_OF_SERVICE : InstanceStatus.UP,
-                                enable ? Optional.of(ConsulInstance.MAINTENANCE + reason) : Optional.empty(),
-                                call.context()))
+        Optional<String> reason = ConsulDialect.flag(call, "enable")
+                ? Optional.of(CheckDefinition.or(ConsulDialect.parameter(call, "reason"), "no reason was given"))
+                : Optional.empty();
+        String id = call.pathVariable();
+        return find(call, writer, Topic.serviceId(id))
+                .thenCompose(found -> toEach(
+                        found, id, each -> writer.maintain(each.instance().id(), reason)))
                 .thenApply(set -> DONE);
-    }
-
-    private static NotFound unknownService(String id) {
-        return new NotFound("unknown service ID: " + id);
     }
 
     // ------------------------------------------------------------ checks
@@ -228,119 +192,122 @@ record WriteRoutes(
         return put(
                 "agent/check/" + verb + "/{id*}",
                 Operation.HEARTBEAT,
-                call -> report(call, status, ConsulDialect.parameter(call, "note")));
+                (call, writer) -> report(call, writer, status, ConsulDialect.parameter(call, "note")));
+    }
+
+    private CompletionStage<HttpReply> update(HttpCall call, ConsulWriter writer) {
+        LenientJson body = BodyFields.CHECK_UPDATE.checked(body(call));
+        return report(call, writer, CheckStatus.parse("Status", body.get("Status").text()), body.get("Output").text());
     }
 
     /**
      * An unknown check is 404, as in current Consul. Clients register again on that status, or on the words of earlier
      * releases, so the message has both.
      */
-    private CompletionStage<HttpReply> report(HttpCall call, CheckStatus status, String output) {
+    private CompletionStage<HttpReply> report(HttpCall call, ConsulWriter writer, CheckStatus status, String output) {
         String id = call.pathVariable();
-        HttpReply unknown = ConsulDialect.text(
-                404, "Unknown check ID \"" + id + "\". CheckID \"" + id + "\" does not have associated TTL");
-        return find(call, Topic.checkId(id)).thenCompose(found -> {
-            if (found.isEmpty()) {
-                return done(unknown);
-            }
-            boolean changes =
-                    found.get().checks().stream().anyMatch(check -> check.id().equals(id) && check.status() != status);
-            return checks.report(new CheckKey(found.get().instance().id(), id), status, output, call.context())
-                    .thenCompose(reported -> changes ? mirror.catchUp().handle((caughtUp, error) -> DONE) : done(DONE))
-                    .exceptionallyCompose(error -> Futures.cause(error) instanceof NotFound
-                            ? done(unknown)
-                            : CompletableFuture.failedFuture(error));
-        });
+        return find(call, writer, Topic.checkId(id))
+                .thenApply(found -> found.stream().filter(each -> writer.ids().mayMean(id, each)).toList())
+                .thenCompose(found -> toEach(found, id, each -> report(each, id, status, output, call)))
+                .thenApply(reported -> DONE)
+                .exceptionallyCompose(error -> Futures.cause(error) instanceof NotFound
+                        ? done(ConsulDialect.text(
+                                404, "Unknown check ID \"" + id + "\". CheckID \"" + id + "\" does not have associated TTL"))
+                        : CompletableFuture.failedFuture(error));
     }
 
-    private CompletionStage<HttpReply> registerCheck(HttpCall call) {
+    private CompletionStage<Void> report(
+            ConsulInstance instance, String id, CheckStatus status, String output, HttpCall call) {
+        boolean changes = instance.checks().stream().anyMatch(check -> check.id().equals(id) && check.status() != status);
+        return checks.report(new CheckKey(instance.instance().id(), id), status, output, call.context())
+                .thenCompose(reported ->
+                        changes ? mirror.catchUp().exceptionally(error -> null) : CompletableFuture.completedFuture(null));
+    }
+
+    private CompletionStage<HttpReply> registerCheck(HttpCall call, ConsulWriter writer) {
         LenientJson body = body(call);
         String name = ConsulRegistration.required(body.get("Name"));
         String serviceId = body.get("ServiceID").text();
         if (serviceId.isEmpty()) {
             return done(UnsupportedRoutes.notImplemented("checks of a whole node", "give the check a ServiceID"));
         }
-        return find(call, Topic.serviceId(serviceId))
-                .thenCompose(found -> {
-                    ConsulInstance service =
-                            found.filter(ConsulInstance::isConsuls).orElseThrow(() -> unknownService(serviceId));
-                    NamedCheck check = CheckDefinition.of(
-                            body, name, name, service.instance().host(), node(call));
-                    return addChecks(service, new NamedChecks(List.of(check)), call);
-                })
+        return find(call, writer, Topic.serviceId(serviceId))
+                .thenCompose(found -> toEach(ofConsul(found), serviceId, service -> {
+                    // An error about the check's address would reveal the service's.
+                    services.guard().checkWrite(call.context(), RequestGuard.Write.REGISTER, service.registration());
+                    NamedCheck check = CheckDefinition.of(body, name, name, service.instance().host(), node(call));
+                    return addChecks(service, new NamedChecks(List.of(check)), writer);
+                }))
                 .thenApply(written -> DONE);
     }
 
-    private CompletionStage<HttpReply> deregisterCheck(HttpCall call) {
+    private static List<ConsulInstance> ofConsul(List<ConsulInstance> instances) {
+        return instances.stream().filter(ConsulInstance::isConsuls).toList();
+    }
+
+    private CompletionStage<HttpReply> deregisterCheck(HttpCall call, ConsulWriter writer) {
         String id = call.pathVariable();
-        return find(call, Topic.checkId(id))
-                .thenCompose(found -> removeCheck(found, id, call))
+        return find(call, writer, Topic.checkId(id))
+                .thenCompose(found -> removeCheck(ofConsul(found), id, writer))
                 .thenApply(written -> DONE);
     }
 
-    private CompletionStage<Void> addChecks(ConsulInstance service, NamedChecks added, HttpCall call) {
-        return rewrite(service.instance().id(), known -> ConsulRegistration.merged(known, added), call);
+    private static CompletionStage<Void> addChecks(ConsulInstance service, NamedChecks added, ConsulWriter writer) {
+        return writer.changeChecks(service, known -> ConsulRegistration.merged(known, added));
     }
 
-    private CompletionStage<Void> removeCheck(Optional<ConsulInstance> service, String id, HttpCall call) {
+    private static CompletionStage<Void> removeCheck(List<ConsulInstance> found, String id, ConsulWriter writer) {
         Function<List<NamedCheck>, NamedChecks> without = known -> new NamedChecks(
                 known.stream().filter(check -> !check.id().equals(id)).toList());
-        return service.filter(ConsulInstance::isConsuls)
-                .map(found -> rewrite(found.instance().id(), without, call))
-                .orElseGet(() -> CompletableFuture.completedFuture(null));
-    }
-
-    /** Registers an instance again with other checks. */
-    private CompletionStage<Void> rewrite(
-            InstanceId id, Function<List<NamedCheck>, NamedChecks> change, HttpCall call) {
-        return writes.inTurn(
-                id,
-                () -> mirror.catchUp()
-                        .thenCompose(caughtUp -> {
-                            RegistrationView known = index.get(id)
-                                    .orElseThrow(() -> unknownService(id.value()))
-                                    .registration();
-                            Instance changed = change.apply(
-                                            NamedChecks.of(known.instance()).all())
-                                    .declaredBy(known.instance());
-                            return update(known, changed, Tag.parseAll("Tags", known.tags()), call);
-                        })
-                        .thenCompose(written -> caughtUp().thenAccept(done -> {})));
+        return found.isEmpty()
+                ? CompletableFuture.completedFuture(null)
+                : toEach(found, id, service -> writer.changeChecks(service, without));
     }
 
     // ------------------------------------------------------------ catalog
 
-    private CompletionStage<HttpReply> registerInCatalog(HttpCall call) {
+    private CompletionStage<HttpReply> registerInCatalog(HttpCall call, ConsulWriter writer) {
         LenientJson body = BodyFields.CATALOG_REGISTER.checked(body(call));
         if (!config.isOwn(body.get("Datacenter").text())) {
             return done(ConsulDialect.NO_PATH);
         }
-        if (!body.get("Service").isAbsent()) {
-            return register(
-                            ConsulRegistration.ofCatalog(body, ConsulRegistration.nodeOfCatalog(body)),
-                            check -> true,
-                            call)
-                    .thenApply(grant -> TRUE);
+        String name = ConsulRegistration.required(body.get("Node"));
+        if (body.get("Service").isAbsent()) {
+            return registerChecksInCatalog(body, name, call, writer);
         }
-        String node = ConsulRegistration.required(body.get("Node"));
-        List<LenientJson> listed = CheckDefinition.listedIn(body);
-        List<String> ids = listed.stream()
-                .map(check -> check.get("ServiceID").text())
-                .distinct()
-                .toList();
-        if (ids.size() != 1 || ids.get(0).isEmpty()) {
-            return done(UnsupportedRoutes.notImplemented(
-                    "nodes without a service", "send a Service, or the checks of one"));
-        }
-        return mirror.catchUp()
-                .thenCompose(caughtUp -> addChecks(
-                        index.at(node, Topic.serviceId(ids.get(0))).orElseThrow(() -> unknownService(ids.get(0))),
-                        CheckDefinition.ofCatalog(body, ids.get(0)),
-                        call))
+        boolean hasAddress = !body.get("Address").text().isEmpty();
+        CompletionStage<Optional<ConsulNode>> known = body.get("SkipNodeUpdate").flag()
+                ? mirror.catchUp().thenApply(caughtUp -> writer.knownNode(name, hasAddress))
+                : done(Optional.empty());
+        return known.thenApply(node -> node.orElseGet(() -> ConsulRegistration.nodeOfCatalog(body)))
+                .thenCompose(node -> writer.register(ConsulRegistration.ofCatalog(body, node), check -> true))
                 .thenApply(written -> TRUE);
     }
 
-    private CompletionStage<HttpReply> deregisterFromCatalog(HttpCall call) {
+    private CompletionStage<HttpReply> registerChecksInCatalog(
+            LenientJson body, String node, HttpCall call, ConsulWriter writer) {
+        List<String> serviceIds = CheckDefinition.listedIn(body).stream()
+                .map(check -> check.get("ServiceID").text())
+                .distinct()
+                .toList();
+        if (serviceIds.size() != 1 || serviceIds.get(0).isEmpty()) {
+            return done(UnsupportedRoutes.notImplemented(
+                    "nodes without a service", "send a Service, or the checks of one"));
+        }
+        String id = serviceIds.get(0);
+        NamedChecks added = CheckDefinition.ofCatalog(body, id);
+        return mirror.catchUp()
+                .thenApply(caughtUp -> ownOrForeign(writer, ids -> ids.at(node, Topic.serviceId(id))))
+                .thenCompose(found -> toEach(found, id, service -> {
+                    services.guard().checkWrite(call.context(), RequestGuard.Write.REGISTER, service.registration());
+                    ConsulRegistration.refuseNodeUpdate(body, service.node());
+                    return addChecks(service, added, writer);
+                }))
+                .thenApply(written -> TRUE);
+    }
+
+    /** For a limited token, a node consists of the services within its limits. */
+    private CompletionStage<HttpReply> deregisterFromCatalog(HttpCall call, ConsulWriter writer) {
         LenientJson body = BodyFields.CATALOG_DEREGISTER.checked(body(call));
         if (!config.isOwn(body.get("Datacenter").text())) {
             return done(ConsulDialect.NO_PATH);
@@ -351,16 +318,12 @@ record WriteRoutes(
         return mirror.catchUp()
                 .thenCompose(caughtUp -> {
                     if (serviceId.isEmpty() && !checkId.isEmpty()) {
-                        return removeCheck(index.at(node, Topic.checkId(checkId)), checkId, call);
+                        return removeCheck(ofConsul(ownOrForeign(writer, ids -> ids.at(node, Topic.checkId(checkId)))), checkId, writer);
                     }
-                    CompletionStage<Void> removed = CompletableFuture.completedFuture(null);
-                    for (ConsulInstance each : index.in(Topic.node(node))) {
-                        if (serviceId.isEmpty() ? each.isConsuls() : each.id().equals(serviceId)) {
-                            removed = removed.thenCompose(
-                                    previous -> remove(each.instance().id(), call));
-                        }
-                    }
-                    return removed;
+                    List<ConsulInstance> named = index.in(Topic.node(node)).stream()
+                            .filter(each -> serviceId.isEmpty() ? each.isConsuls() : each.id().equals(serviceId))
+                            .toList();
+                    return writer.remove(idsOf(ownOrForeign(writer, ids -> named.stream().filter(ids.isOwn()).toList()).stream()));
                 })
                 .thenApply(written -> TRUE);
     }

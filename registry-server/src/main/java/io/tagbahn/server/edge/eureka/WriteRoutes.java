@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.edge.eureka;
 
+import io.tagbahn.server.access.ReservedKeys;
 import io.tagbahn.concurrent.Futures;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceId;
@@ -188,7 +189,7 @@ record WriteRoutes(Services services, RegistryMirror mirror, EurekaIndex index, 
     }
 
     private CompletionStage<Void> register(RegisterRequest request, HttpCall call) {
-        return services.registry().register(request, call.context()).thenAccept(grant -> {});
+        return services.registry().register(request, ReservedKeys.EUREKA, call.context()).thenAccept(grant -> {});
     }
 
     /** Requires a media type that a web page cannot post to another origin unasked. */
@@ -332,7 +333,7 @@ record WriteRoutes(Services services, RegistryMirror mirror, EurekaIndex index, 
                                 RegisterMode.REPLACE,
                                 OptionalLong.of(view.generation() + 1),
                                 view.persistent()),
-                        call.context())
+                        ReservedKeys.EUREKA, call.context())
                 .thenAccept(grant -> {});
     }
 }
