@@ -335,7 +335,11 @@ public final class RegistryService {
                         if (known.isEmpty() && !caller.isUnlimited()) {
                             throw new NotFound("instance " + id + " is not registered");
                         }
-                        return cluster.get().coordinator().setStatus(id, status, text, deadlineNanos);
+                        String stored = known.filter(record -> status != InstanceStatus.UP)
+                                .map(record -> OverrideReasons.ofLimitedToken(text, record.instance()))
+                                .orElse(text);
+                        checkReason(stored);
+                        return cluster.get().coordinator().setStatus(id, status, stored, deadlineNanos);
                     });
                 })
                 .whenComplete((nothing, error) -> statusOverrideCount.incrementAndGet());

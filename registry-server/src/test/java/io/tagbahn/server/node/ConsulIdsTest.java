@@ -162,6 +162,19 @@ final class ConsulIdsTest {
     }
 
     @Test
+    void anOverrideThatAnotherServiceLeftOnTheIdDoesNotApply() {
+        blog.register("{'Name':'blog','ID':'orders'}");
+        blog.put("agent/service/maintenance/orders?enable=true&reason=backup", "");
+        own(blog, "DELETE", "/v1/instances/orders@10-0-0-1", "");
+        blog.register("{'Name':'blog','ID':'orders'}");
+        assertThat(blog.json("health/checks/blog").findValuesAsText("Notes")).containsExactly("backup");
+        own(blog, "DELETE", "/v1/instances/orders@10-0-0-1", "");
+
+        orders.register("{'Name':'orders'}");
+        assertThat(admin.ids("orders?passing")).containsExactly("orders");
+    }
+
+    @Test
     void instanceIdsThatAnotherServiceHoldsAreSkipped() {
         for (String id : List.of("orders@10-0-0-1", "orders@10-0-0-1~2")) {
             own(blog, "PUT", "/v1/instances/" + id, "{'service':'blog','host':'10.0.0.1','port':1}");

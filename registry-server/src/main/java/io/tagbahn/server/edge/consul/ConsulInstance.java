@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.edge.consul;
 
+import io.tagbahn.server.service.OverrideReasons;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Host;
 import io.tagbahn.model.HealthCheck;
@@ -241,7 +242,7 @@ final class ConsulInstance {
         RegistrationView view = registration();
         List<Check> checks = new ArrayList<>();
         view.operatorStatus().ifPresent(overridden -> {
-            String reason = view.operatorReason().orElse("An operator set the status " + overridden);
+            String reason = view.operatorReason().map(stored -> OverrideReasons.given(stored, instance())).orElse("An operator set the status " + overridden);
             String notes = reason.startsWith(MAINTENANCE) ? reason.substring(MAINTENANCE.length()) : reason;
             checks.add(new Check(
                     "_service_maintenance:" + id(),

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.edge.consul;
 
+import io.tagbahn.server.service.OverrideReasons;
 import io.tagbahn.model.CallContext;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceId;
@@ -161,7 +162,10 @@ final class ConsulWriter {
             complete = with(complete, ConsulRegistration.REPEATS_IDS, repeats ? Optional.of("true") : Optional.empty());
         }
         if (read.isEmpty()) {
-            return registry.register(RegisterRequest.persistent(complete, tags), ReservedKeys.CONSUL, context);
+            RegisterRequest request = RegisterRequest.persistent(complete, tags);
+            return registry.endOverrideOfPredecessor(
+                            request, reason -> OverrideReasons.isForAnotherService(reason, instance), context)
+                    .thenCompose(ended -> registry.register(request, ReservedKeys.CONSUL, context));
         }
         OptionalLong next = OptionalLong.of(read.get().registration().generation() + 1);
         return registry.update(

@@ -1,0 +1,39 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.server.service;
+
+import io.tagbahn.model.Instance;
+
+/**
+ * Records in the reason of an override which service it was meant for.
+ *
+ * <p>An override stays on its instance id after the instance has gone. A limited token can choose an id of Consul's form,
+ * {@code ID@NODE}, that another service will get later, and must not put that service out of service in advance.
+ */
+public final class OverrideReasons {
+
+    private static final String MARK = " [set for service ";
+
+    private OverrideReasons() {}
+
+    /** Returns the reason to store when a limited token overrides the status of an instance. */
+    static String ofLimitedToken(String reason, Instance instance) {
+        String id = instance.id().value();
+        boolean mayBeAnothers = id.contains("@") && !id.startsWith(instance.serviceName().value() + "@");
+        return mayBeAnothers ? reason + suffix(instance) : reason;
+    }
+
+    /** Returns true if a stored reason was given for a service other than the instance's. */
+    public static boolean isForAnotherService(String stored, Instance instance) {
+        return stored.contains(MARK) && !stored.endsWith(suffix(instance));
+    }
+
+    /** Returns the reason as it was given for the instance. */
+    public static String given(String stored, Instance instance) {
+        String suffix = suffix(instance);
+        return stored.endsWith(suffix) ? stored.substring(0, stored.length() - suffix.length()) : stored;
+    }
+
+    private static String suffix(Instance instance) {
+        return MARK + instance.serviceName().value() + "]";
+    }
+}
