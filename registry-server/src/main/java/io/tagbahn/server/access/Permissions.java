@@ -230,9 +230,11 @@ public final class Permissions {
     }
 
     /** Returns whether a stored registration is within the caller's limits for writes. */
-    public static boolean mayModify(Principal caller, Instance stored, List<String> entries, Supplier<Closure> closure) {
+    public static boolean mayModify(
+            Principal caller, Instance stored, List<String> entries, Supplier<Closure> closure) {
         return caller.isUnlimited()
-                || outside(caller, stored, entries.stream().map(Tag::parse).toList(), true, closure).isEmpty();
+                || outside(caller, stored, entries.stream().map(Tag::parse).toList(), true, closure)
+                        .isEmpty();
     }
 
     /** Permits a change to an id that is not registered. A denial looks like that of {@link #modify}. */

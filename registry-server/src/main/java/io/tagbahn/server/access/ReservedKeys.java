@@ -41,8 +41,9 @@ public enum ReservedKeys {
                             && ofOtherApis(known).equals(reserved))
                     .isPresent();
             if (!reserved.isEmpty() && !isRepeated) {
-                throw caller.denial("may not set metadata keys that start with '" + prefixOf(reserved.firstKey()).orElseThrow()
-                        + "', which are reserved: it is limited" + Permissions.describe(caller.limits()));
+                throw caller.denial("may not set metadata keys that start with '"
+                        + prefixOf(reserved.firstKey()).orElseThrow() + "', which are reserved: it is limited"
+                        + Permissions.describe(caller.limits()));
             }
         };
     }

@@ -18,7 +18,8 @@ public final class OverrideReasons {
     /** Returns the reason to store when a limited token overrides the status of an instance. */
     static String ofLimitedToken(String reason, Instance instance) {
         String id = instance.id().value();
-        boolean mayBeAnothers = id.contains("@") && !id.startsWith(instance.serviceName().value() + "@");
+        boolean mayBeAnothers =
+                id.contains("@") && !id.startsWith(instance.serviceName().value() + "@");
         return mayBeAnothers ? reason + suffix(instance) : reason;
     }
 

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.service;
 
-import io.tagbahn.server.access.ReservedKeys;
 import io.tagbahn.model.CallContext;
 import io.tagbahn.model.HeartbeatResult;
 import io.tagbahn.model.InstanceId;
@@ -24,6 +23,7 @@ import io.tagbahn.semantics.Closure;
 import io.tagbahn.server.access.Permission;
 import io.tagbahn.server.access.Permissions;
 import io.tagbahn.server.access.Principal;
+import io.tagbahn.server.access.ReservedKeys;
 import io.tagbahn.server.cluster.Cluster;
 import io.tagbahn.server.cluster.replica.LocalStore;
 import io.tagbahn.server.cluster.write.WriteCoordinator;

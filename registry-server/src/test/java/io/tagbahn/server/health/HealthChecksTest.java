@@ -10,11 +10,16 @@ import io.tagbahn.model.Instance;
 import io.tagbahn.model.ServiceName;
 import io.tagbahn.server.node.NodeConfig;
 import io.tagbahn.server.protocol.CheckResponse;
+import io.tagbahn.server.protocol.CheckResult;
+import io.tagbahn.server.protocol.CheckStatus;
 import io.tagbahn.server.protocol.HealthVerdict;
+import io.tagbahn.server.protocol.NamedCheck;
+import io.tagbahn.server.protocol.ProbeOptions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.function.Function;
@@ -43,6 +48,50 @@ class HealthChecksTest {
                 .withTimes(up, down);
         return Instance.of(new ServiceName("s"), HostPort.parse("10.0.0.1:" + port++))
                 .withCheck(check);
+    }
+
+    private void watch(HealthCheck check, Optional<Duration> interval, int warnAfter) {
+        ProbeOptions options =
+                new ProbeOptions(Optional.empty(), interval, Optional.empty(), "", false, false, warnAfter);
+        Instance target = new NamedCheck.Probed(80, check, options).target(instance(1, 1));
+        checks.watch(List.of(new HealthChecks.Subject(target, "named", HealthVerdict.NONE)), now);
+    }
+
+    @Test
+    void aNamedCheckKeepsAnIntervalAboveAnHour() {
+        watch(HealthCheck.of(new HealthProbe.Tcp()).every(Duration.ofHours(1)), Optional.of(Duration.ofHours(6)), 0);
+        int probes = 0;
+        for (; now < Duration.ofHours(60).toNanos(); now += 600 * SECOND) {
+            for (HealthEffect effect : checks.tick(now)) {
+                checks.onProbeResult((HealthEffect.Probe) effect, ProbeResult.PASSED, now);
+                probes++;
+            }
+        }
+        assertThat(probes).isBetween(9, 11);
+    }
+
+    @Test
+    void aNamedCheckWarnsAndRecoversAtItsThresholds() {
+        watch(HealthCheck.of(new HealthProbe.Tcp()).withTimes(2, 4), Optional.empty(), 2);
+        CheckResult result = new CheckResult("named", CheckStatus.PASSING, "", 0);
+        StringBuilder statuses = new StringBuilder();
+        for (char outcome : "-+--+-++----".toCharArray()) {
+            now += 11 * SECOND;
+            HealthEffect.Probe probe = (HealthEffect.Probe) checks.tick(now).get(0);
+            ProbeResult found = outcome == '+' ? ProbeResult.PASSED : ProbeResult.failed("no");
+            for (HealthEffect effect : checks.onProbeResult(probe, found, now)) {
+                if (effect instanceof HealthEffect.Explain explain) {
+                    result = NamedProbes.result(result, false, explain.reason(), now);
+                    checks.onExplained(explain, new HealthVerdict(false, explain.reason(), now));
+                } else if (effect instanceof HealthEffect.Confirm confirm) {
+                    var declare = (HealthEffect.Declare)
+                            checks.onConfirmation(confirm, NOBODY, now).get(0);
+                    result = NamedProbes.result(result, declare.failing(), declare.reason(), now);
+                }
+            }
+            statuses.append(result.status().text().charAt(0));
+        }
+        assertThat(statuses).hasToString("pppwwwwppwwc");
     }
 
     private List<Instance> watch(int count, int up, int down) {

@@ -64,7 +64,8 @@ final class ConsulIdsTest {
 
     private static TestingConsul limitedTo(String name) {
         String body = "{'scopes':['read','register','operate'],'limits':{'names':['" + name + "']}}";
-        return admin.with(own(admin, "POST", "/v1/tokens", body).json().path("token").asText());
+        return admin.with(
+                own(admin, "POST", "/v1/tokens", body).json().path("token").asText());
     }
 
     @AfterEach
@@ -121,10 +122,20 @@ final class ConsulIdsTest {
         assertThat(admin.json("agent/checks").at("/beat/ServiceName").asText()).isEqualTo("orders");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"serfHealth", "_node_maintenance", "_service_maintenance:orders"})
+    void aLimitedTokenCannotImitateConsulsOwnChecks(String id) {
+        Answer answer =
+                blog.tryPut("agent/service/register", "{'Name':'blog','Check':{'CheckID':'" + id + "','TTL':'1h'}}");
+        assertThat(answer.status()).isEqualTo(400);
+        assertThat(answer.response().body()).startsWith("CheckID: ");
+    }
+
     @Test
     void aServiceLearnsThatItsCheckIsGoneAlthoughAnotherHasItsId() {
         blog.register("{'Name':'blog','Check':{'CheckID':'service:orders','TTL':'1h'}}");
-        assertThat(orders.tryPut("agent/check/pass/service:orders", "").status()).isEqualTo(404);
+        assertThat(orders.tryPut("agent/check/pass/service:orders", "").status())
+                .isEqualTo(404);
     }
 
     @ParameterizedTest
@@ -140,14 +151,20 @@ final class ConsulIdsTest {
                 () -> owner.register("{'Name':'orders','Port':2}"));
         owner.register("{'Name':'orders','Port':3}");
 
-        assertThat(admin.json("health/service/orders?passing").findValuesAsText("Port")).containsExactly("3");
+        assertThat(admin.json("health/service/orders?passing").findValuesAsText("Port"))
+                .containsExactly("3");
         assertThat(owner.json("agent/service/orders").path("Port").asInt()).isEqualTo(3);
         assertThat(owner.json("agent/services").at("/orders/Port").asInt()).isEqualTo(3);
-        assertThat(owner.json("catalog/node/10-0-0-1").at("/Services/orders/Port").asInt()).isEqualTo(3);
+        assertThat(owner.json("catalog/node/10-0-0-1")
+                        .at("/Services/orders/Port")
+                        .asInt())
+                .isEqualTo(3);
 
         owner.put("agent/check/register", "{'Name':'added','ServiceID':'orders','TTL':'1h'}");
-        assertThat(admin.json("health/checks/orders").findValuesAsText("CheckID")).containsExactly("added");
-        blog.put("agent/service/deregister/orders", "");
+        assertThat(admin.json("health/checks/orders").findValuesAsText("CheckID"))
+                .containsExactly("added");
+        // An unlimited token replaces an earlier holder of the id, so this may be denied.
+        blog.tryPut("agent/service/deregister/orders", "");
         assertThat(admin.ids("orders")).containsExactly("orders");
         owner.put("agent/service/deregister/orders", "");
         assertThat(instanceIds()).isEmpty();
@@ -181,7 +198,8 @@ final class ConsulIdsTest {
         }
         orders.register("{'Name':'orders'}");
         orders.register("{'Name':'orders'}");
-        assertThat(instanceIds()).containsExactlyInAnyOrder("orders@10-0-0-1", "orders@10-0-0-1~2", "orders@10-0-0-1~3");
+        assertThat(instanceIds())
+                .containsExactlyInAnyOrder("orders@10-0-0-1", "orders@10-0-0-1~2", "orders@10-0-0-1~3");
 
         orders.put("agent/service/deregister/orders", "");
         assertThat(instanceIds()).hasSize(2);
@@ -200,7 +218,8 @@ final class ConsulIdsTest {
         blog.register("{'Name':'blog'}");
         orders.register("{'Name':'orders'}");
         orders.put("catalog/deregister", "{'Node':'10-0-0-1'}");
-        assertThat(orders.tryPut("catalog/deregister", "{'Node':'10-0-0-1'}").status()).isEqualTo(403);
+        assertThat(orders.tryPut("catalog/deregister", "{'Node':'10-0-0-1'}").status())
+                .isEqualTo(403);
         assertThat(instanceIds()).containsExactly("blog@10-0-0-1");
     }
 
@@ -213,20 +232,33 @@ final class ConsulIdsTest {
         assertThat(denied.response().body()).contains("reserved");
         Answer indirect = key.startsWith("eureka.")
                 ? blog.tryPut("agent/service/register", "{'Name':'blog','Meta':{'" + key + "':'orders'}}")
-                : own(blog, "POST", "/eureka/apps/BLOG", "{'instance':{'app':'BLOG','hostName':'h','ipAddr':'10.0.0.1',"
-                        + "'port':{'$':1,'@enabled':true},'dataCenterInfo':{'name':'MyOwn'},'metadata':{'" + key + "':'orders'}}}");
+                : own(
+                        blog,
+                        "POST",
+                        "/eureka/apps/BLOG",
+                        "{'instance':{'app':'BLOG','hostName':'h','ipAddr':'10.0.0.1',"
+                                + "'port':{'$':1,'@enabled':true},'dataCenterInfo':{'name':'MyOwn'},'metadata':{'" + key
+                                + "':'orders'}}}");
         assertThat(indirect.status()).isIn(400, 403);
         assertThat(indirect.response().body()).contains("reserved");
         assertThat(instanceIds()).isEmpty();
 
         assertThat(own(admin, "PUT", "/v1/instances/b", body).status()).isEqualTo(200);
-        assertThat(own(blog, "PUT", "/v1/instances/b", body).status()).as("unchanged").isEqualTo(200);
-        assertThat(own(blog, "PUT", "/v1/instances/b", body.replace("10.0.0.1", "10.0.0.2")).status()).isEqualTo(403);
+        assertThat(own(blog, "PUT", "/v1/instances/b", body).status())
+                .as("unchanged")
+                .isEqualTo(200);
+        assertThat(own(blog, "PUT", "/v1/instances/b", body.replace("10.0.0.1", "10.0.0.2"))
+                        .status())
+                .isEqualTo(403);
     }
 
     @Test
     void aStoredConsulIdOfAnotherServiceHidesNothing() {
-        own(admin, "PUT", "/v1/instances/b", "{'service':'blog','host':'10.0.0.1','port':1,'metadata':{'consul.id':'orders'}}");
+        own(
+                admin,
+                "PUT",
+                "/v1/instances/b",
+                "{'service':'blog','host':'10.0.0.1','port':1,'metadata':{'consul.id':'orders'}}");
         orders.register("{'Name':'orders','Port':2}");
         assertThat(orders.json("agent/service/orders").path("Port").asInt()).isEqualTo(2);
         orders.put("agent/service/deregister/orders", "");
@@ -245,7 +277,8 @@ final class ConsulIdsTest {
         assertThat(nodes.findValuesAsText("Address")).containsExactly(address);
         assertThat(nodes.at("/0/Meta/rack").asText()).isEqualTo(rack);
         assertThat(admin.json("catalog/nodes?node-meta=rack:other")).isEmpty();
-        assertThat(admin.json("catalog/node/" + name).at("/Node/Address").asText()).isEqualTo(address);
+        assertThat(admin.json("catalog/node/" + name).at("/Node/Address").asText())
+                .isEqualTo(address);
         assertThat(dns.udp(name + ".node.consul.", Type.A).answers())
                 .extracting(answer -> answer.rdataToString())
                 .containsExactly(address);
@@ -282,10 +315,14 @@ final class ConsulIdsTest {
     @Test
     void aNodeIsUpdatedOnlyWithAServiceAndUnlessThatIsSkipped() {
         registerOn(admin, "orders", "db1", "10.1.0.1", "r1");
-        admin.put("catalog/register", "{'Node':'db1','Address':'10.1.0.9','SkipNodeUpdate':true,'Service':{'Service':'blog'}}");
+        admin.put(
+                "catalog/register",
+                "{'Node':'db1','Address':'10.1.0.9','SkipNodeUpdate':true,'Service':{'Service':'blog'}}");
         assertNode("db1", "10.1.0.1", "r1");
-        String check = "{'Node':'db1','Address':'10.1.0.9','SkipNodeUpdate':%s,'Check':{'Name':'c','ServiceID':'blog'}}";
-        assertThat(admin.tryPut("catalog/register", check.formatted(false)).status()).isEqualTo(400);
+        String check =
+                "{'Node':'db1','Address':'10.1.0.9','SkipNodeUpdate':%s,'Check':{'Name':'c','ServiceID':'blog'}}";
+        assertThat(admin.tryPut("catalog/register", check.formatted(false)).status())
+                .isEqualTo(400);
         admin.put("catalog/register", check.formatted(true));
     }
 
@@ -325,8 +362,12 @@ final class ConsulIdsTest {
     @Test
     void aDeregistrationRemovesTheCopiesThatAnEarlierReleaseMade() {
         admin.register("{'Name':'orders','Address':'10.2.0.1','Port':80}");
-        own(admin, "PUT", "/v1/instances/orders@10-0-0-2", "{'service':'orders','host':'10.2.0.1','port':80,'persistent':true,"
-                + "'locality':{'node':'10-0-0-2'},'metadata':{'consul.id':'orders','consul.node-address':'10.0.0.2'}}");
+        own(
+                admin,
+                "PUT",
+                "/v1/instances/orders@10-0-0-2",
+                "{'service':'orders','host':'10.2.0.1','port':80,'persistent':true,"
+                        + "'locality':{'node':'10-0-0-2'},'metadata':{'consul.id':'orders','consul.node-address':'10.0.0.2'}}");
         assertThat(admin.ids("orders?consistent")).hasSize(2);
         admin.put("agent/service/deregister/orders", "");
         assertThat(instanceIds()).isEmpty();

@@ -50,15 +50,21 @@ record AgentRoutes(ConsulIndex index, BlockingQueries queries, Documents documen
 
     /** Leaves out other APIs' instances on the same host, which tools that clean up an agent would deregister. */
     private static Stream<ConsulInstance> own(Selection selection, String node) {
-        return selection.instances(List.of(Topic.node(node))).filter(ConsulInstance::isConsuls);
+        return selection
+                .instances(List.of(Topic.node(node)))
+                .filter(ConsulInstance::isConsuls)
+                .sorted(ConsulIds.HOLDER_FIRST);
     }
 
     private ConsulInstance named(Selection selection, String node) {
         Topic id = Topic.serviceId(selection.call().pathVariable());
-        return index.at(node, id)
-                .or(() -> index.only(id))
-                .flatMap(instance -> instance.visibleTo(selection.viewer()))
-                .orElseThrow(() -> new NotFound("unknown service ID: " + id.name()));
+        return new ConsulIds(
+                        index,
+                        instance -> instance.visibleTo(selection.viewer()).isPresent())
+                .find(node, id, elsewhere -> true).stream()
+                        .findFirst()
+                        .flatMap(instance -> instance.visibleTo(selection.viewer()))
+                        .orElseThrow(() -> new NotFound("unknown service ID: " + id.name()));
     }
 
     private Result checks(Selection selection, String node) {

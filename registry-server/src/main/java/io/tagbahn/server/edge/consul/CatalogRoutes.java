@@ -154,7 +154,8 @@ record CatalogRoutes(ConsulIndex index, BlockingQueries queries, Documents docum
 
     private Object nodeWithServices(
             Selection selection, List<Topic> topics, Function<Stream<Map<String, Object>>, Object> shape) {
-        Object services = shape.apply(selection.documents(selection.instances(topics), documents::service));
+        Object services = shape.apply(
+                selection.documents(selection.instances(topics).sorted(ConsulIds.HOLDER_FIRST), documents::service));
         return selection
                 .nodes(topics)
                 .findFirst()

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.edge.consul;
 
-import java.util.Locale;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InvalidArgument;
@@ -9,7 +8,7 @@ import io.tagbahn.server.health.probe.ProbeTargets;
 import io.tagbahn.server.protocol.NamedChecks;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Optional;
+import java.util.Locale;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -59,7 +58,8 @@ record ConsulIds(ConsulIndex index, Predicate<ConsulInstance> isOwn) {
     /** Resolves an instance id, which may be another API's, or {@code ID@NODE}. */
     private List<ConsulInstance> qualified(String id) {
         int at = id.lastIndexOf('@');
-        List<ConsulInstance> named = at < 0 ? List.of() : at(id.substring(at + 1), Topic.serviceId(id.substring(0, at)));
+        List<ConsulInstance> named =
+                at < 0 ? List.of() : at(id.substring(at + 1), Topic.serviceId(id.substring(0, at)));
         try {
             return named.isEmpty()
                     ? index.get(new InstanceId(id)).filter(isOwn).stream().toList()
@@ -115,7 +115,11 @@ record ConsulIds(ConsulIndex index, Predicate<ConsulInstance> isOwn) {
     InstanceId allocate(ConsulRegistration registration) {
         InstanceId usual = registration.instance().id();
         InstanceId id = usual;
-        for (int number = 2; index.get(id).filter(holder -> !mayTakeOver(registration, holder)).isPresent(); number++) {
+        for (int number = 2;
+                index.get(id)
+                        .filter(holder -> !mayTakeOver(registration, holder))
+                        .isPresent();
+                number++) {
             id = new InstanceId(usual.value() + "~" + number);
         }
         return id;

@@ -2,7 +2,6 @@
 package io.tagbahn.server.edge.consul;
 
 import io.tagbahn.model.InstanceId;
-import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.server.protocol.NamedChecks;
 import io.tagbahn.server.service.MirroredInstance;
 import java.util.Collection;
@@ -105,25 +104,5 @@ final class ConsulIndex {
             }
         }
         return List.of();
-    }
-
-    /** Returns the instance at a node that has a service id or a check id. */
-    Optional<ConsulInstance> at(String node, Topic id) {
-        return in(id).stream()
-                .filter(instance -> instance.nodeName().equalsIgnoreCase(node))
-                .findFirst();
-    }
-
-    /** Returns the only instance that has an id, at any node. That includes the ids of other APIs' instances. */
-    Optional<ConsulInstance> only(Topic id) {
-        List<ConsulInstance> found = in(id).stream().limit(2).toList();
-        if (found.isEmpty() && id.kind() == Topic.Kind.SERVICE_ID) {
-            try {
-                return get(new InstanceId(id.name()));
-            } catch (InvalidArgument e) {
-                return Optional.empty();
-            }
-        }
-        return found.size() == 1 ? Optional.of(found.get(0)) : Optional.empty();
     }
 }

@@ -1,18 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.edge.consul;
 
-import io.tagbahn.server.service.OverrideReasons;
-import io.tagbahn.model.InvalidArgument;
-import io.tagbahn.model.Host;
 import io.tagbahn.model.HealthCheck;
+import io.tagbahn.model.Host;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceStatus;
+import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.server.protocol.CheckResult;
 import io.tagbahn.server.protocol.CheckStatus;
 import io.tagbahn.server.protocol.HealthVerdict;
 import io.tagbahn.server.protocol.NamedCheck;
 import io.tagbahn.server.protocol.NamedChecks;
 import io.tagbahn.server.service.MirroredInstance;
+import io.tagbahn.server.service.OverrideReasons;
 import io.tagbahn.server.service.RegistrationView;
 import io.tagbahn.server.service.RegistryMirror;
 import java.nio.ByteBuffer;
@@ -196,7 +196,10 @@ final class ConsulInstance {
     /** Returns the node as this instance describes it. */
     ConsulNode node() {
         return new ConsulNode(
-                nodeName(), nodeHost(), nodeMeta(), metadata(ConsulRegistration.NODE_FIELDS).orElse(""));
+                nodeName(),
+                nodeHost(),
+                nodeMeta(),
+                metadata(ConsulRegistration.NODE_FIELDS).orElse(""));
     }
 
     /** Metadata that another API stored may be malformed. */
@@ -242,7 +245,9 @@ final class ConsulInstance {
         RegistrationView view = registration();
         List<Check> checks = new ArrayList<>();
         view.operatorStatus().ifPresent(overridden -> {
-            String reason = view.operatorReason().map(stored -> OverrideReasons.given(stored, instance())).orElse("An operator set the status " + overridden);
+            String reason = view.operatorReason()
+                    .map(stored -> OverrideReasons.given(stored, instance()))
+                    .orElse("An operator set the status " + overridden);
             String notes = reason.startsWith(MAINTENANCE) ? reason.substring(MAINTENANCE.length()) : reason;
             checks.add(new Check(
                     "_service_maintenance:" + id(),

@@ -2,7 +2,6 @@
 package io.tagbahn.server.edge.consul;
 
 import io.tagbahn.model.CallContext;
-import io.tagbahn.model.Host;
 import io.tagbahn.model.HostPort;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.NotFound;
@@ -54,12 +53,11 @@ record ConsulLookups(String datacenter, RegistryMirror mirror, ConsulIndex index
     @Override
     public CompletionStage<Collection<Instance>> node(String name) {
         return existing(List.of(Topic.node(name)))
-                .thenApply(instances -> instances.stream()
-                        .limit(1)
+                .thenApply(instances -> instances.stream().min(NodeClaim.STRONGEST_FIRST).stream()
                         .map(any -> Instance.of(
                                         any.instance().serviceName(),
                                         new HostPort(
-                                                Host.parse(any.nodeAddress()),
+                                                any.node().address(),
                                                 any.instance().port()))
                                 .withMetadata(any.nodeMeta()))
                         .toList());

@@ -38,7 +38,8 @@ public record ConsulNode(String name, Host address, Map<String, String> meta, St
 
     /** Returns true if an instance gives its node the same metadata and further fields. */
     boolean hasDetailsOf(ConsulInstance instance) {
-        return meta.equals(instance.nodeMeta()) && KeptFields.NODE.restore(fields).equals(instance.nodeFields());
+        return meta.equals(instance.nodeMeta())
+                && KeptFields.NODE.restore(fields).equals(instance.nodeFields());
     }
 
     /** Returns the caller's node: that of the last address in the chain of proxies that is not trusted. */

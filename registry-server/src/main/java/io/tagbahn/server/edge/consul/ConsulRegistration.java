@@ -83,7 +83,8 @@ public record ConsulRegistration(Instance instance, List<Tag> tags, NamedChecks 
                 || !(meta.isEmpty() || meta.equals(known.meta()))
                 || !(fields.isEmpty() || fields.equals(known.fields()))) {
             throw new InvalidArgument(
-                    "Service", "missing; a node changes only together with a service, so send it or set SkipNodeUpdate");
+                    "Service",
+                    "missing; a node changes only together with a service, so send it or set SkipNodeUpdate");
         }
     }
 

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.edge.consul;
 
-import io.tagbahn.server.service.OverrideReasons;
 import io.tagbahn.model.CallContext;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InstanceStatus;
+import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.LeaseGrant;
 import io.tagbahn.model.LeaseRef;
 import io.tagbahn.model.NotFound;
@@ -16,6 +16,7 @@ import io.tagbahn.server.access.ReservedKeys;
 import io.tagbahn.server.edge.InstanceWrites;
 import io.tagbahn.server.protocol.NamedCheck;
 import io.tagbahn.server.protocol.NamedChecks;
+import io.tagbahn.server.service.OverrideReasons;
 import io.tagbahn.server.service.RegistryMirror;
 import io.tagbahn.server.service.RegistryService;
 import java.util.HashMap;
@@ -27,10 +28,15 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Changes registrations on behalf of one request to Consul's API. */
 final class ConsulWriter {
+
+    /** Load balancers take a check with such an id to speak for its whole node, or for another service. */
+    private static final Pattern BUILT_IN_CHECK =
+            Pattern.compile("serfHealth$|_node_maintenance$|_service_maintenance:");
 
     private final RegistryService registry;
     private final RegistryMirror mirror;
@@ -56,7 +62,8 @@ final class ConsulWriter {
         this.isLimited = limits.isPresent();
         this.ids = new ConsulIds(
                 index,
-                instance -> limits.map(within -> within.test(instance.registration())).orElse(true));
+                instance -> limits.map(within -> within.test(instance.registration()))
+                        .orElse(true));
     }
 
     ConsulIds ids() {
@@ -92,7 +99,9 @@ final class ConsulWriter {
     CompletionStage<Void> register(ConsulRegistration registration, Predicate<NamedCheck> kept) {
         return writes.inTurn(
                 registration.instance().id(),
-                () -> caughtUp().thenCompose(current -> replace(registration, kept)).thenCompose(written -> caughtUp()));
+                () -> caughtUp()
+                        .thenCompose(current -> replace(registration, kept))
+                        .thenCompose(written -> caughtUp()));
     }
 
     private CompletionStage<Void> replace(ConsulRegistration registration, Predicate<NamedCheck> kept) {
@@ -145,7 +154,8 @@ final class ConsulWriter {
                                     Optional.of(known),
                                     known.instance(),
                                     Tag.parseAll("Tags", known.registration().tags()),
-                                    change.apply(NamedChecks.of(known.instance()).all()));
+                                    change.apply(
+                                            NamedChecks.of(known.instance()).all()));
                         })
                         .thenCompose(written -> caughtUp()));
     }
@@ -155,6 +165,8 @@ final class ConsulWriter {
             Optional<ConsulInstance> read, Instance instance, List<Tag> tags, NamedChecks checks) {
         Instance complete = checks.declaredBy(instance);
         if (isLimited) {
+            refuseBuiltInIds(
+                    checks, read.map(known -> NamedChecks.of(known.instance())).orElse(NamedChecks.NONE));
             boolean repeats = ids.areHeldByOthers(
                     instance.locality().node().orElse(""),
                     instance.metadata().getOrDefault(ConsulRegistration.ID, ""),
@@ -172,6 +184,17 @@ final class ConsulWriter {
                 new RegisterRequest(complete, tags, Optional.empty(), RegisterMode.REPLACE, next, true),
                 ReservedKeys.CONSUL,
                 context);
+    }
+
+    private static void refuseBuiltInIds(NamedChecks checks, NamedChecks earlier) {
+        for (NamedCheck check : checks.all()) {
+            if (BUILT_IN_CHECK.matcher(check.id()).lookingAt()
+                    && earlier.find(check.id()).isEmpty()) {
+                throw new InvalidArgument(
+                        "CheckID",
+                        "is the id of one of Consul's own checks, which a limited token may not use; choose another");
+            }
+        }
     }
 
     private static Instance with(Instance instance, String key, Optional<String> value) {

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.BinaryOperator;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -23,11 +24,13 @@ record Selection(ConsulIndex index, HttpCall call, RegistryMirror.Viewer viewer,
 
     /** Returns the selected instances of the first topic that has any instances. */
     Stream<ConsulInstance> instances(List<Topic> topics) {
+        return tagged(topics).filter(this::hasNodeMeta);
+    }
+
+    private Stream<ConsulInstance> tagged(List<Topic> topics) {
         return visible(topics)
                 .filter(instance ->
-                        call.parameters("tag").stream().allMatch(tag -> tag.isEmpty() || instance.hasTag(tag)))
-                .filter(instance ->
-                        call.parameters("node-meta").stream().allMatch(pair -> hasNodeMeta(instance, pair)));
+                        call.parameters("tag").stream().allMatch(tag -> tag.isEmpty() || instance.hasTag(tag)));
     }
 
     private Stream<ConsulInstance> visible(List<Topic> topics) {
@@ -59,16 +62,22 @@ record Selection(ConsulIndex index, HttpCall call, RegistryMirror.Viewer viewer,
         return here.zone().isPresent() && here.zone().equals(there.zone()) ? 1 : 2;
     }
 
+    private boolean hasNodeMeta(ConsulInstance instance) {
+        return call.parameters("node-meta").stream().allMatch(pair -> hasNodeMeta(instance, pair));
+    }
+
     private static boolean hasNodeMeta(ConsulInstance instance, String pair) {
         String[] parts = pair.split(":", 2);
         return (parts.length == 2 ? parts[1] : "").equals(instance.nodeMeta().get(parts[0]));
     }
 
-    /** Returns one instance of each node, sorted by node. */
+    /** Returns the instance that describes each node, sorted by node. */
     Stream<ConsulInstance> nodes(List<Topic> topics) {
-        Map<String, ConsulInstance> byName = new TreeMap<>();
-        instances(topics).forEach(instance -> byName.putIfAbsent(instance.nodeName(), instance));
-        return byName.values().stream();
+        Map<String, ConsulInstance> byName = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+        tagged(topics)
+                .forEach(instance ->
+                        byName.merge(instance.nodeName(), instance, BinaryOperator.minBy(NodeClaim.STRONGEST_FIRST)));
+        return byName.values().stream().filter(this::hasNodeMeta);
     }
 
     /** Returns the filter for the documents that a function builds. */
@@ -82,10 +91,10 @@ record Selection(ConsulIndex index, HttpCall call, RegistryMirror.Viewer viewer,
         return nearestFirst(instances, Function.identity()).map(document).filter(filter(document::apply));
     }
 
-    /** Returns documents as one object, keyed by one of their fields. */
+    /** Returns documents as one object, keyed by one of their fields. Of several with the same key, the first counts. */
     static Map<Object, Object> keyed(Stream<Map<String, Object>> documents, String field) {
         Map<Object, Object> keyed = new TreeMap<>();
-        documents.forEach(document -> keyed.put(document.get(field), document));
+        documents.forEach(document -> keyed.putIfAbsent(document.get(field), document));
         return keyed;
     }
 }

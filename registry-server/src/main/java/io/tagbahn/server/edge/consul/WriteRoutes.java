@@ -1,20 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.edge.consul;
 
-import io.tagbahn.server.service.RequestGuard;
-import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.stream.Stream;
 import io.tagbahn.concurrent.Futures;
-import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceId;
-import io.tagbahn.model.InstanceStatus;
 import io.tagbahn.model.InvalidArgument;
-import io.tagbahn.model.LeaseGrant;
-import io.tagbahn.model.LeaseRef;
 import io.tagbahn.model.NotFound;
-import io.tagbahn.model.RegisterMode;
-import io.tagbahn.model.RegisterRequest;
-import io.tagbahn.model.Tag;
 import io.tagbahn.server.edge.InstanceWrites;
 import io.tagbahn.server.edge.Operation;
 import io.tagbahn.server.edge.http.HttpCall;
@@ -28,18 +18,18 @@ import io.tagbahn.server.protocol.CheckStatus;
 import io.tagbahn.server.protocol.NamedCheck;
 import io.tagbahn.server.protocol.NamedChecks;
 import io.tagbahn.server.service.CheckService;
-import io.tagbahn.server.service.RegistrationView;
 import io.tagbahn.server.service.RegistryMirror;
+import io.tagbahn.server.service.RequestGuard;
 import io.tagbahn.server.service.Services;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** The writes of {@code agent} and {@code catalog}. All are PUT, which a web page cannot send to another origin unasked. */
 record WriteRoutes(
@@ -80,7 +70,9 @@ record WriteRoutes(
     private Route put(String path, Operation operation, Handler handler) {
         return ConsulDialect.route("PUT", path, operation, call -> {
             ConsulWriter writer = new ConsulWriter(services.registry(), mirror, index, writes, call.context());
-            return config.isOwn(ConsulDialect.parameter(call, "dc")) ? handler.run(call, writer) : done(ConsulDialect.NO_PATH);
+            return config.isOwn(ConsulDialect.parameter(call, "dc"))
+                    ? handler.run(call, writer)
+                    : done(ConsulDialect.NO_PATH);
         });
     }
 
@@ -89,7 +81,8 @@ record WriteRoutes(
         return put(
                 path,
                 operation,
-                (call, writer) -> handler.run(call, writer).thenCompose(reply -> writer.caughtUp().thenApply(done -> reply)));
+                (call, writer) -> handler.run(call, writer)
+                        .thenCompose(reply -> writer.caughtUp().thenApply(done -> reply)));
     }
 
     private static <T> CompletionStage<T> done(T value) {
@@ -109,7 +102,9 @@ record WriteRoutes(
         String node = node(call).name();
         List<ConsulInstance> here = writer.ids().at(node, id);
         return here.isEmpty()
-                ? mirror.catchUp().thenApply(caughtUp -> ownOrForeign(writer, ids -> ids.find(node, id, found -> !ConsulIds.hasDefaultId(found))))
+                ? mirror.catchUp()
+                        .thenApply(caughtUp -> ownOrForeign(
+                                writer, ids -> ids.find(node, id, found -> !ConsulIds.hasDefaultId(found))))
                 : done(here);
     }
 
@@ -128,18 +123,21 @@ record WriteRoutes(
         List<Throwable> refusals = new CopyOnWriteArrayList<>();
         CompletionStage<Void> written = CompletableFuture.completedFuture(null);
         for (ConsulInstance instance : instances) {
-            written = written.thenCompose(previous -> done(instance).thenCompose(write).exceptionallyCompose(error -> {
-                Throwable cause = Futures.cause(error);
-                if (!(cause instanceof NotFound || cause instanceof InvalidArgument)) {
-                    return CompletableFuture.failedFuture(cause);
-                }
-                refusals.add(cause);
-                return CompletableFuture.completedFuture(null);
-            }));
+            written = written.thenCompose(previous -> done(instance)
+                    .thenCompose(write)
+                    .exceptionallyCompose(error -> {
+                        Throwable cause = Futures.cause(error);
+                        if (!(cause instanceof NotFound || cause instanceof InvalidArgument)) {
+                            return CompletableFuture.failedFuture(cause);
+                        }
+                        refusals.add(cause);
+                        return CompletableFuture.completedFuture(null);
+                    }));
         }
         return written.thenCompose(all -> refusals.size() < instances.size()
                 ? CompletableFuture.completedFuture(null)
-                : CompletableFuture.failedFuture(refusals.isEmpty() ? ConsulWriter.unknownService(id) : refusals.get(0)));
+                : CompletableFuture.failedFuture(
+                        refusals.isEmpty() ? ConsulWriter.unknownService(id) : refusals.get(0)));
     }
 
     private static List<InstanceId> idsOf(Stream<ConsulInstance> instances) {
@@ -162,10 +160,16 @@ record WriteRoutes(
                 .thenCompose(found -> {
                     if (found.isEmpty()) {
                         // The tombstone stops a delayed registration. The id may belong to an instance that has moved.
-                        return writer.remove(index.get(usual).filter(ConsulInstance::isConsuls).isPresent() ? List.of() : List.of(usual));
+                        return writer.remove(
+                                index.get(usual)
+                                                .filter(ConsulInstance::isConsuls)
+                                                .isPresent()
+                                        ? List.of()
+                                        : List.of(usual));
                     }
                     Stream<ConsulInstance> copies = found.stream()
-                            .filter(each -> each.isNodeNamedAfterAddress() && each.id().equals(call.pathVariable()))
+                            .filter(each ->
+                                    each.isNodeNamedAfterAddress() && each.id().equals(call.pathVariable()))
                             .flatMap(each -> writer.ids().copies(each.id(), each.instance(), each.nodeName()));
                     return writer.remove(idsOf(Stream.concat(found.stream(), copies)));
                 })
@@ -197,7 +201,11 @@ record WriteRoutes(
 
     private CompletionStage<HttpReply> update(HttpCall call, ConsulWriter writer) {
         LenientJson body = BodyFields.CHECK_UPDATE.checked(body(call));
-        return report(call, writer, CheckStatus.parse("Status", body.get("Status").text()), body.get("Output").text());
+        return report(
+                call,
+                writer,
+                CheckStatus.parse("Status", body.get("Status").text()),
+                body.get("Output").text());
     }
 
     /**
@@ -207,21 +215,26 @@ record WriteRoutes(
     private CompletionStage<HttpReply> report(HttpCall call, ConsulWriter writer, CheckStatus status, String output) {
         String id = call.pathVariable();
         return find(call, writer, Topic.checkId(id))
-                .thenApply(found -> found.stream().filter(each -> writer.ids().mayMean(id, each)).toList())
+                .thenApply(found -> found.stream()
+                        .filter(each -> writer.ids().mayMean(id, each))
+                        .toList())
                 .thenCompose(found -> toEach(found, id, each -> report(each, id, status, output, call)))
                 .thenApply(reported -> DONE)
                 .exceptionallyCompose(error -> Futures.cause(error) instanceof NotFound
                         ? done(ConsulDialect.text(
-                                404, "Unknown check ID \"" + id + "\". CheckID \"" + id + "\" does not have associated TTL"))
+                                404,
+                                "Unknown check ID \"" + id + "\". CheckID \"" + id + "\" does not have associated TTL"))
                         : CompletableFuture.failedFuture(error));
     }
 
     private CompletionStage<Void> report(
             ConsulInstance instance, String id, CheckStatus status, String output, HttpCall call) {
-        boolean changes = instance.checks().stream().anyMatch(check -> check.id().equals(id) && check.status() != status);
+        boolean changes =
+                instance.checks().stream().anyMatch(check -> check.id().equals(id) && check.status() != status);
         return checks.report(new CheckKey(instance.instance().id(), id), status, output, call.context())
-                .thenCompose(reported ->
-                        changes ? mirror.catchUp().exceptionally(error -> null) : CompletableFuture.completedFuture(null));
+                .thenCompose(reported -> changes
+                        ? mirror.catchUp().exceptionally(error -> null)
+                        : CompletableFuture.completedFuture(null));
     }
 
     private CompletionStage<HttpReply> registerCheck(HttpCall call, ConsulWriter writer) {
@@ -235,7 +248,8 @@ record WriteRoutes(
                 .thenCompose(found -> toEach(ofConsul(found), serviceId, service -> {
                     // An error about the check's address would reveal the service's.
                     services.guard().checkWrite(call.context(), RequestGuard.Write.REGISTER, service.registration());
-                    NamedCheck check = CheckDefinition.of(body, name, name, service.instance().host(), node(call));
+                    NamedCheck check = CheckDefinition.of(
+                            body, name, name, service.instance().host(), node(call));
                     return addChecks(service, new NamedChecks(List.of(check)), writer);
                 }))
                 .thenApply(written -> DONE);
@@ -318,12 +332,21 @@ record WriteRoutes(
         return mirror.catchUp()
                 .thenCompose(caughtUp -> {
                     if (serviceId.isEmpty() && !checkId.isEmpty()) {
-                        return removeCheck(ofConsul(ownOrForeign(writer, ids -> ids.at(node, Topic.checkId(checkId)))), checkId, writer);
+                        return removeCheck(
+                                ofConsul(ownOrForeign(writer, ids -> ids.at(node, Topic.checkId(checkId)))),
+                                checkId,
+                                writer);
                     }
                     List<ConsulInstance> named = index.in(Topic.node(node)).stream()
-                            .filter(each -> serviceId.isEmpty() ? each.isConsuls() : each.id().equals(serviceId))
+                            .filter(each -> serviceId.isEmpty()
+                                    ? each.isConsuls()
+                                    : each.id().equals(serviceId))
                             .toList();
-                    return writer.remove(idsOf(ownOrForeign(writer, ids -> named.stream().filter(ids.isOwn()).toList()).stream()));
+                    return writer.remove(idsOf(
+                            ownOrForeign(
+                                    writer,
+                                    ids -> named.stream().filter(ids.isOwn()).toList())
+                                    .stream()));
                 })
                 .thenApply(written -> TRUE);
     }

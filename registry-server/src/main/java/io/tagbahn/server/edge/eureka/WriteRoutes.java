@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.edge.eureka;
 
-import io.tagbahn.server.access.ReservedKeys;
 import io.tagbahn.concurrent.Futures;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceId;
@@ -12,6 +11,7 @@ import io.tagbahn.model.RegisterMode;
 import io.tagbahn.model.RegisterRequest;
 import io.tagbahn.model.Tag;
 import io.tagbahn.model.Unauthorized;
+import io.tagbahn.server.access.ReservedKeys;
 import io.tagbahn.server.edge.InstanceWrites;
 import io.tagbahn.server.edge.Operation;
 import io.tagbahn.server.edge.http.HttpCall;
@@ -189,7 +189,9 @@ record WriteRoutes(Services services, RegistryMirror mirror, EurekaIndex index, 
     }
 
     private CompletionStage<Void> register(RegisterRequest request, HttpCall call) {
-        return services.registry().register(request, ReservedKeys.EUREKA, call.context()).thenAccept(grant -> {});
+        return services.registry()
+                .register(request, ReservedKeys.EUREKA, call.context())
+                .thenAccept(grant -> {});
     }
 
     /** Requires a media type that a web page cannot post to another origin unasked. */
@@ -333,7 +335,8 @@ record WriteRoutes(Services services, RegistryMirror mirror, EurekaIndex index, 
                                 RegisterMode.REPLACE,
                                 OptionalLong.of(view.generation() + 1),
                                 view.persistent()),
-                        ReservedKeys.EUREKA, call.context())
+                        ReservedKeys.EUREKA,
+                        call.context())
                 .thenAccept(grant -> {});
     }
 }
