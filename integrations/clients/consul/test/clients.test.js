@@ -119,7 +119,8 @@ describe(`clients of ${isTagbahn ? 'Tagbahn' : 'Consul'}`, { concurrency: true }
       watch.end();
     }
     assert.deepEqual(await statuses('ttl'), ['critical']);
-    await assert.rejects(consul.agent.check.pass('unknown'), { statusCode: 500 });
+    // Current releases of Consul answer 404 too; the one that this suite installs does not.
+    await assert.rejects(consul.agent.check.pass('unknown'), { statusCode: isTagbahn ? 404 : 500 });
   });
 
   scenario('HTTP, TCP and gRPC checks on one service', async () => {
