@@ -7,9 +7,7 @@ import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.zip.Deflater;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
@@ -25,11 +23,7 @@ final class SmallHeapIT {
     private Path folder;
 
     private void assertRefused(String reason, String... args) {
-        List<String> line = new ArrayList<>(List.of(
-                "-Xmx32m", "-XX:+UseSerialGC", "-cp", System.getProperty("java.class.path"), Main.class.getName()));
-        line.addAll(List.of(args));
-        Path java = Path.of(System.getProperty("java.home"), "bin", "java");
-        try (TestingProcess process = TestingProcess.start(folder, java, Map.of(), line.toArray(String[]::new))) {
+        try (TestingProcess process = TestingProcess.startJvm(folder, List.of("-Xmx32m"), args)) {
             int exitCode = process.exitCode();
 
             assertThat(process.err()).contains(reason);

@@ -43,6 +43,16 @@ final class TestingProcess implements AutoCloseable {
         return start(folder, script(), Map.of(), args);
     }
 
+    /** Starts the command without the launcher, on the classes of this test. */
+    static TestingProcess startJvm(Path folder, List<String> options, String... args) {
+        List<String> line = new ArrayList<>(List.of("-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"));
+        line.addAll(options);
+        line.addAll(List.of("-cp", System.getProperty("java.class.path"), Main.class.getName()));
+        line.addAll(List.of(args));
+        return start(
+                folder, Path.of(System.getProperty("java.home"), "bin", "java"), Map.of(), line.toArray(String[]::new));
+    }
+
     static TestingProcess start(Path folder, Path program, Map<String, String> variables, String... args) {
         List<String> line = new ArrayList<>();
         line.add(program.toString());

@@ -2,8 +2,8 @@
 package io.tagbahn.cli.command;
 
 import io.tagbahn.text.LimitedInput;
-import java.io.BufferedInputStream;
 import java.io.IOException;
+import java.io.PushbackInputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -34,10 +34,11 @@ final class SnapshotArchive {
 
     /** Returns the entries by their path from the manifest's folder. */
     static Map<String, byte[]> read(Path file) throws IOException {
-        try (BufferedInputStream in = new BufferedInputStream(Files.newInputStream(file))) {
-            in.mark(HEAD_BYTES);
-            checkIsZip(new String(in.readNBytes(HEAD_BYTES), StandardCharsets.ISO_8859_1));
-            in.reset();
+        // A BufferedInputStream would ask how much is available, which fails for a pipe.
+        try (PushbackInputStream in = new PushbackInputStream(Files.newInputStream(file), HEAD_BYTES)) {
+            byte[] head = in.readNBytes(HEAD_BYTES);
+            checkIsZip(new String(head, StandardCharsets.ISO_8859_1));
+            in.unread(head);
             // Windows writes the name of a folder in a legacy encoding.
             return besideManifest(entries(new ZipInputStream(in, StandardCharsets.ISO_8859_1)));
         }

@@ -70,7 +70,7 @@ final class ProxyLoop extends VerticleBase implements Scheduler {
         started = new Started(
                 new LoopScheduler(((ContextInternal) context).nettyEventLoop()),
                 server,
-                new Upstreams(vertx, clientOptions));
+                new Upstreams(vertx, clientOptions, dispatcher.nanos()));
         // With port 0, each loop would get a port of its own.
         return serverOptions.getPort() == 0
                 ? server.listen(SocketAddress.sharedRandomPort(1, serverOptions.getHost()))

@@ -14,10 +14,14 @@ import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpVersion;
 import io.vertx.core.http.PoolOptions;
 import io.vertx.core.http.RequestOptions;
+import io.vertx.core.internal.VertxInternal;
 import io.vertx.core.net.ClientSSLOptions;
 import io.vertx.core.net.SocketAddress;
+import java.net.InetAddress;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.Set;
+import java.util.function.LongSupplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -48,8 +52,10 @@ final class Upstreams {
 
     private final HttpClientAgent http1;
     private final HttpClientAgent http2;
+    private final HostAddresses addresses;
 
-    Upstreams(Vertx vertx, HttpClientOptions options) {
+    Upstreams(Vertx vertx, HttpClientOptions options, LongSupplier nanos) {
+        this.addresses = new HostAddresses(((VertxInternal) vertx).nameResolver()::resolveAll, nanos);
         this.http1 = client(vertx, options);
         this.http2 = client(
                 vertx,
@@ -125,11 +131,21 @@ final class Upstreams {
      * @param dedicated whether to use a new connection outside the pool, which the caller must close
      */
     Future<HttpClientRequest> open(Instance instance, RequestHead head, boolean dedicated) {
+        String host = instance.host().toString();
+        Optional<InetAddress> address = instance.host().address().isPresent() ? Optional.empty() : addresses.next(host);
+        return address.isEmpty()
+                ? open(instance, host, head, dedicated)
+                : open(instance, address.get().getHostAddress(), head, dedicated)
+                        .onFailure(error -> addresses.failed(host, address.get()));
+    }
+
+    /** @param server the address to dial; a certificate must match the instance's host all the same */
+    private Future<HttpClientRequest> open(Instance instance, String server, RequestHead head, boolean dedicated) {
         String protocol = protocol(instance);
         String host = instance.host().toString();
         int port = instance.namedPorts().getOrDefault(head.grpc() ? "grpc" : "http", instance.port());
         RequestOptions options = new RequestOptions()
-                .setServer(SocketAddress.inetSocketAddress(port, host))
+                .setServer(SocketAddress.inetSocketAddress(port, server))
                 .setHost(host)
                 .setPort(port)
                 .setSsl(protocol.equals("https")
