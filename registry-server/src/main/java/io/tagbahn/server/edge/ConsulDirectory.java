@@ -9,6 +9,13 @@ import java.util.concurrent.CompletionStage;
 /** The lookups behind the DNS domain {@code consul}. Names and tags match in any case. */
 public interface ConsulDirectory {
 
+    /** The kind of address that a question asks for. A tagged address of that kind replaces an address of the other. */
+    enum Family {
+        ANY,
+        IPV4,
+        IPV6
+    }
+
     String datacenter();
 
     /**
@@ -17,12 +24,13 @@ public interface ConsulDirectory {
      * @param port selects the instances that have a port of this name, and makes it their main port
      * @return fails with {@link io.tagbahn.model.NotFound} if no instance has the name, whatever its health
      */
-    CompletionStage<Collection<Instance>> service(String name, Optional<String> tag, Optional<String> port);
+    CompletionStage<Collection<Instance>> service(
+            String name, Optional<String> tag, Optional<String> port, Family family);
 
     /**
      * Returns an instance with the node's address and metadata.
      *
      * @return fails with {@link io.tagbahn.model.NotFound} if there is no such node
      */
-    CompletionStage<Collection<Instance>> node(String name);
+    CompletionStage<Collection<Instance>> node(String name, Family family);
 }

@@ -356,6 +356,8 @@ final class ConsulApiTest {
         }
         assertThat(limited.json("catalog/services").toString()).isEqualTo("{\"mine\":[]}");
         assertThat(limited.ids("theirs")).isEmpty();
+        assertThat(limited.get("catalog/services").header("x-consul-results-filtered-by-acls"))
+                .isEqualTo("true");
         assertThat(limited.get("agent/service/theirs").status()).isEqualTo(404);
         await().until(() -> Files.readString(folder.resolve("denied.log")).contains("theirs@10-0-0-1"));
     }

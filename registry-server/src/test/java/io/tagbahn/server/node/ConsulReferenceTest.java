@@ -105,6 +105,10 @@ final class ConsulReferenceTest {
                 "catalog/register",
                 "{'Node':'db','Address':'10.0.2.1','NodeMeta':{'rfc1035-a':'only this','long':'%s'},'Service':{'Service':'db'}}"
                         .formatted("x".repeat(251)));
+        consul.put("catalog/register", """
+                {'Node':'dual','Address':'10.0.2.2','TaggedAddresses':{'lan_ipv6':'fd00::2'},
+                 'Service':{'Service':'dual','Address':'fd00::3','Ports':[{'Name':'http','Port':80,'Default':true},{'Name':'rpc','Port':81}],
+                            'TaggedAddresses':{'lan_ipv4':{'Address':'no address'},'lan':{'Address':'10.0.2.3'}}}}""");
     }
 
     private static void registerNatively(int number, String locality, String more) {
@@ -272,6 +276,10 @@ final class ConsulReferenceTest {
             a.node.default.ap.dc1.dc                      | A   | 10.0.1.1
             a.node                                        | TXT | "region=us", "zone=us1"
             a.node                                        | SRV | ''
+            dual.node                                     | AAAA | fd00:0:0:0:0:0:0:2
+            dual.service                                  | A   | 10.0.2.3
+            dual.service                                  | AAAA | fd00:0:0:0:0:0:0:3
+            dual.service.rpc.port                         | SRV | 0 1 81 fd000000000000000000000000000003.addr.consul.
             0a000101.addr.dc1.dc                          | A   | 10.0.1.1
             consul.service                                | A   | 127.0.0.1
             ns                                            | A   | 127.0.0.1
@@ -325,6 +333,19 @@ final class ConsulReferenceTest {
                 .containsExactly("\"1.22.0\"", "\"10-0-0-1\"", "\"\"", "false", "-1", "-1");
         assertThat(self.at("/DebugConfig/DNSPort").isInt()).isTrue();
         assertThat(self.at("/DebugConfig/DNSAddrs").isArray()).isTrue();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"'', 10.0.0.5", "Till.Example, till.example", "FD00:0::1, fd00::1"})
+    void anAgentReturnsAnAddressAsItWasSent(String sent, String inCatalog) {
+        TestingConsul agent = consul.from("10.0.0.5");
+        agent.register("{'Name':'till','Address':'%s'}".formatted(sent));
+        assertThat(agent.json("agent/services").at("/till/Address").asText("absent"))
+                .isEqualTo(sent);
+        assertThat(agent.json("agent/service/till").path("Address").asText("absent"))
+                .isEqualTo(sent);
+        assertThat(agent.json("catalog/service/till").findValuesAsText("ServiceAddress"))
+                .containsExactly(inCatalog);
     }
 
     /** Sends a blocking query, sees it wait, and then makes a change that must end the wait. */

@@ -24,11 +24,9 @@ record AgentRoutes(ConsulIndex index, BlockingQueries queries, Documents documen
                 read(
                         "agent/services",
                         (selection, node) -> Result.json(
-                                Selection.keyed(selection.documents(own(selection, node), documents::service), "ID"))),
+                                Selection.keyed(selection.documents(own(selection, node), this::definition), "ID"))),
                 read("agent/checks", this::checks),
-                read(
-                        "agent/service/{id*}",
-                        (selection, node) -> Result.hashed(documents.service(named(selection, node)))),
+                read("agent/service/{id*}", (selection, node) -> Result.hashed(definition(named(selection, node)))),
                 read("agent/health/service/id/{id*}", (selection, node) -> {
                     ConsulInstance instance = named(selection, node);
                     return health(selection, instance.status(), health(instance));
@@ -46,6 +44,14 @@ record AgentRoutes(ConsulIndex index, BlockingQueries queries, Documents documen
                     ReadOptions.Consistency.LEADER,
                     viewer -> read.result(new Selection(index, call, viewer, Optional.empty()), node));
         });
+    }
+
+    /** Returns a service as it was registered. Nomad registers it again for as long as it sees a difference. */
+    private Map<String, Object> definition(ConsulInstance instance) {
+        Map<String, Object> service = documents.service(instance);
+        Optional.ofNullable(instance.instance().metadata().get(ConsulRegistration.GIVEN_ADDRESS))
+                .ifPresent(address -> service.put("Address", address));
+        return service;
     }
 
     /** Leaves out other APIs' instances on the same host, which tools that clean up an agent would deregister. */

@@ -2,15 +2,19 @@
 package io.tagbahn.server.edge.consul;
 
 import io.tagbahn.model.CallContext;
+import io.tagbahn.model.Host;
 import io.tagbahn.model.HostPort;
 import io.tagbahn.model.Instance;
+import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.NotFound;
 import io.tagbahn.model.ServiceName;
 import io.tagbahn.server.edge.ConsulDirectory;
 import io.tagbahn.server.protocol.CheckStatus;
 import io.tagbahn.server.service.RegistryMirror;
+import java.net.Inet4Address;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
@@ -24,7 +28,8 @@ record ConsulLookups(String datacenter, RegistryMirror mirror, ConsulIndex index
     private static final ServiceName SERVERS = new ServiceName("consul");
 
     @Override
-    public CompletionStage<Collection<Instance>> service(String name, Optional<String> tag, Optional<String> port) {
+    public CompletionStage<Collection<Instance>> service(
+            String name, Optional<String> tag, Optional<String> port, Family family) {
         List<Topic> topics = Topic.named(name);
         if (name.equalsIgnoreCase(SERVERS.value()) && index.first(topics).isEmpty()) {
             return mirror.read(CallContext.NONE)
@@ -37,13 +42,57 @@ record ConsulLookups(String datacenter, RegistryMirror mirror, ConsulIndex index
                     .filter(instance -> instance.status() != CheckStatus.CRITICAL
                             && tag.map(instance::hasTag).orElse(true));
             return port.isEmpty()
-                    ? selected.map(ConsulInstance::forDns).toList()
-                    : selected.flatMap(instance -> atPort(instance, port.get())).toList();
+                    ? selected.map(instance -> forDns(instance, family)).toList()
+                    : selected.flatMap(instance -> atPort(instance, port.get(), family))
+                            .toList();
         });
     }
 
-    private static Stream<Instance> atPort(ConsulInstance of, String name) {
+    private static Instance forDns(ConsulInstance of, Family family) {
         Instance main = of.forDns();
+        return tagged(main.host(), of::fields, family)
+                .map(host -> Instance.of(main.serviceName(), new HostPort(host, main.port()))
+                        .withWeight(main.weight()))
+                .orElse(main);
+    }
+
+    /** Returns the LAN address of the wanted family from {@code TaggedAddresses}, if the main address is of the other. */
+    private static Optional<Host> tagged(Host main, Supplier<Map<String, Object>> fields, Family family) {
+        if (family == Family.ANY
+                || main.address().isEmpty()
+                || isOf(family, main)
+                || !(fields.get().get("TaggedAddresses") instanceof Map<?, ?> addresses)) {
+            return Optional.empty();
+        }
+        for (String tag : List.of(family == Family.IPV4 ? "lan_ipv4" : "lan_ipv6", "lan")) {
+            // A service's entry has an address and a port, and a node's is only an address.
+            Object entry = addresses.get(tag);
+            Object address = entry instanceof Map<?, ?> struct ? struct.get("Address") : entry;
+            Optional<Host> host = address instanceof String text ? parse(text) : Optional.empty();
+            if (host.isPresent() && isOf(family, host.get())) {
+                return host;
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** Consul does not validate tagged addresses, so they may be any text. */
+    private static Optional<Host> parse(String text) {
+        try {
+            return Optional.of(Host.parse(text));
+        } catch (InvalidArgument e) {
+            return Optional.empty();
+        }
+    }
+
+    private static boolean isOf(Family family, Host host) {
+        return host.address()
+                .filter(address -> (address instanceof Inet4Address) == (family == Family.IPV4))
+                .isPresent();
+    }
+
+    private static Stream<Instance> atPort(ConsulInstance of, String name, Family family) {
+        Instance main = forDns(of, family);
         return of.instance().namedPorts().entrySet().stream()
                 .filter(named -> named.getKey().equalsIgnoreCase(name))
                 .map(named -> Instance.of(main.serviceName(), new HostPort(main.host(), named.getValue()))
@@ -51,16 +100,20 @@ record ConsulLookups(String datacenter, RegistryMirror mirror, ConsulIndex index
     }
 
     @Override
-    public CompletionStage<Collection<Instance>> node(String name) {
+    public CompletionStage<Collection<Instance>> node(String name, Family family) {
         return existing(List.of(Topic.node(name)))
                 .thenApply(instances -> instances.stream().min(NodeClaim.STRONGEST_FIRST).stream()
-                        .map(any -> Instance.of(
-                                        any.instance().serviceName(),
-                                        new HostPort(
-                                                any.node().address(),
-                                                any.instance().port()))
-                                .withMetadata(any.nodeMeta()))
+                        .map(any -> nodeOf(any, family))
                         .toList());
+    }
+
+    private static Instance nodeOf(ConsulInstance of, Family family) {
+        Host main = of.node().address();
+        Host host = tagged(main, of::nodeFields, family).orElse(main);
+        return Instance.of(
+                        of.instance().serviceName(),
+                        new HostPort(host, of.instance().port()))
+                .withMetadata(of.nodeMeta());
     }
 
     private CompletionStage<Collection<ConsulInstance>> existing(List<Topic> topics) {

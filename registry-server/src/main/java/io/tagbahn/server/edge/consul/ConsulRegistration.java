@@ -39,6 +39,9 @@ public record ConsulRegistration(Instance instance, List<Tag> tags, NamedChecks 
     static final String FIELDS = PREFIX + "fields";
     static final String NODE_FIELDS = PREFIX + "node-fields";
 
+    /** Holds the {@code Address} that an agent was given, if it is empty or not spelled like the instance's host. */
+    static final String GIVEN_ADDRESS = PREFIX + "given-address";
+
     /** Holds the {@link NodeClaim} of an instance that a limited token registered. */
     static final String NODE_CLAIM = PREFIX + "node-claim";
 
@@ -57,7 +60,8 @@ public record ConsulRegistration(Instance instance, List<Tag> tags, NamedChecks 
 
     /** Maps the body of {@code agent/service/register}. */
     public static ConsulRegistration ofAgent(LenientJson body, ConsulNode node) {
-        ConsulRegistration service = ofService(body, body.get("Name"), node);
+        ConsulRegistration service = ofService(body, body.get("Name"), node)
+                .givenAs(body.get("Address").text());
         BodyFields.AGENT_SERVICE.checked(body);
         return service.with(CheckDefinition.ofService(body, service.serviceId(), service.instance, node));
     }
@@ -257,6 +261,15 @@ public record ConsulRegistration(Instance instance, List<Tag> tags, NamedChecks 
 
     String serviceId() {
         return instance.metadata().getOrDefault(ID, "");
+    }
+
+    private ConsulRegistration givenAs(String address) {
+        if (address.equals(instance.host().toString())) {
+            return this;
+        }
+        Map<String, String> metadata = new HashMap<>(instance.metadata());
+        metadata.put(GIVEN_ADDRESS, address);
+        return new ConsulRegistration(instance.withMetadata(metadata), tags, checks, node);
     }
 
     private ConsulRegistration with(NamedChecks newChecks) {

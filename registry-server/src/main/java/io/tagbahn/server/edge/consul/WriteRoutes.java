@@ -70,9 +70,7 @@ record WriteRoutes(
     private Route put(String path, Operation operation, Handler handler) {
         return ConsulDialect.route("PUT", path, operation, call -> {
             ConsulWriter writer = new ConsulWriter(services.registry(), mirror, index, writes, call.context());
-            return config.isOwn(ConsulDialect.parameter(call, "dc"))
-                    ? handler.run(call, writer)
-                    : done(ConsulDialect.NO_PATH);
+            return handler.run(call, writer);
         });
     }
 

@@ -1,14 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.edge.dns;
 
+import io.netty.handler.codec.dns.DnsRecordType;
 import io.tagbahn.model.Instance;
 import io.tagbahn.server.edge.ConsulDirectory;
+import io.tagbahn.server.edge.ConsulDirectory.Family;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Supplier;
+import java.util.function.Function;
 
 /**
  * The naming scheme of the domain {@code consul}: a lookup such as {@code NAME.service}, and then optional qualifiers such
@@ -90,14 +92,24 @@ record ConsulNames(ConsulDirectory directory) {
     }
 
     private Target service(String name, String tag, Optional<String> port) {
-        return listed(() -> directory.service(name, Optional.of(tag).filter(text -> !text.isEmpty()), port), true);
+        return listed(
+                family -> directory.service(name, Optional.of(tag).filter(text -> !text.isEmpty()), port, family),
+                true);
     }
 
     private Target node(String name) {
-        return listed(() -> directory.node(name), false);
+        return listed(family -> directory.node(name, family), false);
     }
 
-    private static Target listed(Supplier<CompletionStage<Collection<Instance>>> lookup, boolean hasPorts) {
-        return new Target.Instances(new Target.Listed(lookup, hasPorts), Target.Form.PLAIN, "");
+    private static Target listed(Function<Family, CompletionStage<Collection<Instance>>> lookup, boolean hasPorts) {
+        return new Target.Instances(
+                new Target.Listed(type -> lookup.apply(family(type)), hasPorts), Target.Form.PLAIN, "");
+    }
+
+    private static Family family(DnsRecordType type) {
+        if (type.equals(DnsRecordType.A)) {
+            return Family.IPV4;
+        }
+        return type.equals(DnsRecordType.AAAA) ? Family.IPV6 : Family.ANY;
     }
 }

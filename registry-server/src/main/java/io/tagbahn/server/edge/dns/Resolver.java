@@ -147,7 +147,7 @@ final class Resolver {
     private CompletionStage<Resolution> instances(Target.Instances target, Question question, int max) {
         CompletionStage<Collection<Instance>> lookup;
         try {
-            lookup = of(target.source());
+            lookup = of(target.source(), question.type());
         } catch (InvalidArgument | InvalidServiceName e) {
             return CompletableFuture.completedFuture(Resolution.NO_SUCH_NAME);
         }
@@ -157,9 +157,9 @@ final class Resolver {
         return lookup.toCompletableFuture().isDone() ? lookup.handle(handler) : lookup.handleAsync(handler, executor);
     }
 
-    private CompletionStage<Collection<Instance>> of(Target.Source source) {
+    private CompletionStage<Collection<Instance>> of(Target.Source source, DnsRecordType type) {
         if (source instanceof Target.Listed listed) {
-            return listed.lookup().get();
+            return listed.lookup().apply(type);
         }
         if (source instanceof Target.ShortName name) {
             return ofShortName(name.folded());

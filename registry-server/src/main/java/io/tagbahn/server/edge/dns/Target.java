@@ -1,12 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.edge.dns;
 
+import io.netty.handler.codec.dns.DnsRecordType;
 import io.tagbahn.model.Instance;
 import io.tagbahn.semantics.MatchQuery;
 import java.net.InetAddress;
 import java.util.Collection;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Supplier;
+import java.util.function.Function;
 
 /** The object that a queried name refers to. */
 sealed interface Target {
@@ -58,11 +59,12 @@ sealed interface Target {
     record ShortName(String folded) implements Source {}
 
     /**
-     * The instances that a lookup lists.
+     * The instances that a lookup lists for a record type.
      *
      * @param hasPorts false if they stand for machines, which have an address, and their metadata as text records
      */
-    record Listed(Supplier<CompletionStage<Collection<Instance>>> lookup, boolean hasPorts) implements Source {}
+    record Listed(Function<DnsRecordType, CompletionStage<Collection<Instance>>> lookup, boolean hasPorts)
+            implements Source {}
 
     /** The syntactic form of a name, which determines the records it has. */
     enum Form {
