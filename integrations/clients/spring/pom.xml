@@ -13,6 +13,9 @@
   <profiles>
     <profile>
       <id>boot3</id>
+      <properties>
+        <spring-boot-admin.version>3.5.8</spring-boot-admin.version>
+      </properties>
       <dependencyManagement>
         <dependencies>
           <dependency>
@@ -34,6 +37,9 @@
     </profile>
     <profile>
       <id>boot4</id>
+      <properties>
+        <spring-boot-admin.version>4.0.0</spring-boot-admin.version>
+      </properties>
       <dependencyManagement>
         <dependencies>
           <dependency>
@@ -63,6 +69,20 @@
         <dependency>
           <groupId>org.springframework.boot</groupId>
           <artifactId>spring-boot-starter-actuator</artifactId>
+        </dependency>
+        <dependency>
+          <groupId>org.springframework.cloud</groupId>
+          <artifactId>spring-cloud-starter-consul-discovery</artifactId>
+        </dependency>
+      </dependencies>
+    </profile>
+    <profile>
+      <id>admin</id>
+      <dependencies>
+        <dependency>
+          <groupId>de.codecentric</groupId>
+          <artifactId>spring-boot-admin-starter-server</artifactId>
+          <version>${spring-boot-admin.version}</version>
         </dependency>
         <dependency>
           <groupId>org.springframework.cloud</groupId>

@@ -70,6 +70,27 @@ export const springConsul = (name, consulPort) => spring(name, 'consul', {
   'spring.cloud.consul.discovery.heartbeat.interval-ratio': 0.2,
 });
 
+/** Starts Spring Boot Admin. Returns a function that lists the health path and the status of a service's instances. */
+export async function springBootAdmin(consulPort) {
+  const { port } = await freePorts('port');
+  java('admin', 'AdminServer', {
+    'spring.application.name': 'admin',
+    'server.address': HOST,
+    'server.port': port,
+    'spring.cloud.consul.host': HOST,
+    'spring.cloud.consul.port': consulPort,
+    'spring.cloud.consul.discovery.register': false,
+    'spring.cloud.consul.discovery.hostname': HOST,
+    'spring.boot.admin.discovery.ignored-services': 'consul',
+  });
+  await eventually(() => get(port, '/actuator'), START_SECONDS);
+  return async (service) => {
+    const response = await fetch(`http://${HOST}:${port}/instances?name=${service}`, { headers: { accept: 'application/json' } });
+    return (await response.json())
+      .map(({ registration, statusInfo }) => `${new URL(registration.healthUrl).pathname} ${statusInfo.status}`).sort();
+  };
+}
+
 /** Starts a service with only Spring Cloud's Eureka starter. */
 export const springEureka = (name, eurekaPorts) => spring(name, 'eureka', {
   'eureka.client.service-url.defaultZone': eurekaPorts.map(eurekaUrl),
