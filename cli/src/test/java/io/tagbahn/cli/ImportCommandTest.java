@@ -20,16 +20,23 @@ import java.io.InputStream;
 import java.io.PrintStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -57,6 +64,9 @@ final class ImportCommandTest {
 
     /** The credentials of each request. */
     private final List<String> requests = new CopyOnWriteArrayList<>();
+
+    /** A further response header for a path, as NAME=VALUE. */
+    private final Map<String, String> headers = new ConcurrentHashMap<>();
 
     private HttpServer source;
 
@@ -98,6 +108,9 @@ final class ImportCommandTest {
             boolean isStatus = response.matches("\\d{3}");
             exchange.getResponseHeaders().add("Location", url() + "/elsewhere");
             exchange.getResponseHeaders().add("Connection", "close");
+            Optional.ofNullable(headers.get(exchange.getRequestURI().getRawPath()))
+                    .map(header -> header.split("=", 2))
+                    .ifPresent(header -> exchange.getResponseHeaders().add(header[0], header[1]));
             exchange.sendResponseHeaders(isStatus ? Integer.parseInt(response) : 200, 0);
             while (response.equals("endless")) {
                 exchange.getResponseBody().write(new byte[1 << 20]);
@@ -287,6 +300,163 @@ final class ImportCommandTest {
             run.stop().raise();
         }
         assertThat(outcome.join().exitCode()).isZero();
+    }
+
+    @ParameterizedTest
+    @CsvSource({CATALOG, WEB})
+    void copiesThatAclsHideAreKept(String filteredPath) {
+        consulHas(entry("a", 81, "passing"), entry("hidden", 82, "passing"));
+        importFrom("consul");
+        consulHas(entry("a", 83, "passing"));
+        headers.put(filteredPath, "X-Consul-Results-Filtered-By-ACLs=true");
+
+        Outcome outcome = importFrom("consul", "--allow-empty");
+
+        assertThat(outcome.out()).isEqualTo("updated a@10-0-0-1\n");
+        assertThat(outcome.err()).contains("ACLs hide", "--allow-filtered", "1 kept");
+        assertThat(outcome.exitCode()).isEqualTo(2);
+        assertThat(importFrom("consul", "--allow-filtered").out()).isEqualTo("deleted hidden@10-0-0-1\n");
+    }
+
+    @Test
+    void consulWithoutALeaderChangesNothing() {
+        consulHas(entry("a", 81, "passing"));
+        headers.put(WEB, "X-Consul-KnownLeader=false");
+
+        assertThat(importFrom("consul").err()).contains("has no leader");
+        assertThat(discover("web")).isEmpty();
+    }
+
+    @Test
+    void followWaitsForAEurekaThatHasJustStarted() {
+        responses.put(APPS, "403");
+        TestingRun run = new TestingRun();
+        CompletableFuture<Outcome> outcome =
+                CompletableFuture.supplyAsync(() -> run.run(arguments("eureka", "--follow", "--interval", "10ms")));
+        try {
+            eventually(() -> requests.size() > 2 || outcome.isDone());
+            eurekaHas("late UP");
+            eventually(() -> run.err().contains("1 created") || outcome.isDone());
+        } finally {
+            run.stop().raise();
+        }
+        assertThat(outcome.join().err()).contains("after it starts", "1 created");
+        assertThat(outcome.join().exitCode()).isZero();
+    }
+
+    /** Lists one instance at the source, and returns its id here. The kind says how it is taken out of service. */
+    private String sourceHas(String kind, String id, boolean overridden) {
+        if (kind.equals("eureka")) {
+            eurekaHas(id + (overridden ? " OUT_OF_SERVICE" : " UP"));
+            String override = "\"overriddenStatus\": \"" + (overridden ? "OUT_OF_SERVICE" : "UNKNOWN") + "\", \"app\"";
+            responses.put(APPS, responses.get(APPS).replace("\"app\"", override));
+            return "shop/" + id;
+        }
+        String maintenance = "[{\"CheckID\": \"%s\", \"Status\": \"critical\", \"Notes\": \"new\\ndisk\"}, "
+                .formatted(kind.equals("node") ? "_node_maintenance" : "_service_maintenance:" + id);
+        consulHas(entry(id, 81, "passing")
+                .replace("10.0.0.1", "127.0.0.1")
+                .replace("[{", overridden ? maintenance + "{" : "[{"));
+        return id + "@127-0-0-1";
+    }
+
+    private static String product(String kind) {
+        return kind.equals("eureka") ? "eureka" : "consul";
+    }
+
+    private static boolean isInService(String id) {
+        return (discover("shop") + discover("web")).contains(id);
+    }
+
+    private static void send(String method, String path, String json) throws IOException, InterruptedException {
+        HttpRequest request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + node.httpPort() + path))
+                .header("Content-Type", "application/json")
+                .method(method, HttpRequest.BodyPublishers.ofString(json))
+                .build();
+        HttpResponse<String> response = HttpClient.newHttpClient().send(request, HttpResponse.BodyHandlers.ofString());
+        assertThat(response.statusCode()).as(response.body()).isLessThan(300);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"eureka", "service", "node"})
+    void overrideHoldsWhenTheInstanceRegistersHere(String kind) throws Exception {
+        String name = "held-" + kind;
+        String id = sourceHas(kind, name, true);
+        assertThat(importFrom(product(kind)).out()).isEqualTo("created " + id + "\n");
+        assertThat(importFrom(product(kind)).err()).contains("1 unchanged");
+
+        if (kind.equals("eureka")) {
+            send("POST", APPS + "/SHOP", """
+                    {"instance": {"app": "SHOP", "instanceId": "%s", "status": "UP", "hostName": "10.0.0.2",
+                     "ipAddr": "10.0.0.2", "dataCenterInfo": {"name": "MyOwn"}}}""".formatted(name));
+        } else {
+            send("PUT", "/v1/agent/service/register", "{\"ID\": \"" + name + "\", \"Name\": \"web\", \"Port\": 81}");
+        }
+        assertThat(importFrom(product(kind)).err()).contains("1 registered directly");
+        assertThat(isInService(id)).isFalse();
+
+        if (kind.equals("eureka")) {
+            send("DELETE", APPS + "/SHOP/" + name + "/status?value=UP", "");
+        } else {
+            send("PUT", "/v1/agent/service/maintenance/" + name + "?enable=false", "");
+        }
+        assertThat(isInService(id)).isTrue();
+        TestingRun.at(node, "deregister", id);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"eureka", "service"})
+    void overrideFollowsTheSourceButAnOperatorsStays(String kind) {
+        String name = "followed-" + kind;
+        String id = sourceHas(kind, name, false);
+        Consumer<Boolean> importWithOverride = overridden -> {
+            sourceHas(kind, name, overridden);
+            assertThat(importFrom(product(kind)).exitCode()).isZero();
+        };
+        for (boolean overridden : List.of(false, true, false, true)) {
+            importWithOverride.accept(overridden);
+            assertThat(isInService(id)).isEqualTo(!overridden);
+        }
+
+        sourceHas(kind, "other", false);
+        assertThat(importFrom(product(kind)).out()).contains("deleted " + id);
+        importWithOverride.accept(false);
+        assertThat(isInService(id)).as("the override has ended with its copy").isTrue();
+
+        for (String status : List.of("draining", "out-of-service")) {
+            TestingRun.at(node, "set-status", "--id", id, status);
+            importWithOverride.accept(true);
+            importWithOverride.accept(false);
+            assertThat(isInService(id)).as("set before the source's").isFalse();
+
+            TestingRun.at(node, "set-status", "--id", id, "up");
+            importWithOverride.accept(true);
+            TestingRun.at(node, "set-status", "--id", id, status);
+            importWithOverride.accept(false);
+            assertThat(isInService(id)).as("set after the source's").isFalse();
+        }
+    }
+
+    @Test
+    void tokenThatMayNotOverrideCopiesTheRestAndWarns(@TempDir Path data) {
+        String admin = TestingRun.of("token", "bootstrap", "--data-dir", data.toString())
+                .out()
+                .strip();
+        try (TestingNode guarded = TestingNode.start(data, Map.of("access.mode", "tokens"))) {
+            Supplier<Outcome> create = () -> new TestingRun()
+                    .with("TAGBAHN_TOKEN", admin)
+                    .run("token", "create", "--scope", "read", "--scope", "register", "--registry", guarded.address());
+            eventually(() -> create.get().exitCode() == 0);
+            String id = sourceHas("eureka", "denied", true);
+
+            Outcome outcome = new TestingRun()
+                    .with("TAGBAHN_TOKEN", create.get().out().strip())
+                    .run("import", "--from", "eureka", url(), "--registry", guarded.address());
+
+            assertThat(outcome.out()).isEqualTo("created " + id + "\n");
+            assertThat(outcome.err()).contains("are not copied", "scope operate");
+            assertThat(outcome.exitCode()).isZero();
+        }
     }
 
     @Test

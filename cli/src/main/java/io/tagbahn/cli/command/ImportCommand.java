@@ -85,6 +85,11 @@ public final class ImportCommand implements Callable<Integer> {
     @Option(names = "--allow-empty", description = "Delete the copies even if the source lists no instance at all.")
     private boolean allowEmpty;
 
+    @Option(
+            names = "--allow-filtered",
+            description = "Delete copies even if Consul's ACLs hide some services or instances from the token.")
+    private boolean allowFiltered;
+
     @Option(names = "--dry-run", description = "Print the changes without making them.")
     private boolean dryRun;
 
@@ -193,17 +198,26 @@ public final class ImportCommand implements Callable<Integer> {
             throw e;
         }
         // A Eureka that has restarted, and a Consul that does not accept the token, list nothing and report no error.
-        boolean suspect = source.instances().isEmpty() && !allowEmpty;
-        if (suspect) {
+        boolean empty = source.instances().isEmpty() && !allowEmpty;
+        boolean filtered = source.isFiltered() && !allowFiltered;
+        if (empty || filtered) {
             suspendDeletions();
         }
-        Report report =
-                copies.match(source.instances(), !suspect && environment.nanos().getAsLong() - deleteFromNanos >= 0);
+        Report report = copies.match(
+                source.instances(), !empty && !filtered && environment.nanos().getAsLong() - deleteFromNanos >= 0);
 
         Set<String> warnings = new LinkedHashSet<>();
         source.skipped().forEach(entry -> warnings.add("skipped " + entry));
         report.skipped().forEach((id, reason) -> warnings.add("skipped " + id + ": " + reason));
-        if (suspect) {
+        if (filtered) {
+            warnings.add("Consul's ACLs hide some services or instances from this token, so no copy is deleted;"
+                    + " use a token that may read all services and nodes, or pass --allow-filtered");
+        }
+        if (copies.lacksOverrides()) {
+            warnings.add("status overrides and maintenance are not copied, so they end when an instance registers here;"
+                    + " use a token with the scope operate");
+        }
+        if (empty) {
             warnings.add("the source lists no instance to copy; check its credentials"
                     + (report.count(Change.KEPT) > 0 ? ", or pass --allow-empty to delete the earlier copies" : ""));
         }

@@ -2,10 +2,12 @@
 package io.tagbahn.cli.command;
 
 import io.tagbahn.cli.console.UsageError;
+import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.InvalidServiceName;
 import io.tagbahn.model.RegisterRequest;
+import io.tagbahn.server.edge.consul.ConsulMaintenance;
 import io.tagbahn.server.edge.consul.ConsulRegistration;
 import io.tagbahn.server.edge.eureka.EurekaRegistration;
 import io.tagbahn.server.edge.http.LenientJson;
@@ -14,6 +16,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Supplier;
@@ -31,6 +34,8 @@ final class ImportSource {
 
     private final SortedMap<InstanceId, RegisterRequest> instances = new TreeMap<>();
     private final List<String> skipped = new ArrayList<>();
+
+    private boolean filtered;
 
     private ImportSource() {}
 
@@ -52,13 +57,18 @@ final class ImportSource {
         return instances;
     }
 
+    /** Returns true if Consul's ACLs have hidden some services or instances. */
+    boolean isFiltered() {
+        return filtered;
+    }
+
     /** Returns a description of each entry that could not be mapped. */
     List<String> skipped() {
         return skipped;
     }
 
     private void readConsul(SourceClient client) {
-        Map<String, LenientJson> services = client.get("/v1/catalog/services").fields();
+        Map<String, LenientJson> services = get(client, "/v1/catalog/services").fields();
         // Each value is a list of tags. Other JSON must not pass for a catalog.
         services.values().forEach(LenientJson::items);
         for (String service : services.keySet()) {
@@ -66,30 +76,49 @@ final class ImportSource {
                 continue;
             }
             String segment = URLEncoder.encode(service, StandardCharsets.UTF_8).replace("+", "%20");
-            for (LenientJson entry : client.get("/v1/health/service/" + segment).items()) {
+            for (LenientJson entry :
+                    get(client, "/v1/health/service/" + segment).items()) {
                 String id = entry.get("Service").get("ID").text();
                 add(
                         service + " '" + id + "' on "
                                 + entry.get("Node").get("Node").text(),
-                        () -> ConsulRegistration.ofHealthEntry(entry).request());
+                        () -> ofConsul(entry));
             }
         }
     }
 
     private void readEureka(SourceClient client) {
-        LenientJson applications = client.get("/apps").get("applications");
+        LenientJson applications = get(client, "/apps").get("applications");
         if (applications.isAbsent()) {
             throw new InvalidArgument(applications.path(), "missing");
         }
         for (LenientJson application : applications.get("application").items()) {
             for (LenientJson entry : application.get("instance").items()) {
                 String id = entry.get("instanceId").text();
-                add(application.get("name").text() + " '" + id + "'", () -> {
-                    EurekaRegistration mapped = EurekaRegistration.of(entry);
-                    return RegisterRequest.persistent(mapped.instance(), mapped.tags());
-                });
+                add(application.get("name").text() + " '" + id + "'", () -> ofEureka(entry));
             }
         }
+    }
+
+    private static RegisterRequest ofConsul(LenientJson entry) {
+        ConsulRegistration mapped = ConsulRegistration.ofHealthEntry(entry);
+        Optional<String> override = ConsulMaintenance.reason(entry);
+        return ImportedOverrides.marked(
+                (override.isPresent() ? ConsulMaintenance.applyTo(mapped) : mapped).request(), override);
+    }
+
+    private static RegisterRequest ofEureka(LenientJson entry) {
+        EurekaRegistration mapped = EurekaRegistration.of(entry);
+        Optional<String> override = EurekaRegistration.overrideReason(entry);
+        Instance instance = (override.isPresent() ? mapped.outOfService() : mapped).instance();
+        return ImportedOverrides.marked(RegisterRequest.persistent(instance, mapped.tags()), override);
+    }
+
+    /** Fetches a document, and notes whether it is complete. */
+    private LenientJson get(SourceClient client, String path) {
+        SourceClient.Response response = client.get(path);
+        filtered |= response.filtered();
+        return response.document();
     }
 
     private void add(String entry, Supplier<RegisterRequest> mapping) {

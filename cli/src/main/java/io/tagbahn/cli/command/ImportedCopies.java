@@ -10,6 +10,7 @@ import io.tagbahn.model.InstanceSelector;
 import io.tagbahn.model.InstancesPage;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.LeaseRef;
+import io.tagbahn.model.ListedInstance;
 import io.tagbahn.model.NotReady;
 import io.tagbahn.model.RegisterMode;
 import io.tagbahn.model.RegisterRequest;
@@ -17,7 +18,6 @@ import io.tagbahn.model.StaleGeneration;
 import io.tagbahn.model.Tag;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -62,10 +62,20 @@ final class ImportedCopies {
         }
     }
 
-    /** @param copy empty for a deletion */
-    private record Write(InstanceId id, Change change, Optional<RegisterRequest> copy) {}
+    /**
+     * @param copy empty for a deletion
+     * @param current the stored copy
+     */
+    private record Write(
+            InstanceId id, Change change, Optional<RegisterRequest> copy, Optional<RegisterRequest> current) {
+
+        boolean changesOverride() {
+            return !copy.flatMap(ImportedOverrides::reason).equals(current.flatMap(ImportedOverrides::reason));
+        }
+    }
 
     private final RegistryClient client;
+    private final ImportedOverrides overrides;
     private final String source;
     private final boolean dryRun;
     private final BiConsumer<InstanceId, Change> onWritten;
@@ -73,6 +83,7 @@ final class ImportedCopies {
 
     ImportedCopies(RegistryClient client, String source, boolean dryRun, BiConsumer<InstanceId, Change> onWritten) {
         this.client = client;
+        this.overrides = new ImportedOverrides(client);
         this.source = source;
         this.dryRun = dryRun;
         this.onWritten = onWritten;
@@ -89,9 +100,20 @@ final class ImportedCopies {
                 generations.keySet().removeIf(id -> !listed.containsKey(id));
                 return report;
             }
-            BulkWrites.run(writes, Write::id, this::send, (write, refusal) -> record(write, refusal, report));
+            Map<InstanceId, ListedInstance> registered =
+                    writes.stream().anyMatch(Write::changesOverride) ? registered() : Map.of();
+            BulkWrites.run(
+                    writes,
+                    Write::id,
+                    write -> send(write, registered),
+                    (write, refusal) -> record(write, refusal, report));
         }
         throw new NotReady("the copies keep changing; is another import of " + source + " running?", Optional.empty());
+    }
+
+    /** Returns true if the token may not set the source's status overrides. */
+    boolean lacksOverrides() {
+        return overrides.isDenied();
     }
 
     private static boolean isSettled(InstanceId id, Report report) {
@@ -103,7 +125,7 @@ final class ImportedCopies {
         Map<InstanceId, RegisterRequest> stored = new TreeMap<>();
         client.backup().persistentRegistrations().forEach(each -> stored.put(Reconciliation.id(each), each));
         boolean anyNew = listed.keySet().stream().anyMatch(id -> !stored.containsKey(id) && !isSettled(id, report));
-        Set<InstanceId> registered = anyNew ? registeredIds() : Set.of();
+        Set<InstanceId> registered = anyNew ? registered().keySet() : Set.of();
         List<Write> writes = new ArrayList<>();
         listed.forEach((id, original) -> {
             RegisterRequest current = stored.get(id);
@@ -129,7 +151,7 @@ final class ImportedCopies {
         stored.forEach((id, current) -> {
             if (isOwn(current) && !listed.contains(id) && !isSettled(id, report)) {
                 if (mayDelete) {
-                    writes.add(new Write(id, Change.DELETED, Optional.empty()));
+                    writes.add(new Write(id, Change.DELETED, Optional.empty(), Optional.of(current)));
                 } else {
                     report.changes().put(id, Change.KEPT);
                 }
@@ -141,9 +163,12 @@ final class ImportedCopies {
     private Optional<Write> planCopy(RegisterRequest original, Optional<RegisterRequest> current, Report report) {
         InstanceId id = Reconciliation.id(original);
         try {
-            Optional<RegisterRequest> copy = Optional.of(copyOf(original));
+            Optional<RegisterRequest> copy = Optional.of(copyOf(
+                    overrides.isDenied()
+                            ? ImportedOverrides.marked(original, current.flatMap(ImportedOverrides::reason))
+                            : original));
             if (!copy.equals(current)) {
-                return Optional.of(new Write(id, current.isEmpty() ? Change.CREATED : Change.UPDATED, copy));
+                return Optional.of(new Write(id, current.isEmpty() ? Change.CREATED : Change.UPDATED, copy, current));
             }
             report.changes().put(id, Change.UNCHANGED);
         } catch (InvalidArgument e) {
@@ -172,35 +197,59 @@ final class ImportedCopies {
     }
 
     /** Includes the instances with a lease. */
-    private Set<InstanceId> registeredIds() {
-        Set<InstanceId> ids = new HashSet<>();
+    private Map<InstanceId, ListedInstance> registered() {
+        Map<InstanceId, ListedInstance> instances = new HashMap<>();
         Optional<String> cursor = Optional.empty();
         do {
             InstancesPage page = client.inventory().instances(InstanceSelector.ALL, cursor);
             if (page.mayBeIncomplete()) {
                 throw new NotReady("the registry cannot list all its instances at the moment", Optional.empty());
             }
-            page.instances().forEach(each -> ids.add(each.instance().id()));
+            page.instances().forEach(each -> instances.put(each.instance().id(), each));
             cursor = page.nextCursor();
         } while (cursor.isPresent());
-        return ids;
+        return instances;
     }
 
     /** Completes with the refusal, if there is one that concerns only this instance. */
-    private CompletionStage<Optional<Throwable>> send(Write write) {
+    private CompletionStage<Optional<Throwable>> send(Write write, Map<InstanceId, ListedInstance> registered) {
         if (dryRun) {
             return CompletableFuture.completedFuture(Optional.empty());
         }
-        long known = generations.getOrDefault(write.id(), 0L);
-        CompletionStage<Void> sent = write.copy()
-                .map(copy -> register(copy, known + 1))
-                .orElseGet(() -> client.deregisterAsync(new LeaseRef(write.id(), Math.max(1, known))));
+        boolean operatorsOverride = write.current()
+                .flatMap(current -> Optional.ofNullable(registered.get(write.id()))
+                        .map(listed -> ImportedOverrides.isOperators(listed, current)))
+                .orElse(false);
+        CompletionStage<Void> sent = write.changesOverride() && !operatorsOverride
+                ? storeWithOverride(write)
+                : store(write.id(), write.copy());
         return sent.thenApply(done -> Optional.<Throwable>empty()).exceptionallyCompose(error -> {
             Throwable cause = Futures.cause(error);
             return cause instanceof StaleGeneration || cause instanceof InvalidArgument
                     ? CompletableFuture.completedFuture(Optional.of(cause))
                     : CompletableFuture.failedFuture(cause);
         });
+    }
+
+    /**
+     * Writes the copy before and after the override. The first write proves that the instance is still a copy, and keeps
+     * the old mark, so that the next run repeats an override that was interrupted.
+     */
+    private CompletionStage<Void> storeWithOverride(Write write) {
+        RegisterRequest first = ImportedOverrides.marked(
+                write.copy().or(write::current).orElseThrow(), write.current().flatMap(ImportedOverrides::reason));
+        return store(write.id(), Optional.of(first))
+                .thenCompose(stored -> overrides.change(write.id(), write.copy().flatMap(ImportedOverrides::reason)))
+                .thenCompose(changed -> changed || write.copy().isEmpty()
+                        ? store(write.id(), write.copy())
+                        : CompletableFuture.completedFuture(null));
+    }
+
+    /** @param copy empty for a deletion */
+    private CompletionStage<Void> store(InstanceId id, Optional<RegisterRequest> copy) {
+        long known = generations.getOrDefault(id, 0L);
+        return copy.map(request -> register(request, known + 1))
+                .orElseGet(() -> client.deregisterAsync(new LeaseRef(id, Math.max(1, known))));
     }
 
     private CompletionStage<Void> register(RegisterRequest copy, long generation) {

@@ -41,6 +41,9 @@ final class SourceClient {
     static final int RESPONSE_BYTES_MAX = 64 << 20;
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
+    /** @param filtered whether Consul says that its ACLs have removed results */
+    record Response(LenientJson document, boolean filtered) {}
+
     private final Product kind;
     private final String base;
     private final HttpRequest.Builder requests = HttpRequest.newBuilder().header("Accept", "application/json");
@@ -115,28 +118,41 @@ final class SourceClient {
      * @throws UsageError if the URL or the credentials seem to be wrong
      * @throws InvalidArgument if the response is not JSON
      */
-    LenientJson get(String path) {
+    Response get(String path) {
         ByteArrayOutputStream body = new ByteArrayOutputStream();
-        int status = fetch(requests.copy().uri(URI.create(base + path)).build(), body);
+        HttpResponse<Void> response =
+                fetch(requests.copy().uri(URI.create(base + path)).build(), body);
+        int status = response.statusCode();
         String answered = "answered GET " + path + " with status " + status;
+        if (status == 403 && kind == Product.EUREKA) {
+            throw unavailable(base + " " + answered + "; Eureka does so for up to five minutes after it starts."
+                    + " If it lasts longer, check the credentials");
+        }
         if (status == 401 || status == 403) {
             throw new UsageError(base + " " + answered + "; pass valid credentials with --credentials-file FILE");
         }
-        if (status == 429 || status >= 500) {
+        if (status == 408 || status == 429 || status >= 500) {
             throw unavailable(base + " " + answered);
         }
         if (status != 200) {
             throw unexpected(answered);
         }
+        if (hasHeader(response, "X-Consul-KnownLeader", "false")) {
+            throw unavailable(base + " has no leader, so its catalog may be out of date");
+        }
         LenientJson document = LenientJson.parse(ByteBuffer.wrap(body.toByteArray()), RESPONSE_BYTES_MAX);
         if (document.isAbsent()) {
             throw unexpected("answered GET " + path + " with an empty document");
         }
-        return document;
+        return new Response(document, hasHeader(response, "X-Consul-Results-Filtered-By-ACLs", "true"));
     }
 
-    /** Returns the status. Unlike the request's own timeout, this one also covers the body. */
-    private int fetch(HttpRequest request, ByteArrayOutputStream body) {
+    private static boolean hasHeader(HttpResponse<?> response, String name, String value) {
+        return response.headers().allValues(name).stream().anyMatch(value::equalsIgnoreCase);
+    }
+
+    /** Fills the body. Unlike the request's own timeout, the one used here also covers the body. */
+    private HttpResponse<Void> fetch(HttpRequest request, ByteArrayOutputStream body) {
         CompletableFuture<Void> abandoned = new CompletableFuture<>();
         CompletableFuture<HttpResponse<Void>> response = http.sendAsync(
                 request,
@@ -157,7 +173,7 @@ final class SourceClient {
             if (!response.isDone()) {
                 throw unavailable(base + " did not respond within " + UsageError.format(TIMEOUT));
             }
-            return response.join().statusCode();
+            return response.join();
         } catch (CompletionException e) {
             throw failure(e.getCause() == null ? e : e.getCause());
         } finally {

@@ -94,6 +94,23 @@ public record EurekaRegistration(Instance instance, List<Tag> tags, Duration lea
                 Duration.ofSeconds(seconds > 0 ? seconds : LEASE_SECONDS_DEFAULT));
     }
 
+    /** Returns the reason for an override here that equals the one in a listing, if that keeps the instance out of service. */
+    public static Optional<String> overrideReason(LenientJson json) {
+        LenientJson overridden = json.get(EurekaXml.OVERRIDDEN_STATUS);
+        return Optional.of(overridden.text())
+                .filter(text -> !text.isEmpty())
+                .map(text -> EurekaStatus.parse(overridden.path(), text))
+                .filter(status -> status != EurekaStatus.UNKNOWN)
+                .flatMap(EurekaStatus::reason);
+    }
+
+    /** Returns a copy that is not up, whatever it reports. */
+    public EurekaRegistration outOfService() {
+        return instance.status() == EurekaStatus.UP.toNative()
+                ? with(withStatus(instance, EurekaStatus.OUT_OF_SERVICE))
+                : this;
+    }
+
     /** Returns the request that registers the instance with its lease. */
     public RegisterRequest request() {
         return new RegisterRequest(instance, tags, Optional.of(lease), RegisterMode.REPLACE, OptionalLong.empty());
