@@ -35,6 +35,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -349,7 +350,7 @@ final class ImportCommandTest {
         if (kind.equals("eureka")) {
             eurekaHas(id + (overridden ? " OUT_OF_SERVICE" : " UP"));
             String override = "\"overriddenStatus\": \"" + (overridden ? "OUT_OF_SERVICE" : "UNKNOWN") + "\", \"app\"";
-            responses.put(APPS, responses.get(APPS).replace("\"app\"", override));
+            responses.computeIfPresent(APPS, (path, body) -> body.replace("\"app\"", override));
             return "shop/" + id;
         }
         String maintenance = "[{\"CheckID\": \"%s\", \"Status\": \"critical\", \"Notes\": \"new\\ndisk\"}, "
@@ -435,6 +436,24 @@ final class ImportCommandTest {
             importWithOverride.accept(false);
             assertThat(isInService(id)).as("set after the source's").isFalse();
         }
+    }
+
+    @Test
+    void maintenanceIsCopiedWhileACheckFails() {
+        String id = "failing@127-0-0-1";
+        BiConsumer<Boolean, String> importAs = (overridden, health) -> {
+            sourceHas("service", "failing", overridden);
+            responses.computeIfPresent(WEB, (path, body) -> body.replace("passing", health));
+            assertThat(importFrom("consul").exitCode()).isZero();
+        };
+        importAs.accept(true, "critical");
+        importAs.accept(false, "passing");
+        assertThat(isInService(id)).isTrue();
+
+        importAs.accept(false, "critical");
+        importAs.accept(true, "critical");
+        registerDirectly("web", id, "--persistent");
+        assertThat(isInService(id)).isFalse();
     }
 
     @Test

@@ -55,15 +55,15 @@ final class ImportedOverrides {
         return reason.toString();
     }
 
-    /** Returns true if the listing shows an override that the import has not set. A failing check hides its reason. */
+    /** Returns true if an operator has set or cleared the override here. A failing check may hide that. */
     static boolean isOperators(ListedInstance listed, RegisterRequest copy) {
         InstanceStatus status = listed.instance().status();
         if (status == InstanceStatus.DRAINING && copy.instance().status() != status) {
             return true;
         }
-        return !listed.failing()
-                && (status != copy.instance().status() || listed.reason().isPresent())
-                && (reason(copy).isEmpty() || !listed.reason().equals(reason(copy)));
+        boolean isAsExpected = listed.reason().equals(reason(copy))
+                && (reason(copy).isPresent() || status == copy.instance().status());
+        return !isAsExpected && !listed.failing();
     }
 
     /** Returns true once the registry has refused an override because of the token. */

@@ -27,7 +27,8 @@ public final class ConsulMaintenance {
                 registration.tags(),
                 new NamedChecks(registration.checks().all().stream()
                         .filter(check -> !isMaintenance(check.id()))
-                        .toList()));
+                        .toList()),
+                registration.node());
     }
 
     private static boolean isMaintenance(String checkId) {
