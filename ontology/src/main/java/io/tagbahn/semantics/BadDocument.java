@@ -58,6 +58,11 @@ final class BadDocument extends RuntimeException {
         return line;
     }
 
+    /** Returns the line and column in parentheses after a space, or an empty string. */
+    String position() {
+        return line == 0 ? "" : " (" + reason.substring(0, reason.indexOf(':')) + ")";
+    }
+
     InvalidArgument asInvalidArgument() {
         return new InvalidArgument("document", reason);
     }

@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.IntPredicate;
 
 /**
  * The compiled subsumption hierarchy of a set of ontologies: which terms are narrower than which. Immutable and
@@ -60,7 +61,7 @@ public final class Closure {
     private final Map<String, Set<String>> ranges = new HashMap<>();
 
     private Closure(Collection<Ontology> ontologies, OntologyScope scope, List<Axiom> derived) {
-        this.derived = Set.copyOf(derived);
+        this.derived = new HashSet<>(derived);
         List<Ontology> ordered = new ArrayList<>(ontologies);
         ordered.sort(Comparator.comparing((Ontology o) -> o.iri().value()));
         List<String> allWarnings = new ArrayList<>();
@@ -94,7 +95,7 @@ public final class Closure {
                             .addAll(classes));
         }
         // Sorted, so that all nodes with the same documents give the same results and explanations.
-        this.axioms = allAxioms.stream().distinct().sorted().toList();
+        this.axioms = allAxioms.stream().sorted().distinct().toList();
         this.warnings = List.copyOf(allWarnings);
         this.hasOntologies = !ordered.isEmpty();
         this.scope = scope;
@@ -294,23 +295,32 @@ public final class Closure {
         return mentioned.contains(name) || Vocabulary.isReserved(name);
     }
 
-    /** Returns the number of terms that occur in axioms. */
+    /** Returns the number of axioms, plus that of the terms in them. */
     int size() {
-        return names.size();
+        return axioms.size() + names.size();
     }
 
-    /** Returns the names in a node's class and in all narrower classes. */
-    Set<String> namesUnder(int node) {
-        Set<String> found = new TreeSet<>();
-        int of = terms.classOf(node);
-        ReachableClasses below = terms.narrower(of);
+    /** Returns the first names, in sorted order, that are equivalent to or narrower than both nodes. */
+    Set<String> namesUnderBoth(int one, int other, int limit) {
+        TreeSet<String> found = new TreeSet<>();
+        IntPredicate underOne = isUnder(terms.classOf(one));
+        IntPredicate underOther = isUnder(terms.classOf(other));
         for (int i = 0; i < names.size(); i++) {
             int c = terms.classOf(i);
-            if ((c == of || below.distance(c) >= 0) && !Axiom.isBlank(names.get(i))) {
-                found.add(names.get(i));
+            if (underOne.test(c)
+                    && underOther.test(c)
+                    && !Axiom.isBlank(names.get(i))
+                    && found.add(names.get(i))
+                    && found.size() > limit) {
+                found.pollLast();
             }
         }
         return found;
+    }
+
+    private IntPredicate isUnder(int top) {
+        ReachableClasses below = terms.narrower(top);
+        return c -> c == top || below.distance(c) >= 0;
     }
 
     /** Returns a term's node, or -1 if it occurs in no axiom. */

@@ -7,11 +7,12 @@ import io.tagbahn.model.Statement;
 import io.tagbahn.model.Tag;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
@@ -49,8 +50,8 @@ public record ClosureChange(int tagsGaining, int tagsLosing, List<String> exampl
                 differences.add(predicates.computeIfAbsent(
                         statement.predicate(), term -> Difference.ofPredicate(before, after, term)));
             }
-            boolean gains = differences.stream().anyMatch(difference -> !difference.gained.isEmpty());
-            boolean loses = differences.stream().anyMatch(difference -> !difference.lost.isEmpty());
+            boolean gains = differences.stream().anyMatch(difference -> difference.gained.isPresent());
+            boolean loses = differences.stream().anyMatch(difference -> difference.lost.isPresent());
             gaining += gains ? 1 : 0;
             losing += loses ? 1 : 0;
             if ((gains || loses) && examples.size() < OntologyEffect.EXAMPLES_MAX) {
@@ -78,8 +79,8 @@ public record ClosureChange(int tagsGaining, int tagsLosing, List<String> exampl
         return words.toString();
     }
 
-    /** The query terms that one advertised term starts and stops matching. */
-    private record Difference(Set<String> gained, Set<String> lost) {
+    /** The first query term that one advertised term starts matching, and the first that it stops matching. */
+    private record Difference(Optional<String> gained, Optional<String> lost) {
 
         static Difference ofTerm(Closure before, Closure after, Iri term) {
             return of(before.matchedBy(term), after.matchedBy(term));
@@ -90,11 +91,11 @@ public record ClosureChange(int tagsGaining, int tagsLosing, List<String> exampl
         }
 
         private static Difference of(Set<String> before, Set<String> after) {
-            Set<String> gained = new TreeSet<>(after);
-            gained.removeAll(before);
-            Set<String> lost = new TreeSet<>(before);
-            lost.removeAll(after);
-            return new Difference(gained, lost);
+            return new Difference(firstOnlyIn(after, before), firstOnlyIn(before, after));
+        }
+
+        private static Optional<String> firstOnlyIn(Set<String> terms, Set<String> others) {
+            return terms.stream().filter(term -> !others.contains(term)).min(Comparator.naturalOrder());
         }
     }
 }

@@ -18,12 +18,14 @@ import org.apache.jena.graph.Triple;
  * @param concepts the IRIs that are declared as classes or SKOS concepts, or that an axiom uses as one
  * @param labels one label per concept, in English if there is a choice
  * @param synonyms the {@code skos:altLabel} values of each concept
+ * @param otherLabels the remaining labels of each concept, such as translations, which are only searched
  */
 record ConceptNotes(
         Map<String, String> prefixes,
         Set<String> concepts,
         Map<String, String> labels,
-        Map<String, List<String>> synonyms) {
+        Map<String, List<String>> synonyms,
+        Map<String, List<String>> otherLabels) {
 
     static final int SYNONYMS_MAX = 100;
     static final int TEXT_CHARS_MAX = 255;
@@ -33,27 +35,47 @@ record ConceptNotes(
                             && !text.getLiteralLanguage().startsWith("en"))
             .thenComparing(Node::getLiteralLexicalForm);
 
-    static ConceptNotes of(Graph graph, Map<String, String> prefixes, Set<String> concepts) {
+    /** A concept's entries in the maps here. */
+    private static final long CONCEPT_BYTES = 200;
+
+    static ConceptNotes of(Graph graph, Map<String, String> prefixes, Set<String> concepts, MemoryBudget memory) {
         Map<String, String> labels = new HashMap<>();
         Map<String, List<String>> synonyms = new HashMap<>();
+        Map<String, List<String>> otherLabels = new HashMap<>();
         for (String concept : concepts) {
-            texts(graph, concept, Vocabulary.SKOS + "prefLabel")
-                    .findFirst()
-                    .or(() -> texts(graph, concept, Vocabulary.RDFS + "label").findFirst())
-                    .ifPresent(label -> labels.put(concept, label));
-            List<String> others = texts(graph, concept, Vocabulary.SKOS + "altLabel")
-                    .limit(SYNONYMS_MAX)
+            List<String> names = Stream.concat(
+                            texts(graph, concept, Vocabulary.SKOS + "prefLabel"),
+                            texts(graph, concept, Vocabulary.RDFS + "label"))
+                    .distinct()
                     .toList();
-            if (!others.isEmpty()) {
-                synonyms.put(concept, others);
+            List<String> alternatives =
+                    texts(graph, concept, Vocabulary.SKOS + "altLabel").toList();
+            List<String> others = Stream.of(
+                            names.stream().skip(1),
+                            alternatives.stream().skip(SYNONYMS_MAX),
+                            texts(graph, concept, Vocabulary.SKOS + "hiddenLabel"))
+                    .flatMap(texts -> texts)
+                    .toList();
+            if (!names.isEmpty()) {
+                labels.put(concept, names.get(0));
             }
+            if (!alternatives.isEmpty()) {
+                synonyms.put(concept, alternatives.stream().limit(SYNONYMS_MAX).toList());
+            }
+            if (!others.isEmpty()) {
+                otherLabels.put(concept, others);
+            }
+            memory.charge(names.isEmpty() && alternatives.isEmpty() && others.isEmpty() ? 0 : CONCEPT_BYTES);
         }
-        return new ConceptNotes(Map.copyOf(prefixes), concepts, labels, synonyms);
+        return new ConceptNotes(Map.copyOf(prefixes), concepts, labels, synonyms, otherLabels);
     }
 
     private static Stream<String> texts(Graph graph, String subject, String predicate) {
-        return graph.find(Vocabulary.node(subject), Vocabulary.node(predicate), Node.ANY).toList().stream()
-                .map(Triple::getObject)
+        return graph
+                .find(Vocabulary.node(subject), Vocabulary.node(predicate), Node.ANY)
+                .mapWith(Triple::getObject)
+                .toList()
+                .stream()
                 .filter(Node::isLiteral)
                 .sorted(ENGLISH_FIRST)
                 .map(text -> text.getLiteralLexicalForm().strip())

@@ -40,13 +40,18 @@ public final class Concepts {
     private static final String TYPE_INFIX = "> " + Statement.RDF_TYPE.ntriples() + " <";
 
     /** @param isBorrowed true if documents only refer to the concept, as schema.org does to other vocabularies */
-    private record Entry(Iri iri, Optional<String> label, List<String> synonyms, boolean isBorrowed) {
+    private record Entry(
+            Iri iri, Optional<String> label, List<String> synonyms, List<String> otherLabels, boolean isBorrowed) {
 
         Entry merge(Entry other) {
             return new Entry(
                     iri,
                     label.or(other::label),
                     Stream.concat(synonyms.stream(), other.synonyms.stream())
+                            .distinct()
+                            .toList(),
+                    Stream.of(otherLabels.stream(), other.label.stream(), other.otherLabels.stream())
+                            .flatMap(texts -> texts)
                             .distinct()
                             .toList(),
                     isBorrowed && other.isBorrowed);
@@ -87,9 +92,10 @@ public final class Concepts {
                     && !ontology.owns(concept);
             Optional<String> label = Optional.ofNullable(notes.labels().get(concept));
             List<String> synonyms = notes.synonyms().getOrDefault(concept, List.of());
+            List<String> otherLabels = notes.otherLabels().getOrDefault(concept, List.of());
             iri(concept)
-                    .ifPresent(
-                            iri -> entries.merge(concept, new Entry(iri, label, synonyms, isBorrowed), Entry::merge));
+                    .ifPresent(iri -> entries.merge(
+                            concept, new Entry(iri, label, synonyms, otherLabels, isBorrowed), Entry::merge));
         }
     }
 
@@ -269,6 +275,17 @@ public final class Concepts {
 
     public Optional<String> label(Iri concept) {
         return Optional.ofNullable(entries.get(concept.value())).flatMap(Entry::label);
+    }
+
+    /** Returns all texts by which a search finds a concept: its labels in every language, and its synonyms. */
+    public List<String> searchTexts(Iri concept) {
+        Entry entry = entries.get(concept.value());
+        List<String> texts = new ArrayList<>(synonyms(concept));
+        if (entry != null) {
+            entry.label().ifPresent(texts::add);
+            texts.addAll(entry.otherLabels());
+        }
+        return texts;
     }
 
     /** Returns a concept's alternative labels, and the short names of the concepts that are equivalent to it. */

@@ -22,6 +22,7 @@ final class Conversion {
     private final String text;
     private final SourceFormat format;
     private final OntologyLimits limits;
+    private final ParseMeter meter;
     private final Warnings warnings = new Warnings();
     private Set<Node> graphNames = Set.of();
 
@@ -38,7 +39,8 @@ final class Conversion {
             }
             this.storedFormat = storedFormat;
             this.document = document;
-            this.parsed = RdfDocument.strict(base, storedFormat, document, limits);
+            meter.limitWork(Math.max(bytes.length, document.length));
+            this.parsed = RdfDocument.strict(base, storedFormat, document, limits, meter);
         }
 
         OntologyName name() {
@@ -60,12 +62,13 @@ final class Conversion {
     }
 
     /** @param text the decoded bytes */
-    Conversion(Iri base, byte[] bytes, String text, SourceFormat format, OntologyLimits limits) {
+    Conversion(Iri base, byte[] bytes, String text, SourceFormat format, OntologyLimits limits, ParseMeter meter) {
         this.base = base;
         this.bytes = bytes;
         this.text = text;
         this.format = format;
         this.limits = limits;
+        this.meter = meter;
     }
 
     Result run() {
@@ -85,7 +88,7 @@ final class Conversion {
     }
 
     private Result turtle() {
-        TurtlePrecheck.Repaired repaired = TurtlePrecheck.repair(text, limits.nestingMax(), warnings);
+        TurtlePrecheck.Repaired repaired = TurtlePrecheck.repair(text, limits.nestingMax(), warnings, meter);
         boolean isTurtle = format.nearest() == RdfFormat.TURTLE;
         SourceFormat actual = isTurtle ? (repaired.hasGraphs() ? SourceFormat.TRIG : SourceFormat.TURTLE) : format;
         if (repaired.truncation().isPresent()) {
@@ -113,19 +116,20 @@ final class Conversion {
     }
 
     private Result xml() {
-        XmlPrecheck.Expanded expanded = XmlPrecheck.expand(text, base, limits);
+        XmlPrecheck.Expanded expanded = XmlPrecheck.expand(text, base, limits, meter);
         Optional<Result> kept = format == SourceFormat.RDF_XML ? kept(bytes) : Optional.empty();
         return kept.orElseGet(() -> converted(
-                lenient(format, XmlRepair.repaired(expanded.text(), warnings), expanded.datatypes()), format));
+                lenient(format, XmlRepair.repaired(expanded.text(), warnings, meter), expanded.datatypes()), format));
     }
 
     /** A strict parse of JSON-LD drops triples in silence, so its result is compared with a lenient one. */
     private Result json() {
-        JsonPrecheck.check(text, limits.nestingMax());
+        meter.limitWork(bytes.length);
+        JsonPrecheck.check(text, limits.nestingMax(), format, base, meter);
         if (format == SourceFormat.RDF_JSON) {
             return converted(lenient(format, text, UnaryOperator.identity()), format);
         }
-        RdfDocument whole = lenient(format, JsonRepair.repaired(text, warnings), UnaryOperator.identity());
+        RdfDocument whole = lenient(format, JsonRepair.repaired(text, warnings, meter), UnaryOperator.identity());
         // The processor resolves a reference that it cannot parse, such as ":Card", to the base IRI itself.
         if (whole.graph().stream().anyMatch(this::isAxiomAboutBase)) {
             warnings.add(
@@ -154,6 +158,11 @@ final class Conversion {
 
     /** Returns the file itself if it is UTF-8 with at most one byte order mark, otherwise its text in UTF-8. */
     private byte[] utf8() {
+        if (bytes.length == text.length() && text.chars().allMatch(c -> c < 0x80)) {
+            return bytes;
+        }
+        meter.requireBuffer(text.length());
+        meter.charge(2L * text.length());
         byte[] encoded = text.getBytes(StandardCharsets.UTF_8);
         boolean hasMark = bytes.length == encoded.length + 3 && bytes[0] == (byte) 0xEF;
         return hasMark ? bytes : encoded;
@@ -169,7 +178,8 @@ final class Conversion {
     }
 
     private RdfDocument lenient(SourceFormat actual, String repaired, UnaryOperator<String> datatypes) {
-        RdfDocument document = RdfDocument.lenient(base, actual, text, repaired, datatypes, limits, warnings);
+        meter.limitWork(bytes.length);
+        RdfDocument document = RdfDocument.lenient(base, actual, text, repaired, datatypes, limits, warnings, meter);
         graphNames = document.graphNames();
         if (graphNames.size() > 1) {
             warnings.add("merges", "merged " + graphNames.size() + " named graphs into one ontology");
@@ -178,6 +188,7 @@ final class Conversion {
     }
 
     private Result converted(RdfDocument document, SourceFormat actual) {
-        return new Result(RdfFormat.TURTLE, TurtleWriter.write(document, actual, limits.bytesMax()));
+        return new Result(
+                RdfFormat.TURTLE, TurtleWriter.write(document, actual, new TurtleOutput(limits.bytesMax(), meter)));
     }
 }

@@ -46,7 +46,8 @@ final class DerivedAxioms {
 
     DerivedAxioms(Graph data, Graph inferred, ReasoningBudget budget) {
         this.budget = budget;
-        this.stated = new HashSet<>(StatedAxioms.of(data).axioms());
+        this.stated =
+                new HashSet<>(StatedAxioms.of(data, ParseMeter.unlimited()).axioms());
         Set<Axiom> conclusions = conclusions(inferred);
         stated.forEach(compiled::add);
         stated.forEach(entailed::add);

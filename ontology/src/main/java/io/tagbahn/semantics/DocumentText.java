@@ -6,31 +6,35 @@ import java.nio.CharBuffer;
 import java.nio.charset.Charset;
 import java.nio.charset.CharsetDecoder;
 import java.nio.charset.CoderResult;
-import java.nio.charset.CodingErrorAction;
 
 /** Decodes a document. Invalid bytes are rejected, never replaced. */
 final class DocumentText {
 
+    private static final int BLOCK_CHARS = 8_192;
+
     private DocumentText() {}
 
-    static String decode(byte[] document, Charset charset) {
-        CharsetDecoder decoder = charset.newDecoder()
-                .onMalformedInput(CodingErrorAction.REPORT)
-                .onUnmappableCharacter(CodingErrorAction.REPORT);
+    /** Returns the text without a byte order mark. It is validated in blocks, and only then charged and built. */
+    static String decode(byte[] document, Charset charset, MemoryBudget memory) {
+        CharsetDecoder decoder = charset.newDecoder();
         ByteBuffer in = ByteBuffer.wrap(document);
-        CharBuffer out = CharBuffer.allocate((int) Math.ceil(document.length * (double) decoder.maxCharsPerByte()) + 1);
-        CoderResult result = decoder.decode(in, out, true);
-        if (result.isUnderflow()) {
-            result = decoder.flush(out);
-        }
-        out.flip();
+        CharBuffer block = CharBuffer.allocate(BLOCK_CHARS);
+        int bits = 0;
+        CoderResult result;
+        do {
+            result = decoder.decode(in, block.clear(), true);
+            for (int i = 0; i < block.position(); i++) {
+                bits |= block.get(i);
+            }
+        } while (result.isOverflow());
+        // Only ASCII is decoded without a second buffer.
+        memory.require((bits < 0x80 ? 1L : 4L) * in.position());
+        memory.charge((bits <= 0xFF ? 1L : 2L) * in.position());
+        String text = new String(document, 0, in.position(), charset);
         if (result.isError()) {
             throw BadDocument.at(
-                    out, out.length(), "invalid bytes: not " + charset.name() + "; save the file as UTF-8");
+                    text, text.length(), "invalid bytes: not " + charset.name() + "; save the file as UTF-8");
         }
-        // Strip the byte order mark.
-        return out.length() > 0 && out.charAt(0) == '\uFEFF'
-                ? out.subSequence(1, out.length()).toString()
-                : out.toString();
+        return text.startsWith("\uFEFF") ? text.substring(1) : text;
     }
 }

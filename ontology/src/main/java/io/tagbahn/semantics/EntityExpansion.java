@@ -13,10 +13,13 @@ final class EntityExpansion {
 
     private final String text;
     private final Map<String, String> entities;
+    private final ParseMeter meter;
     private final StringBuilder out;
     private int at;
 
-    EntityExpansion(String text, Map<String, String> entities) {
+    EntityExpansion(String text, Map<String, String> entities, ParseMeter meter) {
+        this.meter = meter;
+        meter.requireBuffer(text.length());
         this.text = text;
         this.entities = entities;
         this.out = new StringBuilder(text.length() + text.length() / 2);
@@ -40,6 +43,7 @@ final class EntityExpansion {
                 out.append(text.charAt(at++));
             }
         }
+        meter.charge(2L * out.length());
         return out.toString();
     }
 
@@ -50,6 +54,8 @@ final class EntityExpansion {
             out.append('&').append(name).append(';');
             return;
         }
+        // A quotation mark becomes six characters.
+        meter.requireBuffer(out.length() + 6L * value.length() + text.length() - at);
         for (int i = 0; i < value.length(); i++) {
             char c = value.charAt(i);
             switch (c) {

@@ -2,6 +2,8 @@
 package io.tagbahn.semantics;
 
 import java.util.HexFormat;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * Carries a malformed IRI through a parser, so that its triple can be judged afterwards. Otherwise Jena rejects the
@@ -13,6 +15,7 @@ final class IriMask {
     private static final char ESCAPE = '\u2FE0';
 
     private static final int ESCAPE_LENGTH = 5;
+    private static final String SEPARATORS = "/#:?";
     private static final String MASKED = "<>\"{}|\\^`[]" + ESCAPE;
 
     /** Hides an absolute IRI from the checks of its own scheme. */
@@ -26,17 +29,63 @@ final class IriMask {
         int fragment = text.indexOf('#');
         for (int i = 0; i < text.length(); i++) {
             char c = text.charAt(i);
-            if (Character.isSpaceChar(c)
-                    || Character.isISOControl(c)
-                    || MASKED.indexOf(c) >= 0
-                    || (c == '#' && i > fragment)
-                    || (c == '%' && !isHex(text, i + 1, 2))) {
+            if (needsMask(text, i, fragment)) {
                 masked.append(ESCAPE).append(HexFormat.of().toHexDigits(c));
             } else {
                 masked.append(c);
             }
         }
         return masked.toString();
+    }
+
+    private static boolean needsMask(String text, int at, int fragment) {
+        char c = text.charAt(at);
+        return Character.isSpaceChar(c)
+                || Character.isISOControl(c)
+                || MASKED.indexOf(c) >= 0
+                || (c == '#' && at > fragment)
+                || (c == '%' && !isHex(text, at + 1, 2));
+    }
+
+    /** Returns the length of {@link #mask}'s result. */
+    static long maskedLength(String text) {
+        int fragment = text.indexOf('#');
+        long length = 0;
+        for (int i = 0; i < text.length(); i++) {
+            length += needsMask(text, i, fragment) ? ESCAPE_LENGTH : 1;
+        }
+        return length;
+    }
+
+    /**
+     * Returns where a document has a malformed IRI, or -1. The IRI may be relative or prefixed there, so the search
+     * falls back to the path segment that has the defect.
+     */
+    static int find(String iri, String document, SourceFormat format) {
+        int whole = document.indexOf(iri);
+        int fragment = iri.indexOf('#');
+        int defect = 0;
+        while (defect < iri.length() && !needsMask(iri, defect, fragment)) {
+            defect++;
+        }
+        if (whole >= 0 || defect == iri.length()) {
+            return whole;
+        }
+        int start = defect;
+        while (start > 0 && SEPARATORS.indexOf(iri.charAt(start - 1)) < 0) {
+            start--;
+        }
+        int end = defect + 1;
+        while (end < iri.length() && SEPARATORS.indexOf(iri.charAt(end)) < 0) {
+            end++;
+        }
+        String edge = switch (format) {
+            case TURTLE, N_TRIPLES, N3, TRIG, N_QUADS -> "[" + SEPARATORS + "<>]";
+            case RDF_XML, TRIX, JSON_LD, RDF_JSON -> "[" + SEPARATORS + "<>;\"']";
+        };
+        Matcher segment = Pattern.compile(edge + "(" + Pattern.quote(iri.substring(start, end)) + ")" + edge)
+                .matcher(document);
+        return segment.find() ? segment.start(1) : -1;
     }
 
     static String unmask(String masked) {

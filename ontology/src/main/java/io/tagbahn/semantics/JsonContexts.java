@@ -20,14 +20,28 @@ final class JsonContexts {
     private final Map<String, List<String>> definitions = new HashMap<>();
     private long total;
     private long vocabularyChars;
+    private long baseChars;
 
     /** Records a definition. A term may have several, in different contexts. */
     void define(String term, String value) {
         definitions.computeIfAbsent(term, unused -> new ArrayList<>(1)).add(value);
         total += value.length();
+        if (term.equals("@base")) {
+            // A relative base is appended to the previous one.
+            baseChars = value.indexOf(':') < 0 ? baseChars + value.length() : Math.max(baseChars, value.length());
+        }
         if (term.equals(VOCABULARY) && value.indexOf(':') < 0) {
             vocabularyChars += value.length(); // a relative vocabulary is appended to the previous one
         }
+    }
+
+    int terms() {
+        return definitions.size();
+    }
+
+    /** Returns the most characters that the contexts can add to the document's base IRI. */
+    long baseChars() {
+        return baseChars;
     }
 
     /**

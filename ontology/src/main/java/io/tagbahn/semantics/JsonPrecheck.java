@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.semantics;
 
+import io.tagbahn.model.Iri;
 import java.util.ArrayDeque;
 import java.util.Deque;
 
@@ -16,9 +17,18 @@ final class JsonPrecheck {
     /** Context strings up to this length are always accepted; prefixes are rarely longer. */
     private static final int CONTEXT_CHARS_USUAL = 200;
 
+    // The processor holds a document three times: as written, expanded, and as a map of nodes.
+    private static final long OBJECT_BYTES = 300;
+    private static final long VALUE_BYTES = 350;
+    private static final long DEFINITION_BYTES = 400;
+    private static final long TERM_BYTES = 100;
+
     private JsonPrecheck() {}
 
-    static void check(String text, int nestingMax) {
+    /** Also charges the memory that the JSON-LD processor takes, because it cannot be stopped once it has started. */
+    static void check(String text, int nestingMax, SourceFormat format, Iri base, ParseMeter meter) {
+        long treeBytes = 0;
+        int deepest = 0;
         int nesting = 0;
         int at = 0;
         int contextNesting = NONE; // nesting level of the outermost enclosing @context value
@@ -32,6 +42,7 @@ final class JsonPrecheck {
             if (c == '"') {
                 int end = afterString(text, at);
                 if (contextNesting != NONE) {
+                    meter.charge(DEFINITION_BYTES + 4L * (end - at));
                     note(contexts, keys, text, at, end);
                     longestOfContexts = Math.max(longestOfContexts, end - at - 2);
                     if (longestOfContexts > OntologyLimits.IRI_CHARS_MAX) {
@@ -45,10 +56,13 @@ final class JsonPrecheck {
                     isContextNext = isContextKey(text, at, end);
                 }
                 strings++;
+                treeBytes += ParseMeter.BUFFER_BYTES_PER_CHAR * (end - at);
                 at = end;
                 continue;
             }
+            treeBytes += c == '{' ? OBJECT_BYTES : c == '[' || c == ',' ? VALUE_BYTES : 0;
             if (c == '{' || c == '[') {
+                deepest = Math.max(deepest, nesting + 1);
                 if (isContextNext) {
                     contextNesting = nesting;
                     isContextNext = false;
@@ -78,6 +92,16 @@ final class JsonPrecheck {
                     "a context term expands to " + longestOfContexts + " characters, and the document has " + strings
                             + " strings that may use it; expanded, they could have more than " + charsMax
                             + " characters, the limit for a document of this size");
+        }
+        if (format == SourceFormat.JSON_LD) {
+            long expandedChars =
+                    strings * Math.max(longestOfContexts, base.value().length() + contexts.baseChars());
+            // Each level may have its own copy of the terms.
+            long bytes = treeBytes + expandedChars + TERM_BYTES * contexts.terms() * deepest;
+            // The triples are collected while the processor still holds all of this.
+            meter.require(bytes + bytes / 16);
+            meter.charge(bytes);
+            meter.spend(expandedChars, RdfTerms.LONG_IRIS);
         }
     }
 

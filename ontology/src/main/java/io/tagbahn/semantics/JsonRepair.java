@@ -29,6 +29,8 @@ final class JsonRepair {
             + "|index|json|language|list|nest|none|prefix|propagate|protected|reverse|set|type|value|version|vocab)");
 
     private final Warnings warnings;
+    private final ParseMeter meter;
+    private long maskedChars;
     /** The keys of each open object. */
     private final Deque<Set<String>> open = new ArrayDeque<>();
 
@@ -41,13 +43,15 @@ final class JsonRepair {
     private boolean hasContext;
     private boolean hasPlainKey;
 
-    private JsonRepair(Warnings warnings) {
+    private JsonRepair(Warnings warnings, ParseMeter meter, int chars) {
+        this.meter = meter;
+        this.maskedChars = chars;
         this.warnings = warnings;
     }
 
     /** @param text JSON that has passed {@link JsonPrecheck} */
-    static String repaired(String text, Warnings warnings) {
-        JsonRepair repair = new JsonRepair(warnings);
+    static String repaired(String text, Warnings warnings, ParseMeter meter) {
+        JsonRepair repair = new JsonRepair(warnings, meter, text.length());
         StringWriter masked = new StringWriter(text.length());
         try (JsonParser parser = JsonProvider.instance().createParser(new StringReader(text))) {
             JsonGenerator out = JsonProvider.instance().createGenerator(masked);
@@ -67,7 +71,14 @@ final class JsonRepair {
             throw FormatDetector.notJsonLd(text);
         }
         repair.warnOfUndefinedKeys();
+        meter.charge(2 * repair.maskedChars);
         return masked.toString();
+    }
+
+    private String mask(String string) {
+        maskedChars += IriMask.maskedLength(string) - string.length();
+        meter.requireBuffer(maskedChars);
+        return IriMask.mask(string);
     }
 
     private void copy(JsonParser parser, JsonGenerator out) {
@@ -85,11 +96,11 @@ final class JsonRepair {
             case END_ARRAY -> out.writeEnd();
             case KEY_NAME -> {
                 key(parser.getString(), parser.getLocation().getLineNumber());
-                out.writeKey(IriMask.mask(parser.getString()));
+                out.writeKey(mask(parser.getString()));
             }
             case VALUE_STRING -> {
                 value(parser.getString());
-                out.write(IriMask.mask(parser.getString()));
+                out.write(mask(parser.getString()));
             }
             default -> {
                 lastKey = "";

@@ -7,7 +7,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.jena.graph.Graph;
 import org.apache.jena.graph.Node;
@@ -42,10 +41,15 @@ public final class Ontology {
             AxiomKind.BROADER,
             AxiomKind.NARROWER);
 
+    /** An entry in a hash set with its string, without the characters. */
+    private static final long ENTRY_BYTES = 80;
+
     private final Iri iri;
     private final String contentHash;
     private final @Nullable Graph graph;
+    private final boolean ownsAllTerms;
     private final int triples;
+    private final long closureBytes;
     private final StatedAxioms stated;
     private final ConceptNotes notes;
     private final Set<String> informalNamespaces;
@@ -55,31 +59,44 @@ public final class Ontology {
     private final List<String> names;
     private final List<String> warnings;
 
-    Ontology(Iri iri, String contentHash, Graph graph, Map<String, String> prefixes, List<String> parserWarnings) {
+    Ontology(
+            Iri iri,
+            String contentHash,
+            Graph graph,
+            Map<String, String> prefixes,
+            List<String> parserWarnings,
+            ParseMeter meter) {
         this.iri = iri;
         this.contentHash = contentHash;
         this.graph = graph;
+        this.ownsAllTerms = false;
         this.triples = graph.size();
-        this.stated = StatedAxioms.of(graph);
-        this.notes = ConceptNotes.of(graph, prefixes, usedConcepts(graph));
+        this.stated = StatedAxioms.of(graph, meter);
+
+        this.notes = ConceptNotes.of(graph, prefixes, usedConcepts(graph, meter), meter);
+        meter.require(ENTRY_BYTES * (stated.subjects().size() + notes.concepts().size()));
         this.informalNamespaces =
                 CONCEPT_TYPES.stream().anyMatch(type -> !named(graph, type).isEmpty())
                         ? Set.of()
-                        : stated.subjects().stream().map(Vocabulary::namespace).collect(Collectors.toSet());
+                        : charged(stated.subjects().stream().map(Vocabulary::namespace), meter);
         this.concepts = count(graph, CONCEPT_TYPES, CONCEPT_AXIOMS);
         this.properties = count(graph, PROPERTY_TYPES, PROPERTY_AXIOMS);
-        this.imports = triples(graph, OWL.imports.asNode()).stream()
-                .map(triple -> triple.getObject().toString())
-                .distinct()
+        this.imports = charged(
+                        graph.stream(Node.ANY, OWL.imports.asNode(), Node.ANY)
+                                .map(triple -> triple.getObject().toString()),
+                        meter)
+                .stream()
                 .sorted()
                 .toList();
         this.names = named(graph, OWL.Ontology.asNode());
         List<String> all = new ArrayList<>(parserWarnings);
         for (String imported : imports) {
+            meter.charge(2 * (ENTRY_BYTES + imported.length()));
             all.add("imports <" + imported
                     + ">, which is not followed: upload it as a separate document under that IRI");
         }
         this.warnings = List.copyOf(all);
+        this.closureBytes = ClosureCost.bytes(stated, notes, meter);
     }
 
     /** Counts the terms that have one of the types, and the document's own untyped terms in axioms of these kinds. */
@@ -96,22 +113,32 @@ public final class Ontology {
         return terms.size();
     }
 
-    private Set<String> usedConcepts(Graph source) {
+    private Set<String> usedConcepts(Graph source, MemoryBudget memory) {
         Stream<String> declared = CONCEPT_TYPES.stream().flatMap(type -> named(source, type).stream());
         Stream<String> used = stated.axioms().stream()
                 .flatMap(axiom -> CONCEPT_AXIOMS.contains(axiom.kind())
                         ? Stream.of(axiom.subject(), axiom.object())
                         : Stream.of(axiom.object()).filter(object -> PlainNames.isTerm(axiom.subject())));
-        return Stream.concat(used, declared)
-                .filter(term -> !Axiom.isBlank(term) && !Vocabulary.isReserved(term) && !PlainNames.isTerm(term))
-                .collect(Collectors.toUnmodifiableSet());
+        return charged(
+                Stream.concat(used, declared)
+                        .filter(term ->
+                                !Axiom.isBlank(term) && !Vocabulary.isReserved(term) && !PlainNames.isTerm(term)),
+                memory);
     }
 
-    private Ontology(Ontology of) {
+    private static Set<String> charged(Stream<String> terms, MemoryBudget memory) {
+        Set<String> distinct = new HashSet<>();
+        terms.forEach(term -> memory.charge(distinct.add(term) ? ENTRY_BYTES + term.length() : 0));
+        return distinct;
+    }
+
+    private Ontology(Ontology of, @Nullable Graph graph, boolean ownsAllTerms) {
         this.iri = of.iri;
         this.contentHash = of.contentHash;
-        this.graph = null;
+        this.graph = graph;
+        this.ownsAllTerms = ownsAllTerms;
         this.triples = of.triples;
+        this.closureBytes = of.closureBytes;
         this.stated = of.stated;
         this.notes = of.notes;
         this.informalNamespaces = of.informalNamespaces;
@@ -124,7 +151,12 @@ public final class Ontology {
 
     /** Returns a copy without the triples. It has everything that a closure needs, in a fraction of the memory. */
     public Ontology condensed() {
-        return new Ontology(this);
+        return new Ontology(this, null, ownsAllTerms);
+    }
+
+    /** Returns a copy whose axioms are within every scope. It suits a schema that the program itself supplies. */
+    Ontology owningAllTerms() {
+        return new Ontology(this, graph, true);
     }
 
     /** Returns the IRI under which the document was uploaded, which is also its base IRI. */
@@ -166,6 +198,11 @@ public final class Ontology {
         return warnings;
     }
 
+    /** Returns an upper estimate of the memory that this ontology adds to a {@link Closure} while that is compiled. */
+    public long closureBytes() {
+        return closureBytes;
+    }
+
     /** A document that declares no class introduces the terms of its own namespaces just by using them. */
     boolean introduces(String term) {
         return informalNamespaces.contains(Vocabulary.namespace(term));
@@ -173,6 +210,9 @@ public final class Ontology {
 
     /** Returns whether a term is in the namespace of the document's IRI. */
     boolean owns(String term) {
+        if (ownsAllTerms) {
+            return true;
+        }
         String base = iri.value();
         if (base.endsWith("#")) {
             base = base.substring(0, base.length() - 1);
@@ -210,9 +250,5 @@ public final class Ontology {
                 .filterKeep(Node::isURI)
                 .mapWith(Node::getURI)
                 .toList();
-    }
-
-    private static List<Triple> triples(Graph graph, Node predicate) {
-        return graph.find(Node.ANY, predicate, Node.ANY).toList();
     }
 }

@@ -3,6 +3,7 @@ package io.tagbahn.semantics;
 
 import io.tagbahn.model.Iri;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -18,8 +19,11 @@ final class OntologyLint {
     /** Maximum warnings of one kind. */
     static final int EACH_MAX = 5;
 
-    /** Maximum terms visited over all disjoint pairs. Remaining pairs are not checked. */
-    private static final int CONTRADICTION_STEPS_MAX = 20_000_000;
+    /** Maximum terms and axioms that one check visits. What remains is not checked. */
+    private static final int STEPS_MAX = 20_000_000;
+
+    /** Maximum informally introduced terms that are checked for misspellings. */
+    private static final int SPELLING_CHECKS_MAX = 1_000;
 
     private final Closure closure;
     private final Ontology ontology;
@@ -40,12 +44,15 @@ final class OntologyLint {
 
     private void unknownTerms() {
         Set<String> unknown = new TreeSet<>();
+        Set<String> checked = new HashSet<>();
+        int checksMax = Math.min(SPELLING_CHECKS_MAX, searchesMax());
         for (Axiom axiom : ontology.stated().axioms()) {
             String name = axiom.object();
             if (!Axiom.isBlank(name)
                     && !closure.defines(name)
                     && !name.startsWith(Vocabulary.SKOS)
-                    && (!ontology.introduces(name) || looksMisspelt(axiom))) {
+                    && (!ontology.introduces(name)
+                            || (checked.size() < checksMax && checked.add(name) && looksMisspelt(axiom)))) {
                 unknown.add(name);
             }
         }
@@ -87,7 +94,7 @@ final class OntologyLint {
 
     private void contradictions() {
         int count = 0;
-        int pairsLeft = CONTRADICTION_STEPS_MAX / Math.max(1, closure.size());
+        int pairsLeft = searchesMax();
         for (Map.Entry<String, Set<String>> pairs : ontology.stated().disjoint().entrySet()) {
             int one = closure.node(pairs.getKey());
             for (String name : pairs.getValue()) {
@@ -95,8 +102,7 @@ final class OntologyLint {
                 if (one < 0 || other < 0 || pairsLeft-- <= 0) {
                     continue;
                 }
-                Set<String> both = closure.namesUnder(one);
-                both.retainAll(closure.namesUnder(other));
+                Set<String> both = closure.namesUnderBoth(one, other, EACH_MAX + 1);
                 if (!both.isEmpty() && count++ < EACH_MAX) {
                     found.add(listed(both) + " " + (both.size() == 1 ? "is" : "are") + " under both <" + pairs.getKey()
                             + "> and <" + name + ">, which are declared disjoint (owl:disjointWith)");
@@ -104,6 +110,11 @@ final class OntologyLint {
             }
         }
         more(count, "contradictions");
+    }
+
+    /** Returns how many searches of the whole hierarchy one check may make. */
+    private int searchesMax() {
+        return STEPS_MAX / Math.max(1, closure.size());
     }
 
     private void more(int count, String what) {

@@ -38,11 +38,16 @@ public final class OntologyParser {
      * @throws IllegalStateException if Jena is not on the class path
      */
     public Ontology parse(Iri iri, RdfFormat format, byte[] document) {
-        return parse(iri, format, document, List.of());
+        return parse(iri, format, document, MemoryBudget.UNLIMITED);
+    }
+
+    /** Like {@link #parse(Iri, RdfFormat, byte[])}, but charges the memory to a budget before it is allocated. */
+    public Ontology parse(Iri iri, RdfFormat format, byte[] document, MemoryBudget memory) {
+        return parse(iri, format, document, List.of(), memory);
     }
 
     /** @param warnings those about the file that the document was compiled from */
-    Ontology parse(Iri iri, RdfFormat format, byte[] document, List<String> warnings) {
+    Ontology parse(Iri iri, RdfFormat format, byte[] document, List<String> warnings, MemoryBudget memory) {
         if (document.length > limits.bytesMax()) {
             throw tooLarge();
         }
@@ -50,7 +55,8 @@ public final class OntologyParser {
         try {
             return ParserStack.run(
                     limits,
-                    () -> RdfDocument.strict(iri, format, document, limits).toOntology(iri, document, warnings));
+                    () -> RdfDocument.strict(iri, format, document, limits, new ParseMeter(memory))
+                            .toOntology(iri, document, warnings));
         } catch (BadDocument e) {
             throw e.asInvalidArgument();
         }

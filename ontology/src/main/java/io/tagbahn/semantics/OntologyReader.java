@@ -5,7 +5,6 @@ import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Iri;
 import io.tagbahn.text.BadTextFile;
 import io.tagbahn.text.TextFile;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.function.BiFunction;
@@ -109,9 +108,12 @@ public final class OntologyReader {
     public Optional<Iri> taxonomyIri(Path file) {
         return onFile(file, (reader, bytes) -> {
             try {
-                String text = SavedBytes.text(SavedBytes.uncompressed(bytes, limits.bytesMax()));
+                String text = SavedBytes.text(
+                        SavedBytes.uncompressed(bytes, limits.bytesMax(), MemoryBudget.UNLIMITED),
+                        MemoryBudget.UNLIMITED);
                 return reader.isTaxonomy(text)
-                        ? Optional.of(iri.orElse(reader.taxonomy(text).iri()))
+                        ? Optional.of(iri.orElse(
+                                reader.taxonomy(text, MemoryBudget.UNLIMITED).iri()))
                         : Optional.empty();
             } catch (BadDocument e) {
                 throw e.asInvalidArgument();
@@ -149,18 +151,27 @@ public final class OntologyReader {
      *     column if they are known; with field {@code iri} if no IRI was set and the document has none
      */
     public StorableOntology read(byte[] file) {
+        return read(file, MemoryBudget.UNLIMITED);
+    }
+
+    /** Like {@link #read(byte[])}, but charges the memory to a budget before it is allocated. */
+    public StorableOntology read(byte[] file, MemoryBudget memory) {
+        ParseMeter meter = new ParseMeter(memory);
         Jena.start();
         try {
-            byte[] bytes = SavedBytes.uncompressed(file, limits.bytesMax());
-            String text = SavedBytes.text(bytes);
+            byte[] bytes = SavedBytes.uncompressed(file, limits.bytesMax(), meter);
+            String text = SavedBytes.text(bytes, meter);
             if (text.isBlank()) {
                 throw BadDocument.anywhere("is empty");
             }
             if (isTaxonomy(text)) {
-                return compile(taxonomy(text));
+                return compile(text, meter);
             }
             return ParserStack.run(
-                    limits, () -> forced.isPresent() ? read(bytes, text, forced.get()) : detectAndRead(bytes, text));
+                    limits,
+                    () -> forced.isPresent()
+                            ? read(bytes, text, forced.get(), meter)
+                            : detectAndRead(bytes, text, meter));
         } catch (BadDocument e) {
             throw e.asInvalidArgument();
         } catch (BadTextFile e) {
@@ -172,19 +183,25 @@ public final class OntologyReader {
         return forced.isEmpty() && (expectsYaml ? !FormatDetector.isPlainlyRdf(text) : FormatDetector.isTaxonomy(text));
     }
 
-    private Taxonomy taxonomy(String text) throws BadTextFile {
-        return new Taxonomy(TextFile.decode("document", text.getBytes(StandardCharsets.UTF_8)), iri);
+    private Taxonomy taxonomy(String text, MemoryBudget memory) throws BadTextFile {
+        return new Taxonomy(text, iri, limits.bytesMax(), memory);
     }
 
-    private StorableOntology compile(Taxonomy taxonomy) throws BadTextFile {
-        byte[] turtle = taxonomy.compile(loaded.orElseGet(Closure::empty), limits.bytesMax())
-                .getBytes(StandardCharsets.UTF_8);
+    private StorableOntology compile(String text, MemoryBudget memory) throws BadTextFile {
+        // The YAML tree is garbage by the time that the Turtle is parsed.
+        Taxonomy.Compiled compiled = taxonomy(text, memory).compile(loaded.orElseGet(Closure::empty));
         Ontology ontology = new OntologyParser(limits)
-                .parse(iri.orElse(taxonomy.iri()), RdfFormat.TURTLE, turtle, taxonomy.warnings());
-        return new StorableOntology(ontology, RdfFormat.TURTLE, turtle, false);
+                .parse(
+                        iri.orElse(compiled.iri()),
+                        RdfFormat.TURTLE,
+                        compiled.turtle().array(),
+                        compiled.warnings(),
+                        memory);
+        return new StorableOntology(
+                ontology, RdfFormat.TURTLE, compiled.turtle().array(), false);
     }
 
-    private StorableOntology detectAndRead(byte[] bytes, String text) {
+    private StorableOntology detectAndRead(byte[] bytes, String text, ParseMeter meter) {
         SourceFormat detected = FormatDetector.detect(text)
                 .or(() -> expected)
                 .orElseThrow(() -> BadDocument.anywhere("unknown format: it starts with "
@@ -194,30 +211,32 @@ public final class OntologyReader {
         boolean isSubset = detected == SourceFormat.TURTLE && expected.equals(Optional.of(SourceFormat.N_TRIPLES));
         SourceFormat other = expected.orElse(detected);
         try {
-            return read(bytes, text, isSubset ? other : detected);
+            return read(bytes, text, isSubset ? other : detected, meter);
         } catch (BadDocument first) {
             if (isSubset) {
-                return read(bytes, text, detected);
+                return read(bytes, text, detected, meter);
             }
             if (other == detected) {
                 throw first;
             }
             try {
-                return read(bytes, text, other);
+                return read(bytes, text, other, meter);
             } catch (BadDocument second) {
                 throw first;
             }
         }
     }
 
-    private StorableOntology read(byte[] bytes, String text, SourceFormat format) {
+    private StorableOntology read(byte[] bytes, String text, SourceFormat format, ParseMeter meter) {
         Conversion.Result conversion =
-                new Conversion(iri.orElse(OntologyName.UNKNOWN), bytes, text, format, limits).run();
+                new Conversion(iri.orElse(OntologyName.UNKNOWN), bytes, text, format, limits, meter).run();
         if (iri.isPresent()) {
             return conversion.toOntology(new OntologyName(iri.get(), true));
         }
         OntologyName name = conversion.name();
-        return (conversion.needsBase() ? new Conversion(name.iri(), bytes, text, format, limits).run() : conversion)
+        return (conversion.needsBase()
+                        ? new Conversion(name.iri(), bytes, text, format, limits, meter).run()
+                        : conversion)
                 .toOntology(name);
     }
 }

@@ -6,15 +6,16 @@ import com.apicatalog.jsonld.JsonLdErrorCode;
 import com.apicatalog.jsonld.JsonLdOptions;
 import com.apicatalog.jsonld.uri.UriValidationPolicy;
 import io.tagbahn.model.Iri;
-import java.io.StringReader;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.apache.jena.graph.Graph;
 import org.apache.jena.graph.Node;
 import org.apache.jena.graph.Triple;
@@ -25,13 +26,16 @@ import org.apache.jena.riot.system.ErrorHandler;
 import org.apache.jena.riot.system.StreamRDFBase;
 import org.apache.jena.riot.system.stream.StreamManager;
 import org.apache.jena.sparql.core.Quad;
-import org.apache.jena.sparql.graph.GraphFactory;
 import org.jspecify.annotations.Nullable;
 
 /** The triples of one document. This is the only class that runs Jena's parsers, and it lets them fetch nothing. */
 final class RdfDocument {
 
     private static final int PREFIXES_MAX = 1_000;
+    private static final int LOCATED_MAX = 5;
+
+    /** An entry in a hash table with its key, without the characters. */
+    private static final long ENTRY_BYTES = 120;
 
     private final SourceFormat format;
     private final String text;
@@ -40,9 +44,12 @@ final class RdfDocument {
     private final RdfTerms terms;
     private final Warnings warnings;
 
-    private final Graph graph = GraphFactory.createDefaultGraph();
-    /** The triples in document order. Only a lenient parse keeps them. */
-    private final List<Triple> inOrder = new ArrayList<>();
+    private final ParseMeter meter;
+    private final TripleTable triples;
+    private Graph graph = Graph.emptyGraph;
+
+    /** The first defects that dropped a triple, each with its position. Finding one takes a search of the text. */
+    private final Map<RdfTerms.BadIri, String> located = new HashMap<>();
 
     private final Set<Node> graphNames = new HashSet<>();
     private final Map<String, String> prefixes = new TreeMap<>();
@@ -61,26 +68,29 @@ final class RdfDocument {
             Strictness strictness,
             OntologyLimits limits,
             UnaryOperator<String> datatypes,
-            Warnings warnings) {
+            Warnings warnings,
+            ParseMeter meter) {
         this.format = format;
         this.text = text;
         this.strictness = strictness;
         this.triplesMax = limits.triplesMax();
-        this.terms = new RdfTerms(OntologyLimits.iriCharsMax(text.length()), strictness, datatypes);
+        this.terms = new RdfTerms(OntologyLimits.iriCharsMax(text.length()), strictness, datatypes, meter);
+        this.meter = meter;
+        this.triples = new TripleTable(meter);
         this.warnings = warnings;
     }
 
     /** Parses a document as every node does. */
-    static RdfDocument strict(Iri base, RdfFormat format, byte[] document, OntologyLimits limits) {
+    static RdfDocument strict(Iri base, RdfFormat format, byte[] document, OntologyLimits limits, ParseMeter meter) {
         String text;
         if (format == RdfFormat.RDF_XML) {
-            text = XmlPrecheck.check(document, limits.nestingMax());
+            text = XmlPrecheck.check(document, limits.nestingMax(), meter);
         } else {
-            text = DocumentText.decode(document, StandardCharsets.UTF_8);
+            text = DocumentText.decode(document, StandardCharsets.UTF_8, meter);
             if (format == RdfFormat.JSON_LD) {
-                JsonPrecheck.check(text, limits.nestingMax());
+                JsonPrecheck.check(text, limits.nestingMax(), SourceFormat.JSON_LD, base, meter);
             } else {
-                TurtlePrecheck.check(text, limits.nestingMax());
+                TurtlePrecheck.check(text, limits.nestingMax(), meter);
             }
         }
         return new RdfDocument(
@@ -89,7 +99,8 @@ final class RdfDocument {
                         Strictness.STRICT,
                         limits,
                         UnaryOperator.identity(),
-                        new Warnings())
+                        new Warnings(),
+                        meter)
                 .parse(base, text);
     }
 
@@ -107,16 +118,24 @@ final class RdfDocument {
             String repaired,
             UnaryOperator<String> datatypes,
             OntologyLimits limits,
-            Warnings warnings) {
-        return new RdfDocument(format, text, Strictness.LENIENT, limits, datatypes, warnings).parse(base, repaired);
+            Warnings warnings,
+            ParseMeter meter) {
+        RdfDocument document = new RdfDocument(format, text, Strictness.LENIENT, limits, datatypes, warnings, meter);
+        if (format == SourceFormat.JSON_LD) {
+            meter.charge(ParseMeter.BUFFER_BYTES_PER_CHAR * Math.max(0, repaired.length() - text.length()));
+            JsonPrecheck.check(text, limits.nestingMax(), format, base, meter);
+            JsonLdCost.spend(repaired, base, document.jsonLdOptions(), meter);
+        }
+        return document.parse(base, repaired);
     }
 
     Graph graph() {
         return graph;
     }
 
-    List<Triple> inOrder() {
-        return inOrder;
+    /** Returns the triples in document order. */
+    Stream<Triple> inOrder() {
+        return triples.inOrder();
     }
 
     Set<Node> graphNames() {
@@ -136,13 +155,14 @@ final class RdfDocument {
         List<String> all = new ArrayList<>(otherWarnings);
         all.addAll(warnings.list());
         all.addAll(VocabularyLint.of(graph));
-        return new Ontology(iri, OntologyParser.sha256(document), graph, prefixes, all);
+        return new Ontology(iri, OntologyParser.sha256(document), graph, prefixes, all, meter);
     }
 
     private RdfDocument parse(Iri base, String source) {
+        MeteredText metered = new MeteredText(source, format, meter);
         try {
             RDFParser.create()
-                    .source(new StringReader(source))
+                    .source(metered)
                     .forceLang(lang())
                     .base(base.value())
                     .resolveURIs(true)
@@ -153,10 +173,12 @@ final class RdfDocument {
                     // The options cache loaded contexts, so each document gets new ones.
                     .set(LangJSONLD11.JSONLD_OPTIONS, jsonLdOptions())
                     .build()
-                    .parse(new Sink());
+                    .parse(new Sink(metered));
         } catch (RuntimeException e) {
+            meter.throwIfExhausted();
             throw toBadDocument(e, source);
         }
+        graph = triples.toGraph();
         return this;
     }
 
@@ -199,7 +221,7 @@ final class RdfDocument {
     }
 
     private BadDocument atFirstUse(RdfTerms.BadIri iri) {
-        int written = text.indexOf(iri.iri());
+        int written = IriMask.find(iri.iri(), text, format);
         return written < 0 ? BadDocument.anywhere(iri.toString()) : BadDocument.at(text, written, iri.toString());
     }
 
@@ -213,16 +235,20 @@ final class RdfDocument {
     /** Collects triples up to the limit. */
     private final class Sink extends StreamRDFBase {
 
+        private final MeteredText source;
+
+        Sink(MeteredText source) {
+            this.source = source;
+        }
+
         @Override
         public void triple(Triple triple) {
             if (++count > triplesMax) {
                 throw fail(BadDocument.anywhere("more than " + triplesMax + " triples"));
             }
-            if (strictness == Strictness.STRICT) {
-                graph.add(triple);
-            } else if (isSound(triple)) {
-                graph.add(triple);
-                inOrder.add(triple);
+            source.consumed();
+            if (strictness == Strictness.STRICT || isSound(triple)) {
+                triples.add(triple);
             } else {
                 hasDropped = true;
             }
@@ -236,9 +262,14 @@ final class RdfDocument {
                     throw fail(atFirstUse(defect));
                 }
                 if (defect != null) {
+                    if (located.size() < LOCATED_MAX) {
+                        located.computeIfAbsent(
+                                defect, first -> atFirstUse(first).position());
+                    }
                     warnings.add(
                             "triples with a malformed term",
-                            "ignored a triple that matching does not use, because " + defect);
+                            "ignored a triple that matching does not use, because " + defect
+                                    + located.getOrDefault(defect, ""));
                     return false;
                 }
             }
@@ -250,7 +281,7 @@ final class RdfDocument {
             if (quad.isTriple() || quad.isDefaultGraph()) {
                 triple(quad.asTriple());
             } else if (strictness == Strictness.LENIENT) {
-                graphNames.add(quad.getGraph());
+                meter.charge(graphNames.add(quad.getGraph()) ? 2 * ENTRY_BYTES : 0);
                 triple(quad.asTriple());
             } else {
                 warnings.add("named graphs", "the named graphs in the document are ignored");
@@ -258,7 +289,17 @@ final class RdfDocument {
         }
 
         @Override
+        public void base(String base) {
+            // A resolved base keeps the one before it.
+            meter.charge(8 * (ENTRY_BYTES + base.length()));
+            meter.spend(base.length(), RdfTerms.LONG_IRIS);
+        }
+
+        @Override
         public void prefix(String prefix, String iri) {
+            // The parser keeps every prefix, however many there are.
+            meter.charge(2 * (ENTRY_BYTES + prefix.length() + iri.length()));
+            meter.spend(iri.length(), RdfTerms.LONG_IRIS);
             if (prefixes.size() < PREFIXES_MAX) {
                 prefixes.put(prefix, iri);
             }

@@ -4,12 +4,15 @@ package io.tagbahn.semantics;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Iri;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import org.apache.jena.datatypes.BaseDatatype;
 import org.apache.jena.datatypes.RDFDatatype;
+import org.apache.jena.datatypes.TypeMapper;
 import org.apache.jena.graph.Node;
 import org.apache.jena.graph.NodeFactory;
 import org.apache.jena.riot.system.FactoryRDFStd;
@@ -30,6 +33,16 @@ final class RdfTerms extends FactoryRDFStd {
 
     private static final Pattern LANGUAGE_TAG = Pattern.compile("[A-Za-z]++(?:-[A-Za-z0-9]++)*+");
 
+    /** Jena remembers every datatype that it sees, for good. A document may leave this many. */
+    private static final int DATATYPES_KEPT_MAX = 100;
+
+    /** An entry in one of the tables here, without its characters. */
+    private static final long ENTRY_BYTES = 100;
+
+    static final String LONG_IRIS = "it uses very long prefixes or base IRIs very often; shorten them";
+
+    private final ParseMeter meter;
+    private final Set<String> datatypesKept = new HashSet<>();
     private final long iriCharsMax;
     private final boolean isLenient;
     private final UnaryOperator<String> datatypes;
@@ -44,7 +57,8 @@ final class RdfTerms extends FactoryRDFStd {
      * @param iriCharsMax maximum total length of all IRIs
      * @param datatypes resolves a datatype IRI that the parser has left relative
      */
-    RdfTerms(long iriCharsMax, Strictness strictness, UnaryOperator<String> datatypes) {
+    RdfTerms(long iriCharsMax, Strictness strictness, UnaryOperator<String> datatypes, ParseMeter meter) {
+        this.meter = meter;
         this.iriCharsMax = iriCharsMax;
         this.isLenient = strictness == Strictness.LENIENT;
         this.datatypes = datatypes;
@@ -99,6 +113,7 @@ final class RdfTerms extends FactoryRDFStd {
 
     @Override
     public Node createURI(String written) {
+        meter.spend(written.length(), LONG_IRIS);
         Node known = checked.get(written);
         if (known != null) {
             return known;
@@ -115,9 +130,12 @@ final class RdfTerms extends FactoryRDFStd {
                     "is one IRI too many: expanded, the document's IRIs have more than " + iriCharsMax
                             + " characters in total, the limit for a document of this size"));
         }
-        problem.ifPresent(defect -> defects.put(iri, defect));
+        if (problem.isPresent() && defects.put(iri, problem.get()) == null) {
+            meter.charge(4 * (ENTRY_BYTES + written.length()));
+        }
         Node node = NodeFactory.createURI(iri);
         if (checked.size() < CHECKED_MAX) {
+            meter.charge(ENTRY_BYTES + written.length());
             checked.put(written, node);
         }
         return node;
@@ -136,6 +154,14 @@ final class RdfTerms extends FactoryRDFStd {
 
     @Override
     public Node createTypedLiteral(String lexical, RDFDatatype datatype) {
+        if (datatype.getClass() == BaseDatatype.class && !datatypesKept.contains(datatype.getURI())) {
+            if (datatypesKept.size() < DATATYPES_KEPT_MAX) {
+                datatypesKept.add(datatype.getURI());
+            } else {
+                TypeMapper.getInstance().unregisterDatatype(datatype);
+                meter.charge(ENTRY_BYTES + 2L * datatype.getURI().length());
+            }
+        }
         String iri = createURI(datatypes.apply(datatype.getURI())).getURI();
         return super.createTypedLiteral(
                 unmasked(lexical), iri.equals(datatype.getURI()) ? datatype : new BaseDatatype(iri));
@@ -153,7 +179,10 @@ final class RdfTerms extends FactoryRDFStd {
 
     @Override
     public Node createBlankNode(String label) {
-        return blanks.computeIfAbsent(label, ignored -> createBlankNode());
+        return blanks.computeIfAbsent(label, ignored -> {
+            meter.charge(ENTRY_BYTES + 2L * label.length());
+            return createBlankNode();
+        });
     }
 
     @Override

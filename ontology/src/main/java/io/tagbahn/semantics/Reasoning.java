@@ -182,7 +182,7 @@ public final class Reasoning {
         }
         RuleSet ruleSet = rules.get();
         if (!ruleSet.schema().isEmpty()) {
-            all.add(copy("urn:tagbahn:schema", ruleSet.schema()));
+            all.add(copy("urn:tagbahn:schema", ruleSet.schema()).owningAllTerms());
         }
         DerivedAxioms derived = ReasoningBudget.run(limits, budget -> {
             Graph data = ReasonerInput.merge(all, scope, budget);
@@ -231,6 +231,7 @@ public final class Reasoning {
                 OntologyParser.sha256(content.getBytes(StandardCharsets.UTF_8)),
                 copy,
                 source.getPrefixMapping().getNsPrefixMap(),
-                List.of());
+                List.of(),
+                ParseMeter.unlimited());
     }
 }

@@ -9,6 +9,8 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Set;
 import org.apache.jena.graph.Graph;
+import org.apache.jena.reasoner.FGraph;
+import org.apache.jena.reasoner.Finder;
 import org.apache.jena.reasoner.InfGraph;
 import org.apache.jena.reasoner.Reasoner;
 import org.apache.jena.reasoner.TriplePattern;
@@ -41,14 +43,18 @@ record RuleSet(List<Rule> rules, List<RulePreprocessHook> hooks, Graph schema) {
             [(?a rdfs:subPropertyOf ?b) (?b rdfs:subPropertyOf ?c) -> (?a rdfs:subPropertyOf ?c)]
             [(?a rdfs:subClassOf ?b) notFunctor(?b) -> (?a rdfs:subClassOf ?a) (?b rdfs:subClassOf ?b)]
             [(?a rdfs:subPropertyOf ?b) -> (?a rdfs:subPropertyOf ?a) (?b rdfs:subPropertyOf ?b)]
+            [(?p rdfs:subPropertyOf rdfs:subClassOf) (?a ?p ?b) -> (?a rdfs:subClassOf ?b)]
+            [(?p rdfs:subPropertyOf rdfs:subPropertyOf) (?a ?p ?b) -> (?a rdfs:subPropertyOf ?b)]
             """;
+
+    private static final String INFERRED_SCHEMA = "a schema that has a reasoner of its own";
 
     private static final Set<Class<?>> JENA_HOOKS = Set.of(OWLRuleTranslationHook.class, RDFSCMPPreprocessHook.class);
 
     /** @throws InvalidArgument if the reasoner is not rule-based, or one of its rules is not allowed */
     static RuleSet of(Reasoner reasoner) {
         if (reasoner.getClass() == TransitiveReasoner.class) {
-            return new RuleSet(Rule.parseRules(TRANSITIVITY), List.of(), Graph.emptyGraph);
+            return new RuleSet(Rule.parseRules(TRANSITIVITY), List.of(), schema((TransitiveReasoner) reasoner));
         }
         if (!(reasoner instanceof FBRuleReasoner ruleReasoner)) {
             throw unbounded(reasoner.getClass().getName());
@@ -69,7 +75,24 @@ record RuleSet(List<Rule> rules, List<RulePreprocessHook> hooks, Graph schema) {
             applySettings(generic, rules, hooks);
         }
         Graph schema = ruleReasoner.getBoundSchema();
+        // Backward mode keeps the schema as it was given; the other modes wrap it in their own inference graph.
+        if (schema instanceof InfGraph
+                && reasoner instanceof GenericRuleReasoner generic
+                && GenericRuleReasoner.BACKWARD.equals(setting(generic, "mode"))) {
+            throw unbounded(INFERRED_SCHEMA);
+        }
         return new RuleSet(List.copyOf(rules), List.copyOf(hooks), schema == null ? Graph.emptyGraph : stated(schema));
+    }
+
+    private static Graph schema(TransitiveReasoner reasoner) {
+        Finder schema = reasoner.getTbox();
+        if (schema == null) {
+            return Graph.emptyGraph;
+        }
+        if (schema instanceof FGraph bound && !(bound.getGraph() instanceof InfGraph)) {
+            return bound.getGraph();
+        }
+        throw unbounded(INFERRED_SCHEMA);
     }
 
     /** The triples of a graph without its inferences. */

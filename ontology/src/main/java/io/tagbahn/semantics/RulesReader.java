@@ -65,7 +65,9 @@ final class RulesReader {
         }
         try {
             RulesReader reader = new RulesReader();
-            DocumentText.decode(document, TextFile.charset(document)).lines().forEach(reader::scanLine);
+            DocumentText.decode(document, TextFile.charset(document), MemoryBudget.UNLIMITED)
+                    .lines()
+                    .forEach(reader::scanLine);
             reader.checkEnd();
             return reader.sources.stream().map(reader::parse).toList();
         } catch (BadDocument e) {

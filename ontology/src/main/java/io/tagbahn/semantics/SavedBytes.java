@@ -1,17 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.semantics;
 
-import io.tagbahn.text.BadTextFile;
 import io.tagbahn.text.TextFile;
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.zip.GZIPInputStream;
 
 /** Decompresses and decodes a file as it was saved. */
 final class SavedBytes {
@@ -36,7 +32,7 @@ final class SavedBytes {
     private SavedBytes() {}
 
     /** Returns the content of a file that may be gzip. Decompression stops at the limit. */
-    static byte[] uncompressed(byte[] file, int bytesMax) {
+    static byte[] uncompressed(byte[] file, int bytesMax, MemoryBudget memory) {
         if (file.length > bytesMax) {
             throw BadDocument.anywhere("larger than " + bytesMax + " bytes");
         }
@@ -45,7 +41,7 @@ final class SavedBytes {
             if (layers == GZIP_LAYERS_MAX) {
                 throw BadDocument.anywhere("compressed more than " + GZIP_LAYERS_MAX + " times; unpack it first");
             }
-            bytes = gunzip(bytes, bytesMax);
+            bytes = gunzip(bytes, bytesMax, memory);
         }
         String head = head(bytes);
         ARCHIVES.forEach((magic, name) -> {
@@ -63,13 +59,10 @@ final class SavedBytes {
         return BadDocument.anywhere("unsupported format: this is " + name + "; unpack it first (only gzip is read)");
     }
 
-    private static byte[] gunzip(byte[] bytes, int bytesMax) {
-        try (InputStream in = new GZIPInputStream(new ByteArrayInputStream(bytes))) {
-            byte[] content = in.readNBytes(bytesMax);
-            if (in.read() >= 0) {
-                throw BadDocument.anywhere("larger than " + bytesMax + " bytes after decompression");
-            }
-            return content;
+    private static byte[] gunzip(byte[] bytes, int bytesMax, MemoryBudget memory) {
+        try {
+            return Gzip.decompress(bytes, bytesMax, memory)
+                    .orElseThrow(() -> BadDocument.anywhere("larger than " + bytesMax + " bytes after decompression"));
         } catch (IOException e) {
             throw BadDocument.anywhere("the gzip data is truncated or damaged; download or compress the file again");
         }
@@ -79,21 +72,20 @@ final class SavedBytes {
      * Decodes Unicode text, or XML in the encoding that it declares. Editors change the encoding without the
      * declaration, so a byte order mark wins over it.
      */
-    static String text(byte[] bytes) {
+    static String text(byte[] bytes, MemoryBudget memory) {
         Matcher declared = XML_ENCODING.matcher(head(bytes));
         if (declared.lookingAt() && !declared.group(1).regionMatches(true, 0, "UTF", 0, 3)) {
             if (!Charset.isSupported(declared.group(1))) {
                 throw BadDocument.at(1, 0, "unknown encoding '" + declared.group(1) + "'; save the file as UTF-8");
             }
-            return DocumentText.decode(bytes, Charset.forName(declared.group(1)));
+            return DocumentText.decode(bytes, Charset.forName(declared.group(1)), memory);
         }
-        try {
-            return TextFile.decode("", bytes).text();
-        } catch (BadTextFile e) {
-            // Decodes again to report the column too.
-            DocumentText.decode(bytes, TextFile.charset(bytes));
-            throw BadDocument.anywhere(e.reason());
+        String text = DocumentText.decode(bytes, TextFile.charset(bytes), memory);
+        int start = 0;
+        while (text.startsWith("\uFEFF", start)) {
+            start++;
         }
+        return text.substring(start);
     }
 
     private static String head(byte[] bytes) {

@@ -3,8 +3,8 @@ package io.tagbahn.semantics;
 
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Deque;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -14,7 +14,6 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.apache.jena.graph.Graph;
 import org.apache.jena.graph.Node;
-import org.apache.jena.graph.Triple;
 import org.apache.jena.vocabulary.OWL;
 import org.apache.jena.vocabulary.RDF;
 import org.apache.jena.vocabulary.RDFS;
@@ -37,56 +36,63 @@ record StatedAxioms(
 
     private static final String SYMMETRIC_PROPERTY = Vocabulary.OWL + "SymmetricProperty";
 
-    StatedAxioms {
-        axioms = List.copyOf(axioms);
-        subjects = Set.copyOf(subjects);
-    }
+    /** An axiom or a subject with its entry in a hash set. */
+    private static final long ENTRY_BYTES = 80;
 
-    static StatedAxioms of(Graph graph) {
+    /** A pair of IRIs in a sorted map of sorted sets. */
+    private static final long PAIR_BYTES = 170;
+
+    /** Visiting one cell of a list, in steps of a {@link ParseMeter}. */
+    private static final long STEPS_PER_CELL = 100;
+
+    static StatedAxioms of(Graph graph, ParseMeter meter) {
         Set<Axiom> axioms = new LinkedHashSet<>();
         for (AxiomKind kind : AxiomKind.values()) {
             if (kind != AxiomKind.SYMMETRIC) {
-                read(graph, kind, axioms);
+                read(graph, kind, axioms, meter);
             }
         }
-        Map<String, String> iris = new HashMap<>();
+        // Set.copyOf would probe linearly, which is slow for numbered names.
+        Set<String> subjects = new HashSet<>();
         graph.find().forEach(triple -> {
-            if (triple.getSubject().isURI()) {
-                iris.putIfAbsent(
-                        triple.getSubject().getURI(), triple.getSubject().getURI());
+            if (triple.getSubject().isURI() && subjects.add(triple.getSubject().getURI())) {
+                meter.charge(ENTRY_BYTES);
             }
         });
         Map<String, Set<String>> disjoint = new TreeMap<>();
-        pairs(graph, OWL.disjointWith.asNode())
+        pairs(graph, OWL.disjointWith.asNode(), meter)
                 .forEach((one, others) -> others.forEach(other -> {
+                    meter.charge(PAIR_BYTES);
                     boolean inOrder = one.compareTo(other) < 0;
                     disjoint.computeIfAbsent(inOrder ? one : other, fresh -> new TreeSet<>())
                             .add(inOrder ? other : one);
                 }));
         return new StatedAxioms(
                 List.copyOf(axioms),
-                iris.keySet(),
-                pairs(graph, RDFS.domain.asNode()),
-                pairs(graph, RDFS.range.asNode()),
+                Collections.unmodifiableSet(subjects),
+                pairs(graph, RDFS.domain.asNode(), meter),
+                pairs(graph, RDFS.range.asNode(), meter),
                 disjoint);
     }
 
-    private static void read(Graph graph, AxiomKind kind, Set<Axiom> axioms) {
+    private static void read(Graph graph, AxiomKind kind, Set<Axiom> axioms, ParseMeter meter) {
         graph.find(Node.ANY, Vocabulary.node(kind.predicate()), Node.ANY).forEach(triple -> {
             if (kind == AxiomKind.INTERSECTION_OF || kind == AxiomKind.UNION_OF) {
-                for (Node part : parts(graph, triple.getObject())) {
-                    take(kind, triple.getSubject(), part, axioms);
+                for (Node part : parts(graph, triple.getObject(), meter)) {
+                    take(kind, triple.getSubject(), part, axioms, meter);
                 }
             } else {
-                take(kind, triple.getSubject(), triple.getObject(), axioms);
+                take(kind, triple.getSubject(), triple.getObject(), axioms, meter);
             }
         });
     }
 
-    private static void take(AxiomKind kind, Node subject, Node object, Set<Axiom> axioms) {
+    private static void take(AxiomKind kind, Node subject, Node object, Set<Axiom> axioms, ParseMeter meter) {
         if (subject.isLiteral() || object.isLiteral()) {
             return;
         }
+        // The name of a blank node is a new string.
+        meter.charge(ENTRY_BYTES * (1 + (subject.isBlank() ? 1 : 0) + (object.isBlank() ? 1 : 0)));
         String from = name(subject);
         String to = name(object);
         if (!from.equals(to) || kind == AxiomKind.INVERSE_OF) {
@@ -102,7 +108,7 @@ record StatedAxioms(
     }
 
     /** Returns the members of an RDF list. Terminates even if the list is cyclic or branches. */
-    private static Set<Node> parts(Graph graph, Node list) {
+    private static Set<Node> parts(Graph graph, Node list, ParseMeter meter) {
         Set<Node> parts = new HashSet<>();
         Set<Node> seen = new HashSet<>();
         Deque<Node> pending = new ArrayDeque<>();
@@ -112,8 +118,14 @@ record StatedAxioms(
             if (cell.isLiteral() || !seen.add(cell)) {
                 continue;
             }
-            objects(graph, cell, RDF.first.asNode()).forEach(parts::add);
-            pending.addAll(objects(graph, cell, RDF.rest.asNode()));
+            List<Node> members = objects(graph, cell, RDF.first.asNode());
+            List<Node> rests = objects(graph, cell, RDF.rest.asNode());
+            meter.spend(
+                    STEPS_PER_CELL * (members.size() + rests.size()),
+                    "many unions or intersections share long lists; name the shared class once");
+            meter.require(ENTRY_BYTES * (seen.size() + parts.size() + members.size()));
+            parts.addAll(members);
+            pending.addAll(rests);
         }
         return parts;
     }
@@ -125,14 +137,15 @@ record StatedAxioms(
     }
 
     /** Returns the pairs of IRIs that a predicate connects. */
-    private static Map<String, Set<String>> pairs(Graph graph, Node predicate) {
+    private static Map<String, Set<String>> pairs(Graph graph, Node predicate, MemoryBudget memory) {
         Map<String, Set<String>> pairs = new TreeMap<>();
-        for (Triple triple : graph.find(Node.ANY, predicate, Node.ANY).toList()) {
+        graph.find(Node.ANY, predicate, Node.ANY).forEach(triple -> {
             if (triple.getSubject().isURI() && triple.getObject().isURI()) {
+                memory.charge(PAIR_BYTES);
                 pairs.computeIfAbsent(triple.getSubject().getURI(), fresh -> new TreeSet<>())
                         .add(triple.getObject().getURI());
             }
-        }
+        });
         return pairs;
     }
 }

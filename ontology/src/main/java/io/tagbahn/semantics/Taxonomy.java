@@ -10,6 +10,8 @@ import io.tagbahn.text.Suggestions;
 import io.tagbahn.text.TextFile;
 import io.tagbahn.text.yaml.YamlFormat;
 import io.tagbahn.text.yaml.YamlValue;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
@@ -37,6 +39,10 @@ final class Taxonomy {
     static final int CHARS_MAX = 8 << 20;
 
     private static final int CYCLE_SHOWN_MAX = 10;
+    private static final int PLACEMENT_CHARS_LEAST = "<urn:tagbahn:tag:x> rdfs:subClassOf <> .\n".length();
+
+    /** A link to a parent, with what the search for cycles needs for it. */
+    private static final long PARENT_BYTES = 300;
 
     private static final Pattern NAME = Pattern.compile("[\\p{L}\\p{N}][\\p{L}\\p{M}\\p{N}_-]{0,254}");
     private static final Pattern PREFIX = Pattern.compile("[A-Za-z][A-Za-z0-9-]{0,62}");
@@ -56,17 +62,27 @@ final class Taxonomy {
     /** The parents within this file, by concept, each with the value that names it. */
     private final Map<String, Map<String, YamlValue>> parents = new HashMap<>();
 
-    private final StringBuilder turtle = new StringBuilder("# Compiled from a YAML taxonomy by Tagbahn.\n");
+    private final MemoryBudget memory;
+    private final TurtleOutput turtle;
+
+    /** The Turtle of a taxonomy, the IRI that its terms start with, and its likely mistakes. */
+    record Compiled(Iri iri, ByteBuffer turtle, List<String> warnings) {}
 
     /**
      * Reads the head of a taxonomy.
      *
      * @param given the IRI to use if the file declares none
+     * @param bytesMax aliases can repeat a long list many times, so the Turtle has its own limit
      */
-    Taxonomy(TextFile file, Optional<Iri> given) throws BadTextFile {
-        if (file.text().length() > CHARS_MAX) {
-            throw file.error("a taxonomy may have at most " + CHARS_MAX + " characters; split it, or use Turtle");
+    Taxonomy(String text, Optional<Iri> given, int bytesMax, MemoryBudget memory) throws BadTextFile {
+        if (text.length() > CHARS_MAX) {
+            throw BadDocument.anywhere(
+                    "a taxonomy may have at most " + CHARS_MAX + " characters; split it, or use Turtle");
         }
+        this.memory = memory;
+        this.turtle = new TurtleOutput(bytesMax, memory);
+        memory.charge(YamlCost.treeBytes(text));
+        TextFile file = TextFile.decode("document", text.getBytes(StandardCharsets.UTF_8));
         document = YamlValue.parse(file, YamlFormat.TAXONOMY);
         root = document.fields("ontology", "prefix", "prefixes", "concepts");
         YamlValue declared = root.get("ontology");
@@ -99,7 +115,7 @@ final class Taxonomy {
     }
 
     /** Returns the likely mistakes that {@link #compile} has found, each starting with its line. */
-    List<String> warnings() {
+    private List<String> warnings() {
         return document.warnings().stream()
                 .map(warning -> warning.replaceFirst("^[^:]*+:", "line "))
                 .toList();
@@ -129,19 +145,36 @@ final class Taxonomy {
      * Returns the Turtle. Call it once.
      *
      * @param loaded supplies the prefixes that the file does not declare
-     * @param bytesMax aliases can repeat a long list many times, so the output has its own limit
      */
-    String compile(Closure loaded, int bytesMax) throws BadTextFile {
+    Compiled compile(Closure loaded) throws BadTextFile {
+        turtle.expect(placementBytes());
+        turtle.append("# Compiled from a YAML taxonomy by Tagbahn.\n");
         prefixes.forEach((prefix, each) -> turtle.append("@prefix " + prefix + ": <" + each + "> .\n"));
-        turtle.append('\n').append(iri.ntriples()).append(" a owl:Ontology .\n");
+        turtle.append("\n").append(iri.ntriples()).append(" a owl:Ontology .\n");
         for (Map.Entry<String, YamlValue> concept : concepts.entrySet()) {
             compile(concept.getKey(), concept.getValue(), loaded);
-            if (turtle.length() > bytesMax) {
-                throw concept.getValue().error("larger than " + bytesMax + " bytes after conversion to Turtle");
-            }
         }
         checkAcyclic();
-        return turtle.toString();
+        return new Compiled(iri, ByteBuffer.wrap(turtle.toBytes()), warnings());
+    }
+
+    /** Returns a lower bound on the Turtle for the services and tags, without expanding any alias. */
+    private long placementBytes() throws BadTextFile {
+        long bytes = 0;
+        for (Map.Entry<String, YamlValue> concept : concepts.entrySet()) {
+            if (concept.getValue().isMapping()) {
+                Map<String, YamlValue> fields = concept.getValue().entries();
+                for (String key : List.of("services", "tags")) {
+                    long names =
+                            fields.containsKey(key) ? fields.get(key).items().size() : 0;
+                    bytes += names
+                            * (PLACEMENT_CHARS_LEAST
+                                    + namespace.length()
+                                    + concept.getKey().length());
+                }
+            }
+        }
+        return bytes;
     }
 
     private void compile(String name, YamlValue concept, Closure loaded) throws BadTextFile {
@@ -163,8 +196,9 @@ final class Taxonomy {
         }
         for (YamlValue parent : fields.get("is-a").names()) {
             String other = reference(parent, loaded);
-            turtle.append(" ;\n  rdfs:subClassOf <").append(other).append('>');
+            turtle.append(" ;\n  rdfs:subClassOf <").append(other).append(">");
             if (other.startsWith(namespace)) {
+                memory.charge(PARENT_BYTES + other.length());
                 parents.computeIfAbsent(name, fresh -> new LinkedHashMap<>())
                         .put(other.substring(namespace.length()), parent);
             }
@@ -172,7 +206,7 @@ final class Taxonomy {
         for (YamlValue same : fields.get("same-as").names()) {
             turtle.append(" ;\n  owl:equivalentClass <")
                     .append(reference(same, loaded))
-                    .append('>');
+                    .append(">");
         }
         turtle.append(" .\n");
         for (YamlValue service : fields.get("services").names()) {

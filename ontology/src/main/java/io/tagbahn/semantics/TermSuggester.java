@@ -32,19 +32,21 @@ final class TermSuggester {
     TermSuggester(Collection<String> iris) {
         this.terms = iris.toArray(new String[0]);
         Arrays.sort(terms);
-        long[] found = new long[Math.max(16, terms.length * 12)];
+        this.parts =
+                new long[Arrays.stream(terms).mapToInt(TermSuggester::entries).sum()];
         int count = 0;
         for (int i = 0; i < terms.length; i++) {
             String name = name(terms[i]);
             for (int gone = -1; gone < name.length(); gone++) {
-                if (count == found.length) {
-                    found = Arrays.copyOf(found, count * 2);
-                }
-                found[count++] = ((long) hashWithout(name, gone) << 32) | i;
+                parts[count++] = ((long) hashWithout(name, gone) << 32) | i;
             }
         }
-        this.parts = Arrays.copyOf(found, count);
         Arrays.sort(parts);
+    }
+
+    /** Returns the number of index entries for a term. */
+    static int entries(String iri) {
+        return name(iri).length() + 1;
     }
 
     /** Returns the part of an IRI after its last {@code #}, {@code /} or {@code :}, in lower case. */

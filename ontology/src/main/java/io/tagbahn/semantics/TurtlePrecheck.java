@@ -26,6 +26,7 @@ final class TurtlePrecheck {
     private final String text;
     private final int nestingMax;
     private final boolean isLenient;
+    private final ParseMeter meter;
     private final StringBuilder repaired = new StringBuilder();
     /** The text before this offset is in {@link #repaired}. */
     private int copied;
@@ -39,25 +40,31 @@ final class TurtlePrecheck {
     /** A text for Jena, whether it has graphs in braces, and the error if its last statement is unfinished. */
     record Repaired(String text, boolean hasGraphs, Optional<BadDocument> truncation) {}
 
-    private TurtlePrecheck(String text, int nestingMax, Strictness strictness) {
+    private TurtlePrecheck(String text, int nestingMax, Strictness strictness, ParseMeter meter) {
+        this.meter = meter;
         this.text = text;
         this.nestingMax = nestingMax;
         this.isLenient = strictness == Strictness.LENIENT;
     }
 
-    static void check(String text, int nestingMax) {
-        new TurtlePrecheck(text, nestingMax, Strictness.STRICT).run();
+    static void check(String text, int nestingMax, ParseMeter meter) {
+        new TurtlePrecheck(text, nestingMax, Strictness.STRICT, meter).run();
     }
 
     /** Checks leniently. */
-    static Repaired repair(String text, int nestingMax, Warnings warnings) {
-        TurtlePrecheck check = new TurtlePrecheck(text, nestingMax, Strictness.LENIENT);
+    static Repaired repair(String text, int nestingMax, Warnings warnings, ParseMeter meter) {
+        TurtlePrecheck check = new TurtlePrecheck(text, nestingMax, Strictness.LENIENT, meter);
         check.run();
         if (check.hasComment && text.indexOf('\n') < 0 && text.indexOf('\r') < 0) {
             warnings.add(
                     "comments",
                     "the document has no line breaks, so everything after the first comment sign is ignored;"
                             + " with curl, use --data-binary instead of -d");
+        }
+        if (check.copied > 0) {
+            long chars = (long) check.repaired.length() + text.length() - check.copied;
+            meter.requireBuffer(chars);
+            meter.charge(2 * chars);
         }
         String repaired = check.copied == 0
                 ? text
@@ -81,6 +88,7 @@ final class TurtlePrecheck {
     }
 
     private void replace(int end, String replacement) {
+        meter.requireBuffer((long) repaired.length() + at - copied + replacement.length());
         repaired.append(text, copied, at).append(replacement);
         copied = end;
         at = end;
@@ -154,6 +162,8 @@ final class TurtlePrecheck {
         if (text.startsWith("<<", at)) {
             throw error(at, "'<<' (triples within triples are not Turtle 1.1)");
         }
+        int close = text.indexOf('>', at);
+        meter.requireBuffer((close < 0 ? text.length() : close) - at);
         if (isLenient && maskIri()) {
             return;
         }
@@ -190,6 +200,9 @@ final class TurtlePrecheck {
         if (iri.indexOf('\\') >= 0 && UNICODE_ESCAPE.matcher(iri).find()) {
             return false;
         }
+        if (iri.length() > OntologyLimits.IRI_CHARS_MAX) {
+            meter.requireBuffer(IriMask.maskedLength(iri));
+        }
         String masked = IriMask.mask(iri);
         if (masked.equals(iri) || RdfTerms.problem(iri).isEmpty()) {
             at = bracketed.end();
@@ -201,20 +214,21 @@ final class TurtlePrecheck {
 
     private void checkIri(String iri, int start) {
         if (iri.startsWith("_:")) {
-            throw error(start, "<" + iri + "> is not an IRI (a blank node is written without brackets)");
+            throw error(
+                    start, "<" + Warnings.shown(iri) + "> is not an IRI (a blank node is written without brackets)");
         }
         int colon = iri.indexOf(':');
         if (colon > 0 && iri.substring(0, colon).matches("[A-Za-z][A-Za-z0-9+.-]*")) {
             try {
                 new Iri(iri);
             } catch (InvalidArgument e) {
-                throw error(start, "<" + iri + "> " + e.reason());
+                throw error(start, "<" + Warnings.shown(iri) + "> " + e.reason());
             }
         }
         for (int i = 0; i < iri.length(); i++) {
             char c = iri.charAt(i);
             if (c <= 0x20 || "<>\"{}|\\^`".indexOf(c) >= 0) {
-                throw error(start, "<" + iri + "> contains a character that is not allowed in an IRI");
+                throw error(start, "<" + Warnings.shown(iri) + "> contains a character that is not allowed in an IRI");
             }
         }
     }

@@ -3,7 +3,7 @@ package io.tagbahn.semantics;
 
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Iri;
-import java.nio.charset.StandardCharsets;
+import java.util.Iterator;
 import java.util.regex.Pattern;
 import org.apache.jena.atlas.io.AWriter;
 import org.apache.jena.atlas.io.StringWriterI;
@@ -22,8 +22,8 @@ final class TurtleWriter {
 
     private TurtleWriter() {}
 
-    static byte[] write(RdfDocument document, SourceFormat source, int bytesMax) {
-        StringBuilder out = new StringBuilder("# Converted from " + source + " by Tagbahn.\n");
+    static byte[] write(RdfDocument document, SourceFormat source, TurtleOutput out) {
+        out.append("# Converted from " + source + " by Tagbahn.\n");
         PrefixMap prefixes = PrefixMapFactory.createForOutput();
         document.prefixes().forEach((prefix, iri) -> {
             if (PREFIX.matcher(prefix).matches() && isNamespace(iri)) {
@@ -33,7 +33,13 @@ final class TurtleWriter {
         });
         NodeFormatter formatter = new NodeFormatterTTL(null, prefixes, NodeToLabel.createScopeByDocument());
         Node subject = null;
-        for (Triple triple : document.inOrder()) {
+        for (Iterator<Triple> triples = document.inOrder().iterator(); triples.hasNext(); ) {
+            Triple triple = triples.next();
+            // A literal is copied before it is appended.
+            out.expect(
+                    triple.getObject().isLiteral()
+                            ? triple.getObject().getLiteralLexicalForm().length()
+                            : 0);
             AWriter line = new StringWriterI();
             if (triple.getSubject().equals(subject)) {
                 line.print(" ;\n  ");
@@ -47,17 +53,9 @@ final class TurtleWriter {
             line.print(" ");
             formatter.format(line, triple.getObject());
             line.flush();
-            checkSize(out.append(line).length(), bytesMax);
+            out.append(line.toString());
         }
-        byte[] bytes = out.append(subject == null ? "" : " .\n").toString().getBytes(StandardCharsets.UTF_8);
-        checkSize(bytes.length, bytesMax);
-        return bytes;
-    }
-
-    private static void checkSize(int size, int bytesMax) {
-        if (size > bytesMax) {
-            throw BadDocument.anywhere("larger than " + bytesMax + " bytes after conversion to Turtle");
-        }
+        return out.append(subject == null ? "" : " .\n").toBytes();
     }
 
     private static boolean isNamespace(String iri) {

@@ -78,7 +78,7 @@ final class VocabularyLint {
     private static final String REST = Vocabulary.RDF + "rest";
 
     private final Graph graph;
-    private final Set<Node> seen = new HashSet<>();
+    private final Set<String> seen = new HashSet<>();
     private final Set<String> misspelt = new TreeSet<>();
     private final Set<String> dropped = new TreeSet<>();
     private final Set<String> illTyped = new TreeSet<>();
@@ -159,12 +159,12 @@ final class VocabularyLint {
     }
 
     private void checkTerm(Node node) {
-        if (!seen.add(node) || TERMS.contains(node.getURI())) {
+        String iri = node.getURI();
+        if (TERMS.contains(iri) || seen.size() == SUSPECTS_MAX) {
             return;
         }
-        String iri = node.getURI();
         Matcher looksStandard = STANDARD_LOOKING.matcher(iri);
-        if (!looksStandard.matches()) {
+        if (!looksStandard.matches() || !seen.add(iri)) {
             return;
         }
         Optional<String> meant = STANDARDS.stream()

@@ -10,9 +10,12 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.UnaryOperator;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import javax.xml.parsers.ParserConfigurationException;
 import javax.xml.parsers.SAXParser;
@@ -64,6 +67,12 @@ final class XmlPrecheck {
      */
     static final int NESTING_MAX = 100;
 
+    /** A reference to an entity that is not predefined. */
+    private static final Pattern REFERENCE = Pattern.compile("&(?!#|(?:lt|gt|amp|quot|apos);)([^&;]*+);");
+
+    /** An entry in the parser's tables, without its characters. */
+    private static final long NAME_BYTES = 300;
+
     private static final int ATTRIBUTES_MAX = 200;
     private static final int NAME_CHARACTERS_MAX = 1_000;
     private static final String NO_LIMIT = "0";
@@ -80,26 +89,41 @@ final class XmlPrecheck {
     record Expanded(String text, UnaryOperator<String> datatypes) {}
 
     /** Checks a stored document and returns its text without DOCTYPE and entities. */
-    static String check(byte[] document, int nestingMax) {
-        Handler handler = new Handler(nestingMax, null);
+    static String check(byte[] document, int nestingMax, ParseMeter meter) {
+        meter.requireBuffer(document.length);
+        Handler handler = new Handler(nestingMax, null, ENTITY_REFERENCES_MAX, ENTITY_CHARACTERS_MAX, meter);
         InputSource source = new InputSource(new ByteArrayInputStream(document));
         parse(source, "", handler, ENTITY_REFERENCES_MAX, ENTITY_CHARACTERS_MAX);
-        return handler.expanded(DocumentText.decode(document, handler.charset()));
+        return handler.expanded(DocumentText.decode(document, handler.charset(), meter));
     }
 
     /** Checks a user's file, with entity limits that grow with its size. Malformed IRIs are left to the caller. */
-    static Expanded expand(String file, Iri base, OntologyLimits limits) {
+    static Expanded expand(String file, Iri base, OntologyLimits limits, ParseMeter meter) {
+        meter.requireBuffer(file.length());
         // XML allows nothing before its declaration. Moving the space keeps the line numbers.
         String text = LEADING_SPACE.matcher(file).replaceFirst("$2$1");
-        Handler handler = new Handler(limits.nestingMax(), base);
+        int charactersMax = (int)
+                Math.max(ENTITY_CHARACTERS_MAX, Math.min(limits.bytesMax(), FILE_EXPANSION_FACTOR * text.length()));
+        Handler handler = new Handler(limits.nestingMax(), base, referencesInOneTag(text), charactersMax, meter);
         parse(
                 new InputSource(new StringReader(text)),
                 text,
                 handler,
                 Math.max(ENTITY_REFERENCES_MAX, Math.min(FILE_REFERENCES_MAX, text.length() / 2)),
-                (int) Math.max(
-                        ENTITY_CHARACTERS_MAX, Math.min(limits.bytesMax(), FILE_EXPANSION_FACTOR * text.length())));
+                charactersMax);
         return new Expanded(handler.expanded(text), handler::datatype);
+    }
+
+    /** Returns the most references between one {@code <} and the next. */
+    private static int referencesInOneTag(String text) {
+        int most = 0;
+        int count = 0;
+        for (int i = 0; i < text.length(); i++) {
+            char c = text.charAt(i);
+            count = c == '<' ? 0 : c == '&' ? count + 1 : count;
+            most = Math.max(most, count);
+        }
+        return most;
     }
 
     private static void parse(InputSource source, String text, Handler handler, int referencesMax, int charactersMax) {
@@ -151,6 +175,12 @@ final class XmlPrecheck {
     private static final class Handler extends DefaultHandler2 {
 
         private final int nestingMax;
+        private final int referencesInOneTag;
+        private final int charactersMax;
+        private final ParseMeter meter;
+        private final Set<String> names = new HashSet<>();
+        private final Map<String, Long> entityChars = new HashMap<>();
+        private long longestEntity;
         private final Map<String, String> entities = new HashMap<>();
         private @Nullable Locator locator;
         private @Nullable String encoding;
@@ -164,7 +194,10 @@ final class XmlPrecheck {
         private final Map<String, Deque<String>> datatypes = new HashMap<>();
 
         /** @param base the base IRI of a user's file; null for a stored document */
-        Handler(int nestingMax, @Nullable Iri base) {
+        Handler(int nestingMax, @Nullable Iri base, int referencesInOneTag, int charactersMax, ParseMeter meter) {
+            this.referencesInOneTag = referencesInOneTag;
+            this.charactersMax = charactersMax;
+            this.meter = meter;
             this.nestingMax = Math.min(nestingMax, NESTING_MAX);
             if (base != null) {
                 bases.push(base.value());
@@ -176,7 +209,7 @@ final class XmlPrecheck {
         }
 
         String expanded(String text) {
-            return hasDocType ? new EntityExpansion(text, entities).expanded() : text;
+            return hasDocType ? new EntityExpansion(text, entities, meter).expanded() : text;
         }
 
         String datatype(String written) {
@@ -219,6 +252,32 @@ final class XmlPrecheck {
             }
             // The first declaration binds (XML 1.0, section 4.2).
             entities.putIfAbsent(name, value);
+            meter.charge(2 * NAME_BYTES + 4L * (name.length() + value.length()));
+            long chars = value.length();
+            for (Matcher reference = REFERENCE.matcher(value); reference.find(); ) {
+                chars += entityChars.getOrDefault(reference.group(1), (long) charactersMax);
+            }
+            entityChars.putIfAbsent(name, Math.min(chars, charactersMax));
+            longestEntity = Math.max(longestEntity, Math.min(chars, charactersMax));
+            // The parser builds the attributes of a tag in memory, with their entities expanded.
+            meter.requireBuffer(Math.min(charactersMax, longestEntity * referencesInOneTag));
+        }
+
+        @Override
+        public void elementDecl(String name, String model) {
+            meter.charge(NAME_BYTES * (1L + model.length()));
+        }
+
+        @Override
+        public void processingInstruction(String target, String data) {
+            chargeName(target);
+        }
+
+        /** The parser keeps every distinct name, and so does Jena's. */
+        private void chargeName(String name) {
+            if (names.add(name)) {
+                meter.charge(NAME_BYTES + 8L * name.length());
+            }
         }
 
         @Override
@@ -255,6 +314,8 @@ final class XmlPrecheck {
 
         @Override
         public void startPrefixMapping(String prefix, String uri) {
+            chargeName(prefix);
+            chargeName(uri);
             checkIri(uri);
         }
 
@@ -266,6 +327,10 @@ final class XmlPrecheck {
             }
             if (++nesting > nestingMax) {
                 throw invalid("nested deeper than " + nestingMax + " levels");
+            }
+            chargeName(qName);
+            for (int i = 0; i < attributes.getLength(); i++) {
+                chargeName(attributes.getQName(i));
             }
             if (isLenient()) {
                 resolveDatatype(attributes);
@@ -303,6 +368,7 @@ final class XmlPrecheck {
             try {
                 String resolved =
                         IRIx.create(bases.element()).resolve(reference).str();
+                meter.charge(NAME_BYTES + resolved.length());
                 resolvedChars += resolved.length();
                 if (resolvedChars > RESOLVED_CHARS_MAX) {
                     throw invalid("the base and datatype IRIs have more than " + RESOLVED_CHARS_MAX + " characters");
@@ -316,10 +382,10 @@ final class XmlPrecheck {
         private void checkIri(String iri) {
             String head = iri.substring(0, Math.min(iri.length(), 12)).toLowerCase(Locale.ROOT);
             if (head.startsWith("_:")) {
-                throw invalid("'" + iri + "' is not an IRI (a blank node is named with rdf:nodeID)");
+                throw invalid("'" + Warnings.shown(iri) + "' is not an IRI (a blank node is named with rdf:nodeID)");
             }
             if (head.startsWith("javascript:") || head.startsWith("vbscript:") || head.startsWith("data:")) {
-                throw invalid("'" + iri + "' has a scheme that a browser would execute");
+                throw invalid("'" + Warnings.shown(iri) + "' has a scheme that a browser would execute");
             }
         }
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.semantics;
 
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -19,17 +20,22 @@ final class XmlRepair {
     private XmlRepair() {}
 
     /** @param text well-formed XML without entities of its own */
-    static String repaired(String text, Warnings warnings) {
-        return ATTRIBUTE.matcher(text).replaceAll(attribute -> {
+    static String repaired(String text, Warnings warnings, ParseMeter meter) {
+        meter.requireBuffer(text.length());
+        AtomicLong chars = new AtomicLong(text.length());
+        String result = ATTRIBUTE.matcher(text).replaceAll(attribute -> {
             String quoted = attribute.group(2);
             String value =
                     REFERENCE.matcher(quoted.substring(1, quoted.length() - 1)).replaceAll(XmlRepair::character);
+            meter.requireBuffer(chars.addAndGet(IriMask.maskedLength(value) - value.length()));
             String repaired = attribute.group(1).contains("xml:lang") ? language(value, warnings) : iri(value);
             return Matcher.quoteReplacement(
                     repaired.equals(value)
                             ? attribute.group()
                             : attribute.group(1) + '"' + repaired.replace("&", "&amp;") + '"');
         });
+        meter.charge(ParseMeter.bytesOf(result));
+        return result;
     }
 
     private static String character(MatchResult reference) {

@@ -18,6 +18,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.apache.jena.graph.Graph;
 import org.apache.jena.graph.Node;
+import org.apache.jena.graph.NodeFactory;
 import org.apache.jena.graph.Triple;
 import org.apache.jena.rdf.model.Model;
 import org.apache.jena.rdf.model.ModelFactory;
@@ -233,6 +234,49 @@ class ReasoningTest {
         assertThat(match.derivedSteps())
                 .containsExactly("<" + EX + "till> <" + RDF.type.getURI() + "> <" + EX + "EuroPayment>");
         assertThat(model.size()).isEqualTo(size);
+    }
+
+    static Stream<Reasoner> reasonersThatTakeASchema() {
+        GenericRuleReasoner caching = new GenericRuleReasoner(List.of());
+        caching.setTransitiveClosureCaching(true);
+        return Stream.of(
+                ReasonerRegistry.getTransitiveReasoner(),
+                ReasonerRegistry.getRDFSSimpleReasoner(),
+                ReasonerRegistry.getRDFSReasoner(),
+                ReasonerRegistry.getOWLMicroReasoner(),
+                ReasonerRegistry.getOWLMiniReasoner(),
+                caching);
+    }
+
+    @ParameterizedTest
+    @MethodSource("reasonersThatTakeASchema")
+    void whateverJenaDerivesWithABoundSchemaMatchesInEveryScope(Reasoner reasoner) {
+        Reasoner bound = reasoner.bindSchema(model("""
+                :Card rdfs:subClassOf :Payment . :kindOf rdfs:subPropertyOf rdfs:subClassOf . :Debit :kindOf :Card .
+                """));
+        Ontology data = turtle(EX, ":Giro rdfs:subClassOf :Debit . :Visa :kindOf :Card .");
+        List<String> derived = bound.bind(data.graph())
+                .find(Node.ANY, RDFS.Nodes.subClassOf, NodeFactory.createURI(EX + "Payment"))
+                .mapWith(triple -> triple.getSubject().getURI())
+                .filterKeep(iri -> iri.startsWith(EX))
+                .toList();
+        assertThat(derived).contains(EX + "Card");
+        for (OntologyScope scope : OntologyScope.values()) {
+            Closure closure = Reasoning.of(bound).compile(List.of(data), scope);
+            assertThat(derived).allMatch(iri -> closure.isUnder(new Iri(iri), new Iri(EX + "Payment")), scope.name());
+        }
+    }
+
+    @Test
+    void schemaWithAReasonerOfItsOwnIsRejected() {
+        Model schema = ModelFactory.createRDFSModel(model(":Card rdfs:subClassOf :Payment ."));
+        GenericRuleReasoner backward = new GenericRuleReasoner(List.of());
+        backward.setMode(GenericRuleReasoner.BACKWARD);
+        for (Reasoner reasoner : List.of(ReasonerRegistry.getTransitiveReasoner(), backward)) {
+            assertThatThrownBy(() -> Reasoning.of(reasoner.bindSchema(schema)))
+                    .isInstanceOf(InvalidArgument.class)
+                    .hasMessageContaining("copy the inferences into a plain Model");
+        }
     }
 
     @Test

@@ -11,6 +11,7 @@ import io.tagbahn.model.RegistryFault;
 import io.tagbahn.model.Signal;
 import io.tagbahn.semantics.Closure;
 import io.tagbahn.semantics.Jena;
+import io.tagbahn.semantics.MemoryBudget;
 import io.tagbahn.semantics.Ontology;
 import io.tagbahn.semantics.OntologyParser;
 import io.tagbahn.semantics.OntologyReader;
@@ -20,16 +21,21 @@ import io.tagbahn.server.protocol.OntologyHead;
 import io.tagbahn.text.Causes;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -39,7 +45,7 @@ import org.slf4j.LoggerFactory;
  * atomically.
  *
  * <p>All slow work runs on one executor, one document at a time. Any thread can read the active set through a volatile
- * reference.
+ * reference. Because the work is sequential, each task can charge its memory to a {@link HeapBudget} of its own.
  */
 public final class OntologyRepository {
 
@@ -91,8 +97,8 @@ public final class OntologyRepository {
     }
 
     /**
-     * Loads the persisted ontologies. A document that cannot be read, or that this version rejects, is logged and
-     * skipped.
+     * Loads the persisted ontologies. A document that cannot be read, that this version rejects, or that does not fit
+     * into the heap is logged and skipped. Its file stays.
      *
      * @throws UncheckedIOException immediately, if the stored documents cannot be listed
      */
@@ -105,31 +111,47 @@ public final class OntologyRepository {
         }
         return submit(() -> {
             Map<OntologyHead, Optional<Ontology>> read = new HashMap<>();
-            for (OntologyHead head : stored) {
+            long closureBytesSoFar = 0;
+            // Smallest first, so that a document that is too large does not crowd out the others.
+            for (OntologyHead head : stored.stream()
+                    .sorted(Comparator.comparingInt(OntologyHead::bytes))
+                    .toList()) {
                 try {
-                    read.put(head, read(head, head.isRemoved() ? new byte[0] : bytes(head)));
-                } catch (RegistryException | IOException e) {
+                    HeapBudget memory = HeapBudget.forStored();
+                    Optional<Ontology> ontology =
+                            read(head, head.isRemoved() ? new byte[0] : stored(head, memory), memory);
+                    long closureBytes = closureBytesSoFar
+                            + ontology.map(Ontology::closureBytes).orElse(0L);
+                    memory.require(closureBytes);
+                    closureBytesSoFar = closureBytes;
+                    read.put(head, ontology);
+                } catch (RegistryException e) {
                     log.warn("skipping ontology {}: {}", head.iri(), Causes.describe(e));
                 }
             }
             if (!read.isEmpty()) {
-                activate(read);
+                activate(active.with(read, all -> Closure.of(all, config.scope())), read.keySet());
             }
             loaded = true;
             return null;
         });
     }
 
-    private byte[] bytes(OntologyHead head) throws IOException {
-        return files.read(head).orElseThrow(() -> new IOException("missing document for " + head.iri()));
+    private Closure compile(Collection<Ontology> ontologies, MemoryBudget memory) {
+        memory.charge(closureBytes(ontologies));
+        return Closure.of(ontologies, config.scope());
     }
 
-    private Optional<Ontology> read(OntologyHead head, byte[] document) {
+    private static long closureBytes(Collection<Ontology> ontologies) {
+        return ontologies.stream().mapToLong(Ontology::closureBytes).sum();
+    }
+
+    private Optional<Ontology> read(OntologyHead head, byte[] document, MemoryBudget memory) {
         if (head.isRemoved()) {
             return Optional.empty();
         }
         Jena.startOffline();
-        return Optional.of(parser.parse(new Iri(head.iri()), RdfFormat.ofMediaType(head.mediaType()), document)
+        return Optional.of(parser.parse(new Iri(head.iri()), RdfFormat.ofMediaType(head.mediaType()), document, memory)
                 .condensed());
     }
 
@@ -137,29 +159,39 @@ public final class OntologyRepository {
      * Reads an uploaded file and compiles it with the active documents, without storing or activating it.
      *
      * @param mediaType the type that the caller stated; the content takes precedence
-     * @return a stage that fails with {@link InvalidArgument} if the document is invalid or would exceed a limit
+     * @param file charges and returns the uploaded bytes
+     * @return a stage that fails with {@link InvalidArgument} if the document is invalid or would exceed a limit or the free heap
      */
-    public CompletionStage<OntologyDraft> draft(Iri iri, String mediaType, Supplier<byte[]> file) {
+    public CompletionStage<OntologyDraft> draft(Iri iri, String mediaType, Function<MemoryBudget, byte[]> file) {
         return submit(() -> {
             checkLimits(iri, 0);
             Jena.startOffline();
-            StorableOntology read = new OntologyReader(config.document())
-                    .withIri(iri)
-                    .expectingMediaType(mediaType)
-                    .withPrefixesOf(active.closure())
-                    .read(file.get());
-            checkLimits(iri, read.document().length);
-            Ontology ontology = read.ontology().condensed();
+            HeapBudget memory = HeapBudget.forUpload();
+            Upload upload = read(iri, mediaType, file, memory);
             OntologySet before = active;
-            Map<String, Ontology> after =
-                    before.ontologiesAfter(OntologyHead.removed(iri.value(), 0), Optional.of(ontology));
+            Collection<Ontology> after = before.ontologiesAfter(
+                            OntologyHead.removed(iri.value(), 0), Optional.of(upload.ontology()))
+                    .values();
+            Closure closure = compile(after, memory);
+            // The next change compiles a closure while this one is in use. Removing an ontology must remain possible.
+            long growth = closureBytes(after) - closureBytes(before.ontologies().values());
+            memory.requireForLater(Math.max(0, growth));
             return new OntologyDraft(
-                    ontology,
-                    read.document(),
-                    read.format(),
-                    before.closure(),
-                    Closure.of(after.values(), config.scope()));
+                    upload.ontology(), upload.document().array(), upload.format(), before.closure(), closure);
         });
+    }
+
+    private record Upload(Ontology ontology, RdfFormat format, ByteBuffer document) {}
+
+    /** A method of its own, so that the triples are garbage before the closure is compiled. */
+    private Upload read(Iri iri, String mediaType, Function<MemoryBudget, byte[]> file, MemoryBudget memory) {
+        StorableOntology read = new OntologyReader(config.document())
+                .withIri(iri)
+                .expectingMediaType(mediaType)
+                .withPrefixesOf(active.closure())
+                .read(file.apply(memory), memory);
+        checkLimits(iri, read.document().length);
+        return new Upload(read.ontology().condensed(), read.format(), ByteBuffer.wrap(read.document()));
     }
 
     private void checkLimits(Iri iri, int bytes) {
@@ -183,16 +215,21 @@ public final class OntologyRepository {
      * @return whether anything changed; fails with {@link InvalidArgument} if the document is invalid
      */
     public CompletionStage<Boolean> apply(OntologyHead head, byte[] document) {
-        return apply(head, document, () -> {}, IfUnwritable.USE_FROM_MEMORY);
+        return apply(head, document, Optional.empty(), () -> {}, IfUnwritable.USE_FROM_MEMORY);
     }
 
     /**
      * Applies a change after a last check when it reaches the front of the queue.
      *
+     * @param draft the document as this node has already read it, which saves parsing and compiling it again
      * @param admission runs first, and aborts the change by throwing
      */
     public CompletionStage<Boolean> apply(
-            OntologyHead head, byte[] document, Runnable admission, IfUnwritable ifUnwritable) {
+            OntologyHead head,
+            byte[] document,
+            Optional<OntologyDraft> draft,
+            Runnable admission,
+            IfUnwritable ifUnwritable) {
         return submit(() -> {
             admission.run();
             if (active.has(head)) {
@@ -201,14 +238,19 @@ public final class OntologyRepository {
             if (!head.isRemoved() && !Sha256.of(document).equals(head.contentHash())) {
                 throw new InvalidArgument("document", "does not match its content hash");
             }
-            Optional<Ontology> ontology = read(head, document);
+            HeapBudget memory = HeapBudget.forStored();
+            Optional<Ontology> ontology = draft.map(OntologyDraft::ontology).or(() -> read(head, document, memory));
+            Optional<Closure> compiled =
+                    draft.filter(known -> known.before() == active.closure()).map(OntologyDraft::after);
+            OntologySet next =
+                    active.with(Map.of(head, ontology), all -> compiled.orElseGet(() -> compile(all, memory)));
+            // Writing the file takes two more copies of the document.
+            memory.require(2L * document.length);
             switch (ifUnwritable) {
                 case REJECT -> write(head, document);
                 case USE_FROM_MEMORY -> files.writeOrRetry(head, document);
             }
-            Map<OntologyHead, Optional<Ontology>> change = new HashMap<>();
-            change.put(head, ontology);
-            activate(change);
+            activate(next, Set.of(head));
             return true;
         });
     }
@@ -228,19 +270,17 @@ public final class OntologyRepository {
         return files.isSaved(iri);
     }
 
-    private void activate(Map<OntologyHead, Optional<Ontology>> changes) {
-        OntologySet next = active.with(changes, config.scope());
+    private void activate(OntologySet next, Set<OntologyHead> changes) {
         if (next.closure() != active.closure()) {
             listener.accept(next.closure());
         }
         active = next;
-        changes.keySet()
-                .forEach(head -> log.info(
-                        "ontology {} is {} at version {}; ontology set version is now {}",
-                        head.iri(),
-                        head.isRemoved() ? "removed" : "active",
-                        head.version(),
-                        next.closure().version()));
+        changes.forEach(head -> log.info(
+                "ontology {} is {} at version {}; ontology set version is now {}",
+                head.iri(),
+                head.isRemoved() ? "removed" : "active",
+                head.version(),
+                next.closure().version()));
     }
 
     /**
@@ -249,14 +289,43 @@ public final class OntologyRepository {
      * @return a stage that fails with {@link NotFound} if that version is no longer stored
      */
     public CompletionStage<byte[]> document(OntologyHead head) {
+        return submit(() -> stored(head, HeapBudget.forCopy()));
+    }
+
+    private byte[] stored(OntologyHead head, MemoryBudget memory) {
+        // Reading the file takes a second copy of the document for a moment.
+        memory.require(2L * head.bytes());
+        memory.charge(head.bytes());
+        try {
+            return files.read(head)
+                    .orElseThrow(() -> new NotFound("the requested version of " + head.iri() + " is no longer stored"));
+        } catch (IOException e) {
+            throw new RegistryFault("cannot read the ontology from disk: " + Causes.describe(e), e);
+        }
+    }
+
+    /**
+     * Allocates the buffer for a document that another node will send.
+     *
+     * @return a stage that fails with {@link Overloaded} if the heap has no room for it
+     */
+    public CompletionStage<byte[]> allocate(OntologyHead head) {
         return submit(() -> {
-            try {
-                return files.read(head)
-                        .orElseThrow(
-                                () -> new NotFound("the requested version of " + head.iri() + " is no longer stored"));
-            } catch (IOException e) {
-                throw new RegistryFault("cannot read the ontology from disk: " + Causes.describe(e), e);
-            }
+            HeapBudget.forStored().charge(head.bytes());
+            return new byte[head.bytes()];
+        });
+    }
+
+    /**
+     * Parses the document of a head again, and keeps its triples.
+     *
+     * @return a stage that fails as {@link #document} does, or with {@link Overloaded} if the heap has no room
+     */
+    public CompletionStage<Ontology> withTriples(OntologyHead head) {
+        return submit(() -> {
+            HeapBudget memory = HeapBudget.forCopy();
+            return parser.parse(
+                    new Iri(head.iri()), RdfFormat.ofMediaType(head.mediaType()), stored(head, memory), memory);
         });
     }
 

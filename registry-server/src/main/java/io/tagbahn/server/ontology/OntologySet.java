@@ -6,10 +6,12 @@ import io.tagbahn.semantics.Ontology;
 import io.tagbahn.semantics.OntologyScope;
 import io.tagbahn.server.protocol.OntologyHead;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Function;
 
 /**
  * An immutable snapshot of a node's ontologies and their closure.
@@ -48,7 +50,7 @@ public record OntologySet(
     }
 
     /** Returns this set with the changes applied. Each change must supersede the current head of its IRI. */
-    OntologySet with(Map<OntologyHead, Optional<Ontology>> changes, OntologyScope scope) {
+    OntologySet with(Map<OntologyHead, Optional<Ontology>> changes, Function<Collection<Ontology>, Closure> compiler) {
         Map<String, OntologyHead> newHeads = new TreeMap<>(heads);
         Map<String, Ontology> newOntologies = new TreeMap<>(ontologies);
         changes.forEach((head, ontology) -> {
@@ -57,7 +59,7 @@ public record OntologySet(
             ontology.ifPresent(read -> newOntologies.put(head.iri(), read));
         });
         boolean same = hashes(newOntologies).equals(hashes(ontologies));
-        return of(newHeads, newOntologies, same ? closure : Closure.of(newOntologies.values(), scope));
+        return of(newHeads, newOntologies, same ? closure : compiler.apply(newOntologies.values()));
     }
 
     private static Map<String, String> hashes(Map<String, Ontology> ontologies) {

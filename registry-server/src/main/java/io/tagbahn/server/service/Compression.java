@@ -2,14 +2,13 @@
 package io.tagbahn.server.service;
 
 import io.tagbahn.model.InvalidArgument;
-import java.io.ByteArrayInputStream;
+import io.tagbahn.semantics.Gzip;
+import io.tagbahn.semantics.MemoryBudget;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.Optional;
-import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
 
 /** Gzip for ontology documents. Decompression stops at a size limit. */
@@ -27,21 +26,28 @@ final class Compression {
     }
 
     /** @throws InvalidArgument for field {@code document} if it is not valid gzip or exceeds the limit */
-    static byte[] decompress(ByteBuffer document, Optional<String> encoding, int bytesMax) {
-        byte[] bytes = new byte[document.remaining()];
-        document.duplicate().get(bytes);
+    static byte[] decompress(ByteBuffer document, Optional<String> encoding, int bytesMax, MemoryBudget memory) {
+        byte[] bytes = bytes(document, memory);
         if (encoding.isEmpty()) {
             return bytes;
         }
-        try (InputStream in = new GZIPInputStream(new ByteArrayInputStream(bytes))) {
-            byte[] decompressed = in.readNBytes(bytesMax);
-            if (decompressed.length == bytesMax && in.read() >= 0) {
-                throw new InvalidArgument("document", "must be at most " + bytesMax + " bytes after decompression");
-            }
-            return decompressed;
+        try {
+            return Gzip.decompress(bytes, bytesMax, memory)
+                    .orElseThrow(() -> new InvalidArgument(
+                            "document", "must be at most " + bytesMax + " bytes after decompression"));
         } catch (IOException e) {
             throw new InvalidArgument("document", "is not valid gzip, or is truncated");
         }
+    }
+
+    private static byte[] bytes(ByteBuffer document, MemoryBudget memory) {
+        if (document.hasArray() && document.arrayOffset() == 0 && document.remaining() == document.array().length) {
+            return document.array();
+        }
+        memory.charge(document.remaining());
+        byte[] bytes = new byte[document.remaining()];
+        document.duplicate().get(bytes);
+        return bytes;
     }
 
     static byte[] compress(byte[] document) {

@@ -149,7 +149,7 @@ final class ConceptBrowser {
                 return Relevance.PART_OF_NAME;
             }
         }
-        return Stream.concat(concepts.label(iri).stream(), concepts.synonyms(iri).stream())
+        return concepts.searchTexts(iri).stream()
                         .anyMatch(other -> other.toLowerCase(Locale.ROOT).contains(text))
                 ? Relevance.LABEL_OR_SYNONYM
                 : Relevance.NONE;

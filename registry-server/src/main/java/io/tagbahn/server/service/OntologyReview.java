@@ -26,6 +26,7 @@ final class OntologyReview {
 
     private static final Logger log = LoggerFactory.getLogger(OntologyReview.class);
     private static final int PAGE_ENTRIES = 10_000;
+    private static final int TAGS_PER_DEADLINE_CHECK = 100;
 
     /** The maximum number of undefined terms quoted in a warning. */
     private static final int UNKNOWN_TERMS_MAX = 10;
@@ -36,6 +37,7 @@ final class OntologyReview {
     private final Cluster cluster;
     private final OntologyRepository repository;
     private final OntologyDraft draft;
+    private final RequestGuard guard;
     private final long deadlineNanos;
     private final TreeSet<String> unknown = new TreeSet<>();
     private OntologyEffect effect = OntologyEffect.NONE;
@@ -44,7 +46,13 @@ final class OntologyReview {
 
     record Review(List<String> warnings, OntologyEffect effect) {}
 
-    OntologyReview(Cluster cluster, OntologyRepository repository, OntologyDraft draft, long deadlineNanos) {
+    OntologyReview(
+            Cluster cluster,
+            OntologyRepository repository,
+            OntologyDraft draft,
+            RequestGuard guard,
+            long deadlineNanos) {
+        this.guard = guard;
         this.cluster = cluster;
         this.repository = repository;
         this.draft = draft;
@@ -95,9 +103,12 @@ final class OntologyReview {
                 unknown.addAll(terms);
             }
         }
-        if (withEffect) {
+        // Each tag takes time in proportion to the number of terms above it.
+        for (int from = 0; withEffect && from < tags.size(); from += TAGS_PER_DEADLINE_CHECK) {
+            guard.checkDeadline(deadlineNanos);
+            List<Tag> some = tags.subList(from, Math.min(tags.size(), from + TAGS_PER_DEADLINE_CHECK));
             effect = effect.plus(
-                    ClosureChange.between(draft.before(), after, tags).effect());
+                    ClosureChange.between(draft.before(), after, some).effect());
         }
     }
 

@@ -169,11 +169,11 @@ public final class OntologyService {
             long deadlineNanos) {
         int bytesMax = repository.config().document().bytesMax();
         return repository
-                .draft(put.iri(), put.mediaType(), () -> {
+                .draft(put.iri(), put.mediaType(), memory -> {
                     guard.checkDeadline(deadlineNanos);
-                    return Compression.decompress(put.document(), put.contentEncoding(), bytesMax);
+                    return Compression.decompress(put.document(), put.contentEncoding(), bytesMax, memory);
                 })
-                .thenCompose(draft -> new OntologyReview(cluster.get(), repository, draft, deadlineNanos)
+                .thenCompose(draft -> new OntologyReview(cluster.get(), repository, draft, guard, deadlineNanos)
                         .review(put.dryRun())
                         .thenCompose(review -> put.dryRun()
                                 ? dryRun(draft, review)
@@ -206,7 +206,7 @@ public final class OntologyService {
         Runnable admission = admission(draft.ontology().iri(), condition, deadlineNanos);
         return replicator
                 .get()
-                .replicate(head, draft.document(), admission, deadlineNanos)
+                .replicate(head, draft.document(), Optional.of(draft), admission, deadlineNanos)
                 .thenApply(result -> {
                     AuditEntry.addNodes(details, result);
                     result.requireDurable();
@@ -292,6 +292,7 @@ public final class OntologyService {
                                     .replicate(
                                             OntologyHead.removed(iri.value(), version),
                                             new byte[0],
+                                            Optional.empty(),
                                             admission(iri, condition, deadlineNanos),
                                             deadlineNanos)
                                     .thenAccept(result -> {
@@ -339,6 +340,19 @@ public final class OntologyService {
                         gzip ? Optional.of(Compression.GZIP) : Optional.empty());
             });
         });
+    }
+
+    /**
+     * Returns an ontology with all of its triples.
+     *
+     * @return fails with {@link NotFound}, or with {@link Overloaded} if the heap has no room for them
+     */
+    public CompletionStage<Ontology> withTriples(Iri iri, CallContext context) {
+        return guard.admitted(
+                context,
+                Permissions.READ_ONTOLOGIES,
+                PUT_DEADLINE_DEFAULT,
+                deadlineNanos -> repository().withTriples(head(iri)));
     }
 
     /**

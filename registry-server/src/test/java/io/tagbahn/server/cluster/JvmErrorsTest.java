@@ -43,7 +43,7 @@ class JvmErrorsTest {
 
     @Test
     void documentThatOverflowsTheStackFails() {
-        assertThat(failure(meaning.repository().draft(new Iri("http://example.org/o"), "", JvmErrorsTest::overflow)))
+        assertThat(failure(meaning.repository().draft(new Iri("http://example.org/o"), "", memory -> overflow())))
                 .isInstanceOf(RegistryFault.class);
     }
 

@@ -9,6 +9,7 @@ import io.tagbahn.server.protocol.OntologyHead;
 import io.tagbahn.server.sim.SwimCluster;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.Optional;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -29,7 +30,10 @@ class OntologyCatchUpTest {
                 .isTrue();
         cluster.members.network().side(SwimCluster.address(parted.number), 1);
         cluster.run(Duration.ofSeconds(20));
-        var put = cluster.running().get(0).ontologies.replicate(HEAD, DOCUMENT, () -> {}, cluster.deadline());
+        var put = cluster.running()
+                .get(0)
+                .ontologies
+                .replicate(HEAD, DOCUMENT, Optional.empty(), () -> {}, cluster.deadline());
         assertThat(cluster.runUntil(put.toCompletableFuture()::isDone, Duration.ofSeconds(5)))
                 .isTrue();
 

@@ -113,7 +113,7 @@ class DescriptorsIT {
             Node other = nodes.start("other");
             process = limited(other.advertised().toString());
             BufferedReader out = process.inputReader(StandardCharsets.UTF_8);
-            HostPort ready = HostPort.parse(out.readLine().substring("ready ".length()));
+            HostPort ready = HostPort.parse(out.readLine().split(" ", -1)[1]);
             InetSocketAddress address = new InetSocketAddress(ready.host().toString(), ready.port());
             try (TestingCaller outside = new TestingCaller(other.address());
                     TestingCaller before = new TestingCaller(address)) {

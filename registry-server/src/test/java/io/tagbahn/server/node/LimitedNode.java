@@ -5,7 +5,7 @@ import java.io.IOException;
 import java.util.HashMap;
 import java.util.Map;
 
-/** Runs a node, prints {@code ready HOST:PORT}, and exits when standard input closes. */
+/** Runs a node, prints {@code ready HOST:PORT HTTP-PORT}, and exits when standard input closes. */
 final class LimitedNode {
 
     private LimitedNode() {}
@@ -18,7 +18,8 @@ final class LimitedNode {
             settings.put(each.substring(0, equals), each.substring(equals + 1));
         }
         try (Node node = Node.start(NodeConfig.parse(settings))) {
-            System.out.println("ready " + node.advertised());
+            System.out.println("ready " + node.advertised() + " "
+                    + node.httpAddress().orElseThrow().getPort());
             int end = System.in.read();
             assert end < 0;
         }

@@ -59,7 +59,10 @@ class NodeConfigTest {
                 .isEqualTo(new StoreLimits(1_000_000, 5_000_000, 100_000, 12_288_000, 100_000, 10_000));
         assertThat(config.limits().service()).isEqualTo(new ServiceLimits(10_000, 10_000, 100_000, 16_384_000 - 1_024));
         assertThat(config.limits().writesQueuedMax()).isEqualTo(10_000);
-        assertThat(config.rpc()).isEqualTo(new RpcConfig(0, RpcLimits.defaults()));
+        long inboundBytesMax = Math.min(256L << 20, Runtime.getRuntime().maxMemory() / 4);
+        assertThat(config.rpc())
+                .isEqualTo(new RpcConfig(
+                        0, RpcLimits.builder().inboundBytesMax(inboundBytesMax).build()));
         assertThat(config.rpc().loops(4)).isEqualTo(4);
         assertThat(config.rpc().loops(64)).isEqualTo(16);
     }

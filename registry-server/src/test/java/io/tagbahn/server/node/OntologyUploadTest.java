@@ -74,6 +74,22 @@ final class OntologyUploadTest {
     }
 
     @Test
+    void conceptIsFoundByItsLabelsInEveryLanguage() {
+        String scheme = """
+                @prefix skos: <http://www.w3.org/2004/02/skos/core#> .
+                <#c17> a skos:Concept ; skos:prefLabel "Invoice"@en, "Rechnung"@de, "Facture"@fr, "請求書"@ja ;
+                    <http://www.w3.org/2000/01/rdf-schema#label> "Fatura"@pt ; skos:hiddenLabel "Invoyce" .
+                <#c18> a skos:Concept ; skos:prefLabel "Refund"@en .
+                """;
+        assertThat(put(TURTLE, scheme.getBytes(UTF_8)).status()).isEqualTo(200);
+        for (String word : new String[] {"invoice", "rechn", "FACTURE", "請求", "fatura", "invoyce"}) {
+            TestingWeb.Answer found = web.get("/v1/concepts?search=" + TestingWeb.encoded(word));
+            assertThat(found.json().findValuesAsText("label")).as(word).containsExactly("Invoice");
+        }
+        assertThat(web.delete(PATH).status()).isEqualTo(204);
+    }
+
+    @Test
     void incompleteUploadNeverReplacesAnOntologyInSilence() {
         String whole = IntStream.range(0, 30)
                 .mapToObj(number -> AXIOM.replace("Card", "Card" + number))

@@ -26,7 +26,13 @@ final class JsonReader {
 
     static final String BODY = "body";
 
+    /** The parsed values take several times the size of the body, so both limits follow the heap. */
+    private static final long BODY_BYTES_MAX = Runtime.getRuntime().maxMemory() / 16;
+
+    private static final long ELEMENTS_MAX = Runtime.getRuntime().maxMemory() / 512;
+
     private final JsonParser parser;
+    private long elements;
 
     private JsonReader(JsonParser parser) {
         this.parser = parser;
@@ -62,6 +68,12 @@ final class JsonReader {
      * @throws InvalidArgument naming the path of the invalid value
      */
     static <T> T read(ByteBuffer body, Body<T> shape) {
+        if (body.remaining() > BODY_BYTES_MAX) {
+            throw new InvalidArgument(
+                    BODY,
+                    "must have at most " + BODY_BYTES_MAX + " bytes, which is 1/16 of this node's heap, got "
+                            + body.remaining());
+        }
         byte[] bytes = body.hasArray() ? body.array() : new byte[0];
         int offset = body.hasArray() ? body.arrayOffset() + body.position() : 0;
         try (JsonParser parser = Json.FACTORY.createParser(bytes, offset, body.hasArray() ? body.remaining() : 0)) {
@@ -137,6 +149,7 @@ final class JsonReader {
                 throw new InvalidArgument(path(), "must have at most " + max + " fields");
             }
             parser.nextToken();
+            countElement();
             map.put(name, value.read());
         }
         return map;
@@ -149,9 +162,19 @@ final class JsonReader {
             if (list.size() == max) {
                 throw new InvalidArgument(path(), "must have at most " + max + " elements");
             }
+            countElement();
             list.add(item.read());
         }
         return list;
+    }
+
+    private void countElement() {
+        if (++elements > ELEMENTS_MAX) {
+            throw new InvalidArgument(
+                    path(),
+                    "the body must have at most " + ELEMENTS_MAX
+                            + " elements, which is one for every 512 bytes of this node's heap");
+        }
     }
 
     String text() throws IOException {

@@ -5,11 +5,9 @@ import io.tagbahn.model.CallContext;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Iri;
 import io.tagbahn.model.NotFound;
-import io.tagbahn.model.OntologyDocument;
 import io.tagbahn.model.OntologyInfo;
 import io.tagbahn.model.RegistryException;
-import io.tagbahn.semantics.OntologyParser;
-import io.tagbahn.semantics.RdfFormat;
+import io.tagbahn.semantics.Ontology;
 import io.tagbahn.server.service.OntologyService;
 import java.time.Duration;
 import java.util.Iterator;
@@ -25,7 +23,6 @@ import org.apache.jena.util.iterator.ExtendedIterator;
 final class OntologyGraphs {
 
     private final OntologyService ontologies;
-    private final OntologyParser parser = new OntologyParser();
     private final SparqlTerms config;
     /** In access order, least recently used first. */
     private final Map<Iri, Parsed> parsed = new LinkedHashMap<>(16, 0.75f, true);
@@ -81,18 +78,15 @@ final class OntologyGraphs {
                             + config.ontologyTriples() + " (sparql.ontology-triples)");
         }
         Duration left = Duration.ofNanos(Math.max(1, budget.nanosLeft()));
-        OntologyDocument document;
+        Ontology ontology;
         try {
-            document = BlockingCalls.await(ontologies.get(info.iri(), false, context.withDeadline(left)), left)
-                    .document();
+            ontology = BlockingCalls.await(ontologies.withTriples(info.iri(), context.withDeadline(left)), left);
         } catch (NotFound e) {
             return GraphFactory.createDefaultGraph(); // removed after the snapshot was taken
         }
-        Graph graph = parser.parse(info.iri(), RdfFormat.ofMediaType(document.mediaType()), document.document())
-                .graph();
-        parsed.put(info.iri(), new Parsed(document.info().contentHash(), graph));
+        parsed.put(info.iri(), new Parsed(ontology.contentHash(), ontology.graph()));
         evict();
-        return graph;
+        return ontology.graph();
     }
 
     private void evict() {

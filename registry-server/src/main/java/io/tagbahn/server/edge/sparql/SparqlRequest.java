@@ -25,6 +25,8 @@ record SparqlRequest(String query, List<String> defaultGraphs, List<String> name
     /** Maximum parameters in a form body, far more than a SPARQL request needs. */
     private static final int PARAMETERS_MAX = 1_000;
 
+    private static final int OTHER_PARAMETERS_BYTES_MAX = 1 << 20;
+
     private static final String FORM = "application/x-www-form-urlencoded";
     private static final String QUERY = "application/sparql-query";
     private static final String UPDATE = "application/sparql-update";
@@ -51,6 +53,10 @@ record SparqlRequest(String query, List<String> defaultGraphs, List<String> name
      * @throws InvalidArgument with field {@code query}
      */
     static SparqlRequest of(WebRequest request, int queryBytesMax) throws Unsupported {
+        // A form spells a byte with up to three characters, and has some other parameters.
+        if (request.body().remaining() > 3L * queryBytesMax + OTHER_PARAMETERS_BYTES_MAX) {
+            throw tooLong(queryBytesMax);
+        }
         Map<String, List<String>> parameters = withoutEmptyValues(parameters(request));
         if (parameters.containsKey("update")) {
             throw new InvalidArgument(
@@ -64,13 +70,17 @@ record SparqlRequest(String query, List<String> defaultGraphs, List<String> name
         String query = queries.get(0);
         if (query.length() > queryBytesMax
                 || StandardCharsets.UTF_8.encode(query).remaining() > queryBytesMax) {
-            throw new InvalidArgument("query", "must be at most " + queryBytesMax + " bytes of UTF-8");
+            throw tooLong(queryBytesMax);
         }
         return new SparqlRequest(
                 query,
                 List.copyOf(parameters.getOrDefault("default-graph-uri", List.of())),
                 List.copyOf(parameters.getOrDefault("named-graph-uri", List.of())),
                 request.header("accept").filter(accept -> !accept.isEmpty()).orElse("*/*"));
+    }
+
+    private static InvalidArgument tooLong(int queryBytesMax) {
+        return new InvalidArgument("query", "must be at most " + queryBytesMax + " bytes of UTF-8");
     }
 
     /** Forms send every field, filled in or not. */

@@ -28,14 +28,24 @@ public final class HttpSettings {
     public static final Setting<Integer> HEAD_BYTES = Setting.bytes(
             "http.head-bytes", "32KiB", 1_024, 1 << 24, "Size of the request line (414) and of the headers (431).");
 
-    public static final Setting<Integer> BODY_BYTES =
-            Setting.bytes("http.body-bytes", "64MiB", 1_024, 1 << 30, "Size of a request body (413).");
+    public static final Setting<Integer> BODY_BYTES = Setting.bytes(
+            "http.body-bytes",
+            "64MiB",
+            1_024,
+            1 << 30,
+            "Size of a request body (413). Unless set, at most 1/8 of the heap.");
 
-    public static final Setting<Long> INBOUND_BYTES =
-            Setting.longBytes("http.inbound-bytes", "256MiB", 65_536, "Memory for all request bodies.");
+    public static final Setting<Long> INBOUND_BYTES = Setting.longBytes(
+            "http.inbound-bytes",
+            "256MiB",
+            65_536,
+            "Memory for all request bodies. Unless set, at most 1/6 of the heap, but enough for one body.");
 
-    public static final Setting<Long> OUTBOUND_BYTES =
-            Setting.longBytes("http.outbound-bytes", "256MiB", 65_536, "Memory for all unsent responses.");
+    public static final Setting<Long> OUTBOUND_BYTES = Setting.longBytes(
+            "http.outbound-bytes",
+            "256MiB",
+            65_536,
+            "Memory for all unsent responses. Unless set, at most 1/4 of the heap.");
 
     public static final Setting<Duration> HEAD_TIMEOUT = Setting.duration(
             "http.head-timeout",
@@ -91,9 +101,11 @@ public final class HttpSettings {
         return new HttpLimits(
                 settings.get(CONNECTIONS),
                 settings.get(HEAD_BYTES),
-                settings.get(BODY_BYTES),
-                settings.get(INBOUND_BYTES),
-                settings.get(OUTBOUND_BYTES),
+                (int) settings.withinHeap(BODY_BYTES, 8),
+                Math.max(
+                        settings.withinHeap(INBOUND_BYTES, 6),
+                        settings.isSet(INBOUND_BYTES) ? 0 : settings.withinHeap(BODY_BYTES, 8)),
+                settings.withinHeap(OUTBOUND_BYTES, 4),
                 settings.get(HEAD_TIMEOUT),
                 settings.get(STALLED_TIMEOUT),
                 settings.get(IDLE_TIMEOUT),

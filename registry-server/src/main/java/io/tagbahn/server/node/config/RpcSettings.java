@@ -22,7 +22,11 @@ public final class RpcSettings {
             "rpc.string-bytes", "16384000", 16_384, RpcLimits.FRAME_BYTES_MAX, "Size of one string in a request.");
 
     public static final Setting<Integer> CONTAINER_ENTRIES = Setting.count(
-            "rpc.container-entries", 1_000_000, 1_000, 100_000_000, "List and map elements in one request.");
+            "rpc.container-entries",
+            1_000_000,
+            1_000,
+            100_000_000,
+            "List and map elements in one request. Unless set, at most one for every 512 bytes of the heap.");
 
     public static final Setting<Integer> DEPTH = Setting.count("rpc.depth", 32, 8, 512, "Nesting depth of a message.");
 
@@ -43,7 +47,7 @@ public final class RpcSettings {
             "rpc.inbound-bytes",
             "256MiB",
             65_536,
-            "Memory for all partly received messages. A connection that exceeds it is closed.");
+            "Memory for all partly received messages. A connection that exceeds it is closed. Unless set, at most 1/4 of the heap, but enough for two messages.");
 
     public static final Setting<Integer> OUTBOUND_BYTES = Setting.bytes(
             "rpc.outbound-bytes", "1MiB", 1_024, 1 << 30, "Unsent responses on a connection before reading pauses.");
@@ -90,12 +94,14 @@ public final class RpcSettings {
         return new RpcLimits(
                 settings.get(FRAME_BYTES),
                 settings.get(STRING_BYTES),
-                settings.get(CONTAINER_ENTRIES),
+                (int) settings.withinHeap(CONTAINER_ENTRIES, 512),
                 settings.get(DEPTH),
                 settings.get(CONNECTIONS),
                 settings.get(CALLS_PER_CONNECTION),
                 settings.get(CALLS),
-                settings.get(INBOUND_BYTES),
+                Math.max(
+                        settings.withinHeap(INBOUND_BYTES, 4),
+                        settings.isSet(INBOUND_BYTES) ? 0 : 2L * settings.get(FRAME_BYTES)),
                 settings.get(OUTBOUND_BYTES),
                 settings.get(FIRST_FRAME_TIMEOUT),
                 settings.get(STALLED_FRAME_TIMEOUT),

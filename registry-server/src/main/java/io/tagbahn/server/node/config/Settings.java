@@ -74,6 +74,15 @@ public final class Settings {
         return setting.parse(text(setting));
     }
 
+    /**
+     * Returns the value of a limit on memory. Unless the operator gave one, it is at most the maximum heap divided by
+     * {@code heapDivisor}.
+     */
+    long withinHeap(Setting<? extends Number> setting, int heapDivisor) {
+        long value = get(setting).longValue();
+        return isSet(setting) ? value : Math.min(value, Runtime.getRuntime().maxMemory() / heapDivisor);
+    }
+
     /** Returns whether the operator gave a non-empty value. */
     public boolean isSet(Setting<?> setting) {
         return !values.getOrDefault(setting.key(), "").isBlank();

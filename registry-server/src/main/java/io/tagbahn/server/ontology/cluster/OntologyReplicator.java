@@ -6,6 +6,7 @@ import io.tagbahn.concurrent.Scheduler;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.NotFound;
 import io.tagbahn.model.NotReady;
+import io.tagbahn.model.Overloaded;
 import io.tagbahn.model.Unreachable;
 import io.tagbahn.server.cluster.ClusterConfig;
 import io.tagbahn.server.cluster.ownership.Ownership;
@@ -15,6 +16,8 @@ import io.tagbahn.server.cluster.replica.PeerLookup;
 import io.tagbahn.server.cluster.view.ClusterMember;
 import io.tagbahn.server.cluster.view.ClusterView;
 import io.tagbahn.server.cluster.view.NodeStage;
+import io.tagbahn.server.ontology.HeapBudget;
+import io.tagbahn.server.ontology.OntologyDraft;
 import io.tagbahn.server.ontology.OntologyRepository;
 import io.tagbahn.server.ontology.OntologyRepository.IfUnwritable;
 import io.tagbahn.server.ontology.OntologySet;
@@ -63,6 +66,9 @@ public final class OntologyReplicator implements OntologyPeer, AutoCloseable {
     /** Time limit for fetching all parts of a document. */
     private static final Duration FETCH = Duration.ofSeconds(60);
 
+    /** The pause after a document did not fit into the heap. Each attempt costs seconds of work and a collection. */
+    private static final Duration AFTER_REFUSAL = Duration.ofMinutes(1);
+
     private static final Logger log = LoggerFactory.getLogger(OntologyReplicator.class);
 
     private final OntologyRepository repository;
@@ -74,6 +80,11 @@ public final class OntologyReplicator implements OntologyPeer, AutoCloseable {
     private final LongSupplier ticker;
     private final RandomGenerator random;
     private final Map<OntologyHead, CompletionStage<Boolean>> fetching = new ConcurrentHashMap<>();
+
+    /** The latest version of each IRI that did not fit into the heap. */
+    private final Map<String, Refusal> refusals = new ConcurrentHashMap<>();
+
+    private record Refusal(OntologyHead head, Overloaded error, long untilNanos) {}
 
     private final MissedChanges missed = new MissedChanges();
 
@@ -141,13 +152,14 @@ public final class OntologyReplicator implements OntologyPeer, AutoCloseable {
     /**
      * Activates a change on this node and on all reachable nodes.
      *
+     * @param draft the document as this node has already read it
      * @param admission runs before anything changes, and may throw to abort the change
      */
     public CompletionStage<BroadcastResult> replicate(
-            OntologyHead head, byte[] document, Runnable admission, long deadlineNanos) {
+            OntologyHead head, byte[] document, Optional<OntologyDraft> draft, Runnable admission, long deadlineNanos) {
         IfUnwritable ifUnwritable = ownership.view().isAlone() ? IfUnwritable.REJECT : IfUnwritable.USE_FROM_MEMORY;
         return repository
-                .apply(head, document, admission, ifUnwritable)
+                .apply(head, document, draft, admission, ifUnwritable)
                 .thenCompose(taken -> broadcast(head, deadlineNanos));
     }
 
@@ -203,6 +215,10 @@ public final class OntologyReplicator implements OntologyPeer, AutoCloseable {
                     "document",
                     "must be at most " + repository.config().document().bytesMax() + " bytes, got " + head.bytes()));
         }
+        Refusal refusal = refusals.get(head.iri());
+        if (refusal != null && refusal.head().equals(head) && refusal.untilNanos() - ticker.getAsLong() > 0) {
+            return CompletableFuture.failedFuture(refusal.error());
+        }
         CompletableFuture<Boolean> fresh = new CompletableFuture<>();
         CompletionStage<Boolean> inProgress = fetching.putIfAbsent(head, fresh);
         if (inProgress != null) {
@@ -210,8 +226,13 @@ public final class OntologyReplicator implements OntologyPeer, AutoCloseable {
         }
         CompletionStage<byte[]> document = head.isRemoved()
                 ? CompletableFuture.completedFuture(new byte[0])
-                : part(from, head, new byte[head.bytes()], 0, deadlineNanos);
+                : buffer(head).thenCompose(into -> part(from, head, into, 0, deadlineNanos));
         document.thenCompose(bytes -> repository.apply(head, bytes)).whenComplete((taken, error) -> {
+            if (error != null
+                    && Futures.cause(error) instanceof Overloaded overloaded
+                    && HeapBudget.isRefusal(overloaded)) {
+                refusals.put(head.iri(), new Refusal(head, overloaded, ticker.getAsLong() + AFTER_REFUSAL.toNanos()));
+            }
             fetching.remove(head);
             if (error == null) {
                 fresh.complete(true);
@@ -220,6 +241,12 @@ public final class OntologyReplicator implements OntologyPeer, AutoCloseable {
             }
         });
         return fresh;
+    }
+
+    private CompletionStage<byte[]> buffer(OntologyHead head) {
+        return head.bytes() <= PART_BYTES
+                ? CompletableFuture.completedFuture(new byte[head.bytes()])
+                : repository.allocate(head);
     }
 
     private CompletionStage<byte[]> part(String from, OntologyHead head, byte[] into, int offset, long deadlineNanos) {

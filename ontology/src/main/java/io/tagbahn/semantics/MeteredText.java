@@ -1,0 +1,79 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.semantics;
+
+import java.io.IOException;
+import java.io.StringReader;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Hands a document to a parser, and meters what the parser builds between two triples: a long token, the tree of an
+ * {@code rdf:XMLLiteral}, or a huge number. The parser creates these before it calls any other code of ours.
+ */
+final class MeteredText extends StringReader {
+
+    /** An element in the tree of an XML literal. */
+    private static final long ELEMENT_BYTES = 300;
+
+    /** A long word may be an IRI, which the parser copies many times while it resolves and checks it. */
+    private static final long WORD_BYTES_PER_CHAR = 24;
+
+    /** Converting a number takes the square of its length, divided by this, in steps. */
+    private static final long DIGIT_PAIRS_PER_STEP = 500;
+
+    /** The digits, and the other characters of their escape sequences in Turtle and XML. */
+    private static final String NUMERALS = "0123456789.\\uU&#x;";
+
+    private static final Pattern NAMESPACE = Pattern.compile("xmlns[^\\s=]{0,1000}+\\s*+=\\s*+(\"[^\"<]*+|'[^'<]*+)");
+
+    private final ParseMeter meter;
+    private final boolean isJson;
+    /** An XML literal repeats the namespace declaration on each of its elements and attributes. */
+    private final long namespaceBytes;
+
+    private long pendingBytes;
+    private long digits;
+    private long word;
+    private long longestWord;
+
+    MeteredText(String text, SourceFormat format, ParseMeter meter) {
+        super(text);
+        this.meter = meter;
+        this.isJson = format == SourceFormat.JSON_LD;
+        this.namespaceBytes =
+                format == SourceFormat.RDF_XML ? ParseMeter.BUFFER_BYTES_PER_CHAR * longestNamespace(text) : 0;
+    }
+
+    private static int longestNamespace(String text) {
+        int longest = 0;
+        for (Matcher declaration = NAMESPACE.matcher(text); declaration.find(); ) {
+            longest = Math.max(longest, declaration.end() - declaration.start());
+        }
+        return longest;
+    }
+
+    /** Notes that the parser has produced a triple from the text so far. */
+    void consumed() {
+        pendingBytes = 0;
+        longestWord = 0;
+    }
+
+    @Override
+    public int read(char[] into, int offset, int length) throws IOException {
+        int count = super.read(into, offset, length);
+        long digitPairs = 0;
+        for (int i = offset; i < offset + count; i++) {
+            char c = into[i];
+            digits = NUMERALS.indexOf(c) >= 0 ? digits + 1 : 0;
+            digitPairs += 2 * digits;
+            pendingBytes += c == '<' ? ELEMENT_BYTES + namespaceBytes : c == ':' ? namespaceBytes : 0;
+            pendingBytes += ParseMeter.BUFFER_BYTES_PER_CHAR;
+            word = c <= ' ' || c == '"' ? 0 : word + 1;
+            longestWord = Math.max(longestWord, word);
+        }
+        meter.spend(digitPairs / DIGIT_PAIRS_PER_STEP, "it has numbers with very many digits; shorten them");
+        // JSON-LD is read whole before its first triple, and has been charged whole.
+        meter.require((isJson ? 0 : pendingBytes) + WORD_BYTES_PER_CHAR * longestWord);
+        return count;
+    }
+}

@@ -1,0 +1,97 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.semantics;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Meters the memory and the work that one document takes. Once either is exhausted, every later call fails too, so a
+ * parser that catches the exception cannot go on.
+ *
+ * <p>Work is counted in steps, where a step is about the time that resolving one character of an IRI takes.
+ */
+final class ParseMeter implements MemoryBudget {
+
+    /** A growing buffer holds its old array and one of twice the size, with up to two bytes for each character. */
+    static final long BUFFER_BYTES_PER_CHAR = 6;
+
+    private static final long STEPS_LEAST = 64_000_000;
+    private static final long STEPS_PER_BYTE = 16;
+
+    private final MemoryBudget memory;
+    private long stepsLeft = Long.MAX_VALUE;
+    private @Nullable RuntimeException exhausted;
+
+    ParseMeter(MemoryBudget memory) {
+        this.memory = memory;
+    }
+
+    static ParseMeter unlimited() {
+        return new ParseMeter(UNLIMITED);
+    }
+
+    /** Allows further work in proportion to a document's size. Stored documents are parsed without this limit. */
+    void limitWork(int documentBytes) {
+        stepsLeft = STEPS_LEAST + STEPS_PER_BYTE * documentBytes;
+    }
+
+    /** @param cause what makes the document expensive, and how to avoid that */
+    void spend(long steps, String cause) {
+        stepsLeft -= steps;
+        if (stepsLeft < 0) {
+            throw exhaust(cause);
+        }
+    }
+
+    /** Ends the work because it would take too long, and returns the exception to throw. */
+    RuntimeException exhaust(String cause) {
+        if (exhausted == null) {
+            exhausted = BadDocument.anywhere("would take too long to read for its size, because " + cause)
+                    .asInvalidArgument();
+        }
+        return exhausted;
+    }
+
+    @Override
+    public void charge(long bytes) {
+        throwIfExhausted();
+        try {
+            memory.charge(bytes);
+        } catch (RuntimeException e) {
+            exhausted = e;
+            throw e;
+        }
+    }
+
+    @Override
+    public void require(long bytes) {
+        throwIfExhausted();
+        try {
+            memory.require(bytes);
+        } catch (RuntimeException e) {
+            exhausted = e;
+            throw e;
+        }
+    }
+
+    /** Checks that there is room for a text buffer to grow to this length. */
+    void requireBuffer(long chars) {
+        require(BUFFER_BYTES_PER_CHAR * chars);
+    }
+
+    /** Throws the original exception, which a parser may have replaced with its own. */
+    void throwIfExhausted() {
+        if (exhausted != null) {
+            throw exhausted;
+        }
+    }
+
+    /** Returns the memory that the characters of a string take. */
+    static long bytesOf(String text) {
+        for (int i = 0; i < text.length(); i++) {
+            if (text.charAt(i) > 0xFF) {
+                return 2L * text.length();
+            }
+        }
+        return text.length();
+    }
+}

@@ -1,0 +1,64 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.semantics;
+
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Collects generated Turtle in small blocks, and checks its size and memory as it grows. */
+final class TurtleOutput {
+
+    private static final int BLOCK_CHARS = 32_768;
+
+    private final int bytesMax;
+    private final MemoryBudget memory;
+    private final List<byte[]> blocks = new ArrayList<>();
+    private final StringBuilder block = new StringBuilder();
+    private long bytes;
+
+    TurtleOutput(int bytesMax, MemoryBudget memory) {
+        this.bytesMax = bytesMax;
+        this.memory = memory;
+    }
+
+    TurtleOutput append(String text) {
+        memory.require(ParseMeter.BUFFER_BYTES_PER_CHAR * text.length());
+        if (block.append(text).length() >= BLOCK_CHARS) {
+            endBlock();
+        }
+        return this;
+    }
+
+    /** Checks beforehand that this many bytes can still be appended. */
+    void expect(long more) {
+        checkSize(bytes + more);
+        memory.require(2 * more);
+    }
+
+    private void checkSize(long size) {
+        if (size > bytesMax) {
+            throw BadDocument.anywhere("larger than " + bytesMax + " bytes after conversion to Turtle");
+        }
+    }
+
+    private void endBlock() {
+        byte[] encoded = block.toString().getBytes(StandardCharsets.UTF_8);
+        block.setLength(0);
+        bytes += encoded.length;
+        checkSize(bytes);
+        memory.charge(encoded.length);
+        blocks.add(encoded);
+    }
+
+    /** Returns the whole document. Call it once. */
+    byte[] toBytes() {
+        endBlock();
+        // The blocks have been charged, and the copy replaces them.
+        memory.require(bytes);
+        ByteBuffer whole = ByteBuffer.allocate((int) bytes);
+        blocks.forEach(whole::put);
+        blocks.clear();
+        return whole.array();
+    }
+}

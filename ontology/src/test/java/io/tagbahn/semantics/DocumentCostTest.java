@@ -1,0 +1,78 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.semantics;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.tagbahn.model.InvalidArgument;
+import io.tagbahn.model.Iri;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** The limits on the memory and the work that reading a document takes. */
+class DocumentCostTest {
+
+    private static final OntologyReader READER = new OntologyReader().withIri(new Iri("https://cost.example/ns"));
+
+    /** Refuses one call, and only that one. */
+    private static final class RefusingOnce implements MemoryBudget {
+
+        private final RuntimeException refusal = new IllegalStateException("no room");
+        private final int refused;
+        private int calls;
+
+        RefusingOnce(int refused) {
+            this.refused = refused;
+        }
+
+        @Override
+        public void charge(long bytes) {
+            if (++calls == refused) {
+                throw refusal;
+            }
+        }
+
+        @Override
+        public void require(long bytes) {
+            charge(bytes);
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(SourceFormat.class)
+    void refusalAtAnyPointReachesTheCallerUnchanged(SourceFormat format) {
+        byte[] file = SavedFiles.in(format).getBytes(UTF_8);
+        RefusingOnce never = new RefusingOnce(0);
+        READER.read(file, never);
+        assertThat(never.calls).isPositive();
+        for (int call = 1; call <= never.calls; call++) {
+            RefusingOnce budget = new RefusingOnce(call);
+            assertThatThrownBy(() -> READER.read(file, budget))
+                    .as("call %d", call)
+                    .isSameAs(budget.refusal);
+        }
+    }
+
+    private static void assertTooSlow(String document, String cause) {
+        assertThatThrownBy(() -> READER.read(document.getBytes(UTF_8)))
+                .isInstanceOf(InvalidArgument.class)
+                .hasMessageContainingAll("would take too long", cause);
+    }
+
+    @Test
+    void numberWithAMillionDigitsIsRefused() {
+        assertTooSlow("<#a> <#b> " + "9".repeat(1_000_000) + " .", "digits");
+    }
+
+    @Test
+    void jsonLdPropertyWithVeryManyValuesIsRefusedEvenIfTheyAreScattered() {
+        String nodes = IntStream.range(0, 12_000)
+                .mapToObj(number -> "{\"@id\": \"urn:a\", \"urn:p\": " + number + "}")
+                .collect(Collectors.joining(","));
+        assertTooSlow("[" + nodes + "]", "riot --output=turtle");
+    }
+}

@@ -1,0 +1,111 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.server.ontology;
+
+import io.tagbahn.model.InvalidArgument;
+import io.tagbahn.model.Overloaded;
+import io.tagbahn.model.RegistryException;
+import io.tagbahn.model.Signal;
+import io.tagbahn.semantics.MemoryBudget;
+import java.util.Optional;
+import java.util.function.Function;
+
+/**
+ * Charges the work on one document against the free heap, and refuses the document before the heap runs out.
+ *
+ * <p>The budget keeps an upper bound on the live heap: the last measurement plus the charges since. Both overstate,
+ * because a measurement includes garbage and charges are estimates. So before it refuses, the budget collects the
+ * garbage and measures again. Only a document that comes near the limit causes such a collection.
+ */
+public final class HeapBudget implements MemoryBudget {
+
+    private static final String REFUSAL = "needs more memory than this node has free";
+
+    /** An upload or a copy leaves this part of the heap to registrations and other requests. */
+    private static final int RESERVE_DIVISOR = 4;
+
+    /** A document that a node has already accepted may use more, so that it opens wherever it was stored. */
+    private static final int STORED_RESERVE_DIVISOR = 10;
+
+    /** A collection must leave this part of the heap for further work, or collections would follow each other. */
+    private static final int PROGRESS_DIVISOR = 20;
+
+    private final Runtime runtime = Runtime.getRuntime();
+    private final long heapBytes = runtime.maxMemory();
+    private final long reserveBytesMax;
+    private final Function<String, RegistryException> refusal;
+    private long liveBytesMax = usedBytes();
+    private long chargedBytes;
+
+    private HeapBudget(int reserveDivisor, Function<String, RegistryException> refusal) {
+        this.reserveBytesMax = heapBytes / reserveDivisor;
+        this.refusal = refusal;
+    }
+
+    /** Returns the budget for a new document. It refuses with {@link InvalidArgument}. */
+    static HeapBudget forUpload() {
+        return new HeapBudget(
+                RESERVE_DIVISOR,
+                reason -> new InvalidArgument(
+                        "document",
+                        reason + "; make it smaller, remove another ontology, or raise the heap with -Xmx"));
+    }
+
+    /** Returns the budget for activating an accepted change. It refuses with {@link Overloaded}. */
+    static HeapBudget forStored() {
+        return new HeapBudget(STORED_RESERVE_DIVISOR, HeapBudget::overloaded);
+    }
+
+    /** Returns the budget for a copy of an active document. It refuses with {@link Overloaded}. */
+    static HeapBudget forCopy() {
+        return new HeapBudget(RESERVE_DIVISOR, HeapBudget::overloaded);
+    }
+
+    private static Overloaded overloaded(String reason) {
+        return new Overloaded(
+                "the ontology " + reason + "; raise the heap with -Xmx", Signal.TRY_ELSEWHERE, Optional.empty());
+    }
+
+    /** Returns whether an error is the refusal of a budget, and not a full queue. */
+    public static boolean isRefusal(Overloaded error) {
+        return String.valueOf(error.getMessage()).contains(REFUSAL);
+    }
+
+    @Override
+    public void charge(long bytes) {
+        require(bytes);
+        liveBytesMax += bytes;
+        chargedBytes += bytes;
+    }
+
+    @Override
+    public void require(long bytes) {
+        // The reserve grows with the document, so that a node that is nearly full still takes a small one.
+        makeRoom(bytes, Math.min(reserveBytesMax, chargedBytes + bytes));
+    }
+
+    /** Checks that a later, {@linkplain #forStored accepted} change will find this much memory. */
+    void requireForLater(long bytes) {
+        makeRoom(bytes, Math.min(heapBytes / STORED_RESERVE_DIVISOR, bytes));
+    }
+
+    private void makeRoom(long bytes, long reserveBytes) {
+        long allowedBytes = heapBytes - reserveBytes - bytes;
+        if (liveBytesMax <= allowedBytes) {
+            return;
+        }
+        long progressBytes = Math.min(heapBytes / PROGRESS_DIVISOR, reserveBytes);
+        liveBytesMax = Math.min(liveBytesMax, usedBytes());
+        if (liveBytesMax > allowedBytes && allowedBytes > progressBytes) {
+            runtime.gc();
+            liveBytesMax = usedBytes();
+            allowedBytes -= progressBytes;
+        }
+        if (liveBytesMax > allowedBytes) {
+            throw refusal.apply(REFUSAL + " in its heap of " + (heapBytes >> 20) + " MiB");
+        }
+    }
+
+    private long usedBytes() {
+        return runtime.totalMemory() - runtime.freeMemory();
+    }
+}
