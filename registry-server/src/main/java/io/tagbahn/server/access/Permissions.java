@@ -208,8 +208,20 @@ public final class Permissions {
         };
     }
 
-    /** Permits registering under an id, whatever the name and the tags. */
-    public static Permission registerId(InstanceId id) {
+    /**
+     * Permits registering under an instance's id and service name, whatever its tags. A denial names neither, because the
+     * APIs of other registries take them from a stored registration that the caller may not see.
+     */
+    public static Permission registerAs(Instance instance) {
+        return registerId(instance.id()).and((caller, closure) -> {
+            if (isForeign(caller, instance.serviceName().value())) {
+                throw caller.denial(
+                        "may not register a service of this name: it is limited" + describe(caller.limits()));
+            }
+        });
+    }
+
+    private static Permission registerId(InstanceId id) {
         return (caller, closure) -> {
             caller.require(Scope.REGISTER);
             if (isForeign(caller, id)) {
@@ -249,7 +261,7 @@ public final class Permissions {
     /** Permits a change to an unknown instance of a service. A denial looks like that of {@link #modify}. */
     public static Permission modifyService(String service) {
         return (caller, closure) -> {
-            if (caller.limits().isOfNames() && !TokenReach.coversName(caller.limits(), service)) {
+            if (isForeign(caller, service)) {
                 throw modifyDenial(caller, AN_INSTANCE);
             }
         };
@@ -305,9 +317,11 @@ public final class Permissions {
      */
     private static boolean isForeign(Principal caller, InstanceId id) {
         Matcher usual = USUAL_ID.matcher(id.value());
-        return caller.limits().isOfNames()
-                && usual.matches()
-                && !TokenReach.coversName(caller.limits(), usual.group(1));
+        return caller.limits().isOfNames() && usual.matches() && isForeign(caller, usual.group(1));
+    }
+
+    private static boolean isForeign(Principal caller, String service) {
+        return caller.limits().isOfNames() && !TokenReach.coversName(caller.limits(), service);
     }
 
     /** Returns whether a caller may see an entry (a tag or a service name) in a listing of entries. */

@@ -18,9 +18,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
@@ -46,7 +46,7 @@ public final class AdmissionController {
 
     private final AdmissionTerms config;
     private final BooleanSupplier othersHaveRoom;
-    private final Predicate<String> hasQuota;
+    private final BiPredicate<CallContext, String> hasQuota;
     private final LongSupplier ticker;
     private final Supplier<RandomGenerator> randoms;
     private final AdaptiveConcurrencyLimit reads;
@@ -64,15 +64,15 @@ public final class AdmissionController {
      * Creates a controller.
      *
      * @param othersHaveRoom reports whether there are other nodes to redirect callers to
-     * @param hasQuota takes one call from the quota of a caller, identified by name or else by address; false if none
-     *     is left
+     * @param hasQuota takes one call from the quota of a request's caller, identified by name or else by address; false
+     *     if none is left
      * @param ticker the time source of the arrival timestamps
      * @param randoms creates a random source for each event loop
      */
     public AdmissionController(
             AdmissionTerms config,
             BooleanSupplier othersHaveRoom,
-            Predicate<String> hasQuota,
+            BiPredicate<CallContext, String> hasQuota,
             LongSupplier ticker,
             Supplier<RandomGenerator> randoms) {
         this.hasQuota = hasQuota;
@@ -179,7 +179,7 @@ public final class AdmissionController {
                 .orElseGet(() -> peer instanceof InetSocketAddress address
                         ? address.getAddress().getHostAddress()
                         : peer.toString());
-        if (hasQuota.test(caller)) {
+        if (hasQuota.test(context, caller)) {
             return;
         }
         counts.count(AdmissionDecision.OVER_QUOTA, criticality);

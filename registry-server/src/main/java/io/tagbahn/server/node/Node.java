@@ -168,7 +168,8 @@ public final class Node implements AutoCloseable {
             this.admission = new AdmissionController(
                     config.admission(),
                     joined::hasOtherNodes,
-                    joined::hasQuota,
+                    (context, caller) ->
+                            !config.quotas().isLimited() || joined.hasQuota(guard.quotaAccount(context, caller)),
                     sources.ticker(),
                     () -> forked(sources.random()));
             this.tracing = config.tracing().map(settings -> opened.add(new Tracing(settings, id, version())));

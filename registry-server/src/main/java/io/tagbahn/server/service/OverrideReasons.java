@@ -6,8 +6,9 @@ import io.tagbahn.model.Instance;
 /**
  * Records in the reason of an override which service it was meant for.
  *
- * <p>An override stays on its instance id after the instance has gone. A limited token can choose an id of Consul's form,
- * {@code ID@NODE}, that another service will get later, and must not put that service out of service in advance.
+ * <p>An override stays on its instance id after the instance has gone. A limited token can choose an id that another
+ * service will get later, such as Consul's {@code ID@NODE} or Eureka's {@code service/ID}, and must not put that service out
+ * of service in advance.
  */
 public final class OverrideReasons {
 
@@ -18,8 +19,9 @@ public final class OverrideReasons {
     /** Returns the reason to store when a limited token overrides the status of an instance. */
     static String ofLimitedToken(String reason, Instance instance) {
         String id = instance.id().value();
-        boolean mayBeAnothers =
-                id.contains("@") && !id.startsWith(instance.serviceName().value() + "@");
+        String service = instance.serviceName().value();
+        boolean mayBeAnothers = (id.contains("@") && !id.startsWith(service + "@"))
+                || (id.contains("/") && !id.startsWith(service + "/"));
         return mayBeAnothers ? reason + suffix(instance) : reason;
     }
 

@@ -46,7 +46,8 @@ public record RegistrationView(
                 record.isPersistent() ? Duration.ZERO : Duration.ofMillis(record.leftMillis()),
                 overridden ? Optional.of(record.override().status()) : Optional.empty(),
                 overridden
-                        ? Optional.of(record.override().reason()).filter(reason -> !reason.isEmpty())
+                        ? Optional.of(OverrideReasons.given(record.override().reason(), record.instance()))
+                                .filter(reason -> !reason.isEmpty())
                         : Optional.empty(),
                 record.verdict());
     }

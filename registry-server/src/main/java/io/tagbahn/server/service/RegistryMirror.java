@@ -212,11 +212,6 @@ public final class RegistryMirror implements AutoCloseable {
                             : withConcepts(view, closures.get()));
         }
 
-        /** Returns a registration with the tags that the token may read, or empty if the token may not see it. */
-        public Optional<RegistrationView> visible(RegistrationView view) {
-            return guard.visibility(caller).visible(view, key -> key.startsWith("consul."));
-        }
-
         /** @throws io.tagbahn.model.Unauthorized if the token was revoked or has expired during a long poll */
         public void recheck() {
             guard.recheck(caller);

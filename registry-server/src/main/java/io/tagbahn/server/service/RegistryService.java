@@ -136,11 +136,10 @@ public final class RegistryService {
         Permission permission = request.mode() == RegisterMode.REPLACE
                 ? Permissions.register(request.instance(), request.tags())
                 : Permissions.amend(request.instance(), request.tags());
-        return guard.write(context, Permissions.registerId(request.instance().id()), (deadlineNanos, caller) -> {
+        return guard.write(context, Permissions.registerAs(request.instance()), (deadlineNanos, caller) -> {
             CompletionStage<WriteResult> done =
                     withinLimits(caller, request.instance().id(), deadlineNanos, known -> {
-                        // Checked second, because its denial names the request's service or tag, and the APIs of other
-                        // registries build some requests from the stored registration.
+                        // Checked last, because its denial names a tag, which may come from the stored registration.
                         guard.check(caller, permission);
                         guard.check(caller, keys.permit(request.instance(), known.map(Change.RecordCopy::instance)));
                         known.filter(record -> request.mode() == RegisterMode.REMOVE)
@@ -359,7 +358,8 @@ public final class RegistryService {
     public CompletionStage<Void> endOverrideOfPredecessor(
             RegisterRequest request, Predicate<String> endsWithLease, CallContext context) {
         InstanceId id = request.instance().id();
-        Permission permission = Permissions.register(request.instance(), request.tags());
+        Permission permission = Permissions.registerAs(request.instance())
+                .and(Permissions.register(request.instance(), request.tags()));
         return guard.write(
                 context,
                 permission,

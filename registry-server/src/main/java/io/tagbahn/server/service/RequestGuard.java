@@ -11,6 +11,7 @@ import io.tagbahn.model.TagPattern;
 import io.tagbahn.model.Unauthorized;
 import io.tagbahn.semantics.Closure;
 import io.tagbahn.server.access.Access;
+import io.tagbahn.server.access.AccessMode;
 import io.tagbahn.server.access.Permission;
 import io.tagbahn.server.access.Permissions;
 import io.tagbahn.server.access.Principal;
@@ -216,6 +217,14 @@ public final class RequestGuard {
             case DEREGISTER -> Permissions.DEREGISTER;
             case SET_STATUS -> Permissions.OPERATE;
         };
+    }
+
+    /**
+     * Returns the quota account of a caller. Anyone can claim a caller's name, so each token has accounts of its own, and so
+     * do the requests without a valid token.
+     */
+    public String quotaAccount(CallContext context, String caller) {
+        return access.mode() == AccessMode.OPEN ? caller : access.holder(context.token()) + " " + caller;
     }
 
     /** Authenticates again after a long poll, because the token may have been revoked in the meantime. */

@@ -246,7 +246,7 @@ final class EurekaApiTest {
 
     @Test
     void anotherServiceCannotTakeAnInstancesId() {
-        String limits = "{'scopes':['read','register'],'limits':{'names':['%s']}}";
+        String limits = "{'scopes':['read','register','operate'],'limits':{'names':['%s']}}";
         TestingEureka thief = withNewToken(limits.formatted("blog"));
         TestingEureka owner = withNewToken(limits.formatted("till"));
         try (AccessCaller blog = new AccessCaller(node, thief.token())) {
@@ -266,6 +266,9 @@ final class EurekaApiTest {
             long future = System.currentTimeMillis() + 120_000;
             blog.register(new RegisterQuery(TestingCaller.instance("till/8", "blog", "10.0.0.1", 80), List.of())
                     .setGeneration(future));
+            blog.setStatus("till/8");
+            assertThat(other("GET", "instances/till%2F8", "").json().has("operatorReason"))
+                    .isFalse();
             blog.deregister("till/8", future);
             owner.register("TILL", "8", "");
             assertThat(nativeIds("till")).containsExactly("till/8");

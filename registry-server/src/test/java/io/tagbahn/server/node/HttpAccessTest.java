@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BiFunction;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -316,6 +317,35 @@ final class HttpAccessTest {
         assertThat(send("POST", "/v1/heartbeats", "{'leases':[]" + " ".repeat(70_000) + "}", limited)
                         .status())
                 .isEqualTo(200);
+    }
+
+    @Test
+    void otherTokensCannotUseUpACallersQuota(@TempDir Path directory) throws IOException {
+        List<String> tokens = new ArrayList<>();
+        for (int i = 0; i < 2; i++) {
+            Token.Created created = Token.bootstrap(Optional.empty(), Instant.now(), new SecureRandom());
+            TokenInbox.of(directory).put(created.token());
+            tokens.add(created.text().reveal());
+        }
+        try (Node metered = Node.start(NodeConfig.parse(Map.of(
+                "node.listen", "127.0.0.1:0",
+                "node.data-dir", directory.toString(),
+                "quota.calls-per-second", "1",
+                "quota.burst", "5",
+                "access.mode", "tokens")))) {
+            TestingWeb at = new TestingWeb(metered.httpAddress().orElseThrow());
+            BiFunction<String, String, String> call = (token, caller) -> at.send(at.request("/v1/members")
+                            .header("tagbahn-token", token)
+                            .header("tagbahn-caller", caller))
+                    .response()
+                    .body();
+            await().until(() -> call.apply(tokens.get(0), "setup").contains("members"));
+            for (String impostor : List.of(tokens.get(1), "tgb_unknown")) {
+                await().pollInterval(Duration.ofMillis(1))
+                        .until(() -> call.apply(impostor, "orders").contains("quota"));
+            }
+            assertThat(call.apply(tokens.get(0), "orders")).doesNotContain("quota");
+        }
     }
 
     @Test

@@ -12,7 +12,6 @@ import io.tagbahn.server.protocol.HealthVerdict;
 import io.tagbahn.server.protocol.NamedCheck;
 import io.tagbahn.server.protocol.NamedChecks;
 import io.tagbahn.server.service.MirroredInstance;
-import io.tagbahn.server.service.OverrideReasons;
 import io.tagbahn.server.service.RegistrationView;
 import io.tagbahn.server.service.RegistryMirror;
 import java.nio.ByteBuffer;
@@ -78,8 +77,7 @@ final class ConsulInstance {
     Optional<ConsulInstance> visibleTo(RegistryMirror.Viewer viewer) {
         return viewer.limitedToken().isEmpty()
                 ? Optional.of(this)
-                : viewer.visible(registration())
-                        .map(view -> new ConsulInstance(new MirroredInstance(view, concepts())));
+                : viewer.visible(mirrored, ConsulRegistration.PREFIX).map(ConsulInstance::new);
     }
 
     RegistrationView registration() {
@@ -245,9 +243,7 @@ final class ConsulInstance {
         RegistrationView view = registration();
         List<Check> checks = new ArrayList<>();
         view.operatorStatus().ifPresent(overridden -> {
-            String reason = view.operatorReason()
-                    .map(stored -> OverrideReasons.given(stored, instance()))
-                    .orElse("An operator set the status " + overridden);
+            String reason = view.operatorReason().orElse("An operator set the status " + overridden);
             String notes = reason.startsWith(MAINTENANCE) ? reason.substring(MAINTENANCE.length()) : reason;
             checks.add(new Check(
                     "_service_maintenance:" + id(),

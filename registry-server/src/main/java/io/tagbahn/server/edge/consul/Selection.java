@@ -4,6 +4,7 @@ package io.tagbahn.server.edge.consul;
 import io.tagbahn.model.Locality;
 import io.tagbahn.server.edge.http.HttpCall;
 import io.tagbahn.server.service.RegistryMirror;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -22,7 +23,7 @@ import java.util.stream.Stream;
  */
 record Selection(ConsulIndex index, HttpCall call, RegistryMirror.Viewer viewer, Optional<String> near) {
 
-    /** Returns the selected instances of the first topic that has any instances. */
+    /** Returns the selected instances of the first topic in which the token may see any. */
     Stream<ConsulInstance> instances(List<Topic> topics) {
         return tagged(topics).filter(this::hasNodeMeta);
     }
@@ -34,10 +35,24 @@ record Selection(ConsulIndex index, HttpCall call, RegistryMirror.Viewer viewer,
     }
 
     private Stream<ConsulInstance> visible(List<Topic> topics) {
-        return index.first(topics).stream()
-                .map(instance -> instance.visibleTo(viewer))
-                .filter(Optional::isPresent)
-                .map(Optional::get);
+        return topics.stream()
+                .map(this::visible)
+                .filter(visible -> !visible.isEmpty())
+                .findFirst()
+                .orElse(List.of())
+                .stream();
+    }
+
+    private Collection<ConsulInstance> visible(Topic topic) {
+        if (viewer.limitedToken().isEmpty()) {
+            return index.in(topic);
+        }
+        return index.in(topic).stream()
+                .flatMap(instance -> instance.visibleTo(viewer).stream())
+                // An instance may offer a concept only through a tag that is hidden.
+                .filter(instance -> topic.kind() != Topic.Kind.CONCEPT
+                        || instance.concepts().stream().anyMatch(name -> topic.equals(new Topic(topic.kind(), name))))
+                .toList();
     }
 
     /**

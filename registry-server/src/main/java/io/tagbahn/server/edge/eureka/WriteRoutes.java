@@ -18,6 +18,7 @@ import io.tagbahn.server.edge.http.HttpCall;
 import io.tagbahn.server.edge.http.HttpReply;
 import io.tagbahn.server.edge.http.LenientJson;
 import io.tagbahn.server.edge.http.Route;
+import io.tagbahn.server.service.OverrideReasons;
 import io.tagbahn.server.service.RegistrationView;
 import io.tagbahn.server.service.RegistryMirror;
 import io.tagbahn.server.service.RequestGuard.Write;
@@ -31,6 +32,7 @@ import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /** Registration, heartbeats, cancellation, status overrides and metadata. The services authorize each write. */
@@ -125,6 +127,10 @@ record WriteRoutes(Services services, RegistryMirror mirror, EurekaIndex index, 
         if (!instance.serviceName().value().equals(EurekaRegistration.lowerCase(call.pathVariable()))) {
             throw new InvalidArgument("instance.app", "must be the application in the path");
         }
+        // Before any lookup, so that a denial is the same whether or not the instance exists.
+        services.guard()
+                .checkWrite(
+                        call.context(), Write.REGISTER, instance.serviceName().value());
         LenientJson overridden = json.get(EurekaXml.OVERRIDDEN_STATUS);
         EurekaStatus override = overridden.text().isEmpty()
                 ? EurekaStatus.UNKNOWN
@@ -179,13 +185,17 @@ record WriteRoutes(Services services, RegistryMirror mirror, EurekaIndex index, 
                 .thenCompose(set -> register(request, call));
     }
 
-    /** As in Eureka, an override ends with its instance's lease. A lease that a restart has lost has not ended. */
+    /**
+     * As in Eureka, an override that was set through this API ends with its instance's lease. A lease that a restart has lost
+     * has not ended. An override that was meant for another service with the same id ends too.
+     */
     private CompletionStage<Void> endPreviousOverride(RegisterRequest request, HttpCall call) {
-        return warmUp.isWaiting()
-                ? NOTHING
-                : services.registry()
-                        .endOverrideOfPredecessor(
-                                request, reason -> EurekaStatus.ofReason(reason).isPresent(), call.context());
+        Instance instance = request.instance();
+        Predicate<String> hasEnded = reason -> OverrideReasons.isForAnotherService(reason, instance)
+                || (!warmUp.isWaiting()
+                        && EurekaStatus.ofReason(OverrideReasons.given(reason, instance))
+                                .isPresent());
+        return services.registry().endOverrideOfPredecessor(request, hasEnded, call.context());
     }
 
     private CompletionStage<Void> register(RegisterRequest request, HttpCall call) {

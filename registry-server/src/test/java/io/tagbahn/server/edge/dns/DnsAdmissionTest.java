@@ -35,7 +35,7 @@ final class DnsAdmissionTest {
                 new AdmissionTerms(
                         mode, Duration.ofMillis(10), Duration.ofMillis(200), Duration.ofSeconds(2), WAITING_MAX),
                 () -> true,
-                caller -> asked.add(caller) && hasQuota,
+                (context, caller) -> asked.add(caller) && hasQuota,
                 () -> nowNanos,
                 () -> new SplittableRandom(SEED));
     }

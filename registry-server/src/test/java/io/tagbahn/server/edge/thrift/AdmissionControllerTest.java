@@ -46,7 +46,7 @@ final class AdmissionControllerTest {
         return new AdmissionController(
                 new AdmissionTerms(mode, Duration.ofMillis(10), Duration.ofMillis(200), Duration.ofSeconds(2), 100),
                 () -> othersHaveRoom,
-                caller -> asked.add(caller) && hasQuota,
+                (context, caller) -> asked.add(caller) && hasQuota,
                 () -> nowNanos,
                 () -> new SplittableRandom(SEED));
     }

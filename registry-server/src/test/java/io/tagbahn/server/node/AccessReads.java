@@ -1,0 +1,170 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.server.node;
+
+import io.tagbahn.server.node.AccessShop.Client;
+import io.tagbahn.server.node.AccessShop.Reply;
+import io.tagbahn.thrift.Discovery;
+import io.tagbahn.thrift.DiscoveryQuery;
+import io.tagbahn.thrift.InstanceQuery;
+import io.tagbahn.thrift.InstanceSelection;
+import io.tagbahn.thrift.ListInstancesQuery;
+import io.tagbahn.thrift.SemanticQuery;
+import io.tagbahn.thrift.TagDiscoveryQuery;
+import io.tagbahn.thrift.WatchQuery;
+import io.tagbahn.thrift.WatchTarget;
+import java.util.List;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+
+/** The reads of {@link AccessTableTest}: every way to ask for all instances, for a service's, and for a concept's. */
+final class AccessReads {
+
+    /** How an interface treats a limited token. */
+    enum Limits {
+        /** It leaves out what the token may not see. */
+        FILTER,
+        /** It also denies a term that is outside the limits. */
+        CHECK_TERM,
+        /** It denies the token. */
+        DENY,
+        /** It carries no token. */
+        NO_TOKENS
+    }
+
+    /** @param send takes the name of a service or concept */
+    record Read(String name, Limits limits, BiFunction<Client, String, Reply> send) {
+
+        @Override
+        public String toString() {
+            return name;
+        }
+    }
+
+    static final List<Read> OF_ALL = List.of(
+            listInstances(any -> new InstanceSelection()),
+            http("instances", Limits.FILTER),
+            http("sd", Limits.FILTER),
+            sparql(""),
+            consul("catalog/node/127-0-0-1"),
+            eureka("apps"),
+            eureka("apps/delta"));
+
+    static final List<Read> OF_SERVICE = List.of(
+            new Read(
+                    "Thrift discover",
+                    Limits.CHECK_TERM,
+                    (client, name) -> client.thrift(
+                            "discover",
+                            context -> new Discovery.discover_args(new DiscoveryQuery(name).setContext(context)),
+                            Discovery.discover_result::new)),
+            new Read(
+                    "Thrift tagDiscover",
+                    Limits.CHECK_TERM,
+                    (client, name) -> client.thrift(
+                            "tagDiscover",
+                            context -> new Discovery.tagDiscover_args(
+                                    new TagDiscoveryQuery(List.of(name)).setContext(context)),
+                            Discovery.tagDiscover_result::new)),
+            query(),
+            listInstances(name -> new InstanceSelection().setServiceName(name)),
+            watch("tags", name -> WatchTarget.serviceTags(List.of(name))),
+            http("services/%s/instances", Limits.CHECK_TERM),
+            http("lookups?tag=%s", Limits.CHECK_TERM),
+            http("query?all=%s", Limits.CHECK_TERM),
+            http("watch?tag=%s", Limits.CHECK_TERM),
+            http("instances?service=%s", Limits.FILTER),
+            http("sd?service=%s", Limits.CHECK_TERM),
+            sparql("?instance tb:serviceName \"%s\""),
+            dns("%s.service.tagbahn"),
+            dns("%s.service.consul"),
+            consul("health/service/%s"),
+            consul("catalog/service/%s"),
+            eureka("apps/%s"));
+
+    static final List<Read> OF_CONCEPT = List.of(
+            new Read(
+                    "Thrift semanticDiscover",
+                    Limits.CHECK_TERM,
+                    (client, name) -> client.thrift(
+                            "semanticDiscover",
+                            context -> new Discovery.semanticDiscover_args(new SemanticQuery(name).setContext(context)),
+                            Discovery.semanticDiscover_result::new)),
+            query(),
+            watch("a concept", name -> WatchTarget.semantic(new SemanticQuery(name))),
+            watch("a query", name -> WatchTarget.query(new InstanceQuery().setAnyOf(List.of(name)))),
+            http("matches?concept=%s", Limits.CHECK_TERM),
+            http("matches?concept=%s&limit=100&explain=true", Limits.CHECK_TERM),
+            http("query?all=%s", Limits.CHECK_TERM),
+            http("watch?concept=%s", Limits.CHECK_TERM),
+            http("watch?all=%s", Limits.CHECK_TERM),
+            http("sd?concept=%s", Limits.CHECK_TERM),
+            sparql("?tag tb:satisfies \"" + AccessShop.NS + "%s\" . ?instance tb:tag|tb:service ?tag"),
+            dns("%s.concept.tagbahn"),
+            dns("%s.service.consul"),
+            consul("health/service/%s"),
+            consul("catalog/service/%s"),
+            eureka("vips/%s"),
+            eureka("svips/%s"));
+
+    private AccessReads() {}
+
+    private static Read http(String path, Limits limits) {
+        return new Read("HTTP " + path, limits, (client, name) -> client.http("GET", path.formatted(name), ""));
+    }
+
+    private static Read consul(String path) {
+        return new Read(
+                "Consul " + path, Limits.FILTER, (client, name) -> client.consul("GET", path.formatted(name), ""));
+    }
+
+    private static Read eureka(String path) {
+        return new Read(
+                "Eureka " + path, Limits.FILTER, (client, name) -> client.eureka("GET", path.formatted(name), ""));
+    }
+
+    private static Read dns(String domain) {
+        return new Read("DNS " + domain, Limits.NO_TOKENS, (client, name) -> client.dns(domain.formatted(name)));
+    }
+
+    private static Read sparql(String pattern) {
+        String query = "PREFIX tb: <https://tagbahn.io/ns#> SELECT ?port { ?instance a tb:Instance ; tb:port ?port . "
+                + pattern + " }";
+        return new Read(
+                "SPARQL",
+                Limits.DENY,
+                (client, name) -> client.http("GET", "sparql?query=" + TestingWeb.encoded(query.formatted(name)), ""));
+    }
+
+    private static Read listInstances(Function<String, InstanceSelection> selection) {
+        return new Read(
+                "Thrift listInstances",
+                Limits.FILTER,
+                (client, name) -> client.thrift(
+                        "listInstances",
+                        context -> new Discovery.listInstances_args(new ListInstancesQuery()
+                                .setSelection(selection.apply(name))
+                                .setContext(context)),
+                        Discovery.listInstances_result::new));
+    }
+
+    private static Read query() {
+        return new Read(
+                "Thrift query",
+                Limits.CHECK_TERM,
+                (client, name) -> client.thrift(
+                        "query",
+                        context -> new Discovery.query_args(
+                                new InstanceQuery().setAllOf(List.of(name)).setContext(context)),
+                        Discovery.query_result::new));
+    }
+
+    private static Read watch(String what, Function<String, WatchTarget> target) {
+        return new Read(
+                "Thrift watch of " + what,
+                Limits.CHECK_TERM,
+                (client, name) -> client.thrift(
+                        "watch",
+                        context -> new Discovery.watch_args(new WatchQuery(target.apply(name)).setContext(context)),
+                        Discovery.watch_result::new));
+    }
+}

@@ -1,0 +1,224 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.server.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.tagbahn.model.NoPeersAvailable;
+import io.tagbahn.model.Unauthorized;
+import io.tagbahn.server.access.Token;
+import io.tagbahn.server.node.disk.TokenInbox;
+import io.tagbahn.thrift.CallContext;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.time.Instant;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import org.apache.thrift.TBase;
+import org.apache.thrift.TFieldIdEnum;
+import org.jspecify.annotations.Nullable;
+import org.xbill.DNS.Rcode;
+import org.xbill.DNS.Type;
+
+/** A node that requires tokens and serves every interface, with a shop whose services registered through several APIs. */
+final class AccessShop implements AutoCloseable {
+
+    static final String NS = "https://shop.example/ns#";
+
+    /** No limited token may see this tag, or the concept {@code audited} that follows from it. */
+    static final String HIDDEN_TAG = "pci-zone";
+
+    /** Each service has one instance. Its port identifies it on every interface. */
+    static final Map<String, String> PORTS = Map.of(
+            "cards", "7101", "adyen", "7102", "purse", "7103", "invoices", "7104", "web", "7105", "ledger", "7106");
+
+    private static final String TAXONOMY = """
+            ontology: https://shop.example/ns
+            concepts:
+              money: {}
+              payment: {is-a: money, services: [cards, adyen], tags: [wallet]}
+              invoice-payment: {is-a: payment}
+              invoice-reminder: {is-a: invoice-payment}
+              warning: {is-a: invoice-reminder}
+              invoice-final-warning: {is-a: warning}
+              retired: {is-a: payment}
+              audited: {tags: [pci-zone]}
+            """;
+
+    /** A response of any interface, with the HTTP status that corresponds to its outcome. */
+    record Reply(int status, String text) {
+
+        private static final Pattern PORT = Pattern.compile("\\b71\\d\\d\\b");
+
+        static Reply of(TestingWeb.Answer answer) {
+            return new Reply(answer.status(), answer.response().body());
+        }
+
+        boolean isDenied() {
+            return status == 401 || status == 403;
+        }
+
+        List<String> ports() {
+            return PORT.matcher(text)
+                    .results()
+                    .map(MatchResult::group)
+                    .distinct()
+                    .toList();
+        }
+    }
+
+    private final Node node;
+    private final TestingWeb web;
+    private final TestingCaller thrift;
+    private final @Nullable TestingDns dns;
+    private final Map<TokenKind, String> tokens = new EnumMap<>(TokenKind.class);
+
+    /** @param anonymous the value of {@code access.anonymous} */
+    AccessShop(Path folder, String anonymous) throws IOException {
+        Token.Created first = Token.bootstrap(Optional.empty(), Instant.now(), new SecureRandom());
+        TokenInbox.of(Files.createDirectories(folder)).put(first.token());
+        node = Node.start(NodeConfig.parse(Map.of(
+                "node.listen", "127.0.0.1:0",
+                "dns.listen", anonymous.equals("read") ? "127.0.0.1:0" : "off",
+                "node.data-dir", folder.toString(),
+                "compat.consul", "true",
+                "compat.eureka", "true",
+                "admission.mode", "observe",
+                "lease.default", "1h",
+                "access.mode", "tokens",
+                "access.anonymous", anonymous)));
+        web = new TestingWeb(node.httpAddress().orElseThrow());
+        thrift = new TestingCaller(node.address());
+        dns = node.dnsAddress().map(TestingDns::new).orElse(null);
+        tokens.put(TokenKind.FULL, first.text().reveal());
+        await().until(() -> full().http("GET", "tokens", "").status() == 200
+                && full().eureka("GET", "apps", "").status() == 200);
+        for (TokenKind kind : TokenKind.values()) {
+            tokens.computeIfAbsent(kind, this::newToken);
+        }
+        succeed(full().http("PUT", "ontologies/" + TestingWeb.encoded("https://shop.example/ns"), TAXONOMY));
+        // Consul keeps the order of these tags, and Eureka these VIPs, in the instance's metadata.
+        succeed(full().consul(
+                        "PUT", "agent/service/register", "{'Name':'cards','Port':7101,'Tags':['pci-zone','eu']}"));
+        succeed(full().consul("PUT", "agent/service/register", "{'Name':'ledger','Port':7106}"));
+        succeed(full().eureka("POST", "apps/ADYEN", eurekaInstance("adyen", "adyen-1", 7102, "adyen,pci-zone")));
+        succeed(full().register("purse-1", "purse", 7103, "'wallet'"));
+        succeed(full().register("invoices-1", "invoices", 7104, "'" + NS + "invoice-payment','retired'"));
+        succeed(full().register("web-1", "web", 7105, "'pci-zone'"));
+        catchUp();
+    }
+
+    private String newToken(TokenKind kind) {
+        if (kind == TokenKind.NONE || kind == TokenKind.ANONYMOUS) {
+            return "";
+        } else if (kind == TokenKind.INVALID) {
+            return "tgb_aaaaaaaaaa_" + "b".repeat(32);
+        }
+        String scopes = (kind == TokenKind.REVOKED ? TokenKind.FULL : kind).scopes.replace(" ", "','");
+        JsonNode created = full().send(
+                        "POST", "tokens", "{'scopes':['%s'],'limits':{%s}}".formatted(scopes, kind.limits))
+                .json();
+        if (kind == TokenKind.REVOKED) {
+            succeed(full().http("DELETE", "tokens/" + created.findValue("id").asText(), ""));
+        }
+        return created.get("token").asText();
+    }
+
+    static String eurekaInstance(String app, String id, int port, String vips) {
+        return "{'instance':{'app':'%s','instanceId':'%s','hostName':'127.0.0.1','ipAddr':'127.0.0.1','port':%d,"
+                        .formatted(app, id, port)
+                + "'vipAddress':'%s','dataCenterInfo':{'name':'MyOwn'},'leaseInfo':{'durationInSecs':3600}}}"
+                        .formatted(vips);
+    }
+
+    static Reply succeed(Reply reply) {
+        assertThat(reply.status()).as(reply.text()).isBetween(200, 204);
+        return reply;
+    }
+
+    /** Returns once Consul's and Eureka's APIs show all earlier writes. */
+    void catchUp() {
+        succeed(full().consul("GET", "catalog/services?consistent", ""));
+    }
+
+    Client full() {
+        return as(TokenKind.FULL);
+    }
+
+    Client as(TokenKind kind) {
+        return new Client(Objects.requireNonNull(tokens.get(kind)));
+    }
+
+    /** Calls any interface with one token. Bodies have single quotes. */
+    final class Client {
+
+        private final String token;
+
+        private Client(String token) {
+            this.token = token;
+        }
+
+        TestingWeb.Answer send(String method, String path, String body) {
+            var request = web.request("/v1/" + path)
+                    .header("content-type", body.startsWith("ontology") ? "application/yaml" : "application/json")
+                    .method(method, TestingWeb.body(body));
+            return web.send(token.isEmpty() ? request : request.header("authorization", "Bearer " + token));
+        }
+
+        Reply http(String method, String path, String body) {
+            return Reply.of(send(method, path, body));
+        }
+
+        Reply register(String id, String service, int port, String tags) {
+            String body = "{'service':'%s','host':'127.0.0.1','port':%d,'tags':[%s]}";
+            return http("PUT", "instances/" + id, body.formatted(service, port, tags));
+        }
+
+        Reply consul(String method, String path, String body) {
+            return Reply.of(web.send(
+                    web.request("/v1/" + path).header("x-consul-token", token).method(method, TestingWeb.body(body))));
+        }
+
+        Reply eureka(String method, String path, String body) {
+            return Reply.of(new TestingEureka(web, token).send(method, path, body));
+        }
+
+        <R extends TBase<R, F>, F extends TFieldIdEnum> Reply thrift(
+                String method, Function<CallContext, TBase<?, ?>> arguments, Supplier<R> result) {
+            CallContext context = token.isEmpty() ? new CallContext() : new CallContext().setToken(token);
+            try {
+                return new Reply(200, thrift.call(method, arguments.apply(context), result, Object::toString));
+            } catch (Unauthorized e) {
+                return new Reply(403, String.valueOf(e.getMessage()));
+            } catch (NoPeersAvailable e) {
+                return new Reply(404, "");
+            }
+        }
+
+        /** DNS carries no token. */
+        Reply dns(String name) {
+            TestingDns.Answer answer = Objects.requireNonNull(dns).tcp(name + ".", Type.SRV);
+            return new Reply(
+                    answer.code() == Rcode.NOERROR ? 200 : 500, answer.answers().toString());
+        }
+    }
+
+    @Override
+    public void close() {
+        if (dns != null) {
+            dns.close();
+        }
+        thrift.close();
+        node.close();
+    }
+}
