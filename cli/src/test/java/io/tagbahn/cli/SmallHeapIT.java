@@ -42,6 +42,13 @@ final class SmallHeapIT {
     }
 
     @Test
+    void aTaxonomyIsRefusedAtItsOwnLimit() throws IOException {
+        Files.writeString(folder.resolve("long.yaml"), "concepts:\n" + "# a comment\n".repeat(2 << 20));
+
+        assertRefused("at most 8388608 characters", "ontology", "put", "long.yaml");
+    }
+
+    @Test
     void anEndlessStreamIsRefusedAtTheLimit() {
         assertRefused("larger than the limit of 134217728 bytes", "apply", "-f", "/dev/zero");
     }

@@ -63,12 +63,17 @@ final class FormatDetector {
 
     /** Returns whether the text is a taxonomy, and not OBO, Manchester Syntax or JSON-LD, which start alike. */
     static boolean isTaxonomy(String text) {
-        FormatDetector detector = new FormatDetector(text);
-        if (detector.startsWith(BRACE)) {
+        if (new FormatDetector(text).startsWith(BRACE)) {
             return !JSON_LD_KEY.matcher(text).find()
                     && CONCEPTS_OBJECT.matcher(text).find();
         }
-        return detector.startsWith(YAML) && CONCEPTS_KEY.matcher(text).find();
+        return isTaxonomyInYaml(text);
+    }
+
+    /** If this holds for the start of a text, it holds for all of it. */
+    static boolean isTaxonomyInYaml(String text) {
+        return new FormatDetector(text).startsWith(YAML)
+                && CONCEPTS_KEY.matcher(text).find();
     }
 
     /** Returns whether the text starts as only RDF does, whatever its name or media type says. */

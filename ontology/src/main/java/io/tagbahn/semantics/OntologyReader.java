@@ -124,6 +124,9 @@ public final class OntologyReader {
     }
 
     private <T> T onFile(Path file, BiFunction<OntologyReader, byte[], T> action) {
+        if (forced.isEmpty() && TaxonomyLength.isExceeded(file)) {
+            throw new InvalidArgument(file.toString(), TaxonomyLength.TOO_LONG);
+        }
         byte[] bytes;
         try {
             bytes = TextFile.readBytes(file, limits.bytesMax());

@@ -76,8 +76,7 @@ final class Taxonomy {
      */
     Taxonomy(String text, Optional<Iri> given, int bytesMax, MemoryBudget memory) throws BadTextFile {
         if (text.length() > CHARS_MAX) {
-            throw BadDocument.anywhere(
-                    "a taxonomy may have at most " + CHARS_MAX + " characters; split it, or use Turtle");
+            throw BadDocument.anywhere(TaxonomyLength.TOO_LONG);
         }
         this.memory = memory;
         this.turtle = new TurtleOutput(bytesMax, memory);
