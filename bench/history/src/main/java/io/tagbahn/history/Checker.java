@@ -121,7 +121,7 @@ final class Checker {
             if (result.interval().precedes(history.writes().get(0).interval()) && !found.contains(instance)) {
                 continue;
             }
-            Expected expected = history.expected(entry, result.interval(), renewedBeforeNanos);
+            Expected expected = history.expected(entry, result, renewedBeforeNanos);
             verify(result, entry, instance, expected, found.contains(instance));
         }
         for (String instance : found) {
@@ -140,7 +140,7 @@ final class Checker {
             boolean listed = listing.listed().contains(entry);
             boolean possible = false;
             for (String instance : candidates) {
-                Expected expected = history(instance).expected(entry, result.interval(), renewedBeforeNanos);
+                Expected expected = history(instance).expected(entry, result, renewedBeforeNanos);
                 if (expected == Expected.PRESENT || expected == Expected.SHOWN_AGAIN) {
                     verify(result, entry, instance, Expected.PRESENT, listed);
                     return;
@@ -168,18 +168,30 @@ final class Checker {
             return;
         }
         violationCount++;
+        boolean isToken = result.kind() == Result.Kind.AUTHENTICATION;
         Violation.Kind kind = switch (expected) {
             case SHOWN_AGAIN -> Violation.Kind.OVERRIDE_RETURNED;
-            case UNREGISTERED -> Violation.Kind.RESURRECTED;
+            case UNREGISTERED -> isToken ? Violation.Kind.TOKEN_ACCEPTED : Violation.Kind.RESURRECTED;
             case HIDDEN -> Violation.Kind.OVERRIDE_IGNORED;
-            case PRESENT, EITHER -> Violation.Kind.MISSING;
+            case FAILING -> Violation.Kind.FAILED_CHECK_IGNORED;
+            case PRESENT, EITHER -> isToken ? Violation.Kind.TOKEN_REJECTED : Violation.Kind.MISSING;
         };
         if (violations.size() < Report.VIOLATIONS_MAX && reported.add(kind + " " + instance)) {
-            String summary = (result.listing().isPresent() ? "a listing" : "a read") + " via " + result.via() + ", "
-                    + result.interval() + (found ? ", holds " : ", lacks ") + instance + " under " + entry;
+            String outcome = isToken
+                    ? (found ? "accepts " : "rejects ") + instance
+                    : (found ? "holds " : "lacks ") + instance + " under " + entry;
+            String summary = name(result) + " via " + result.via() + ", " + result.interval() + ", " + outcome;
             long atNanos = result.interval().endNanos();
             violations.add(new Violation(kind, instance, entry, atNanos, summary, evidence(instance, atNanos)));
         }
+    }
+
+    private static String name(Result result) {
+        return switch (result.kind()) {
+            case LOOKUP -> result.listing().isPresent() ? "a listing" : "a read";
+            case EXPORT -> "an export";
+            case AUTHENTICATION -> "an authentication";
+        };
     }
 
     private List<String> evidence(String instance, long atNanos) {

@@ -51,6 +51,11 @@ public final class History {
         return add(new Write(this, Write.Kind.REGISTER, via, instance, entries, lease));
     }
 
+    /** Begins a persistent registration that replaces any earlier one. */
+    public Write registerPersistent(String via, String instance, Set<String> entries) {
+        return register(via, instance, entries, Write.NO_LEASE);
+    }
+
     public Write deregister(String via, String instance) {
         return add(new Write(this, Write.Kind.DEREGISTER, via, instance, Set.of(), Duration.ZERO));
     }
@@ -61,13 +66,28 @@ public final class History {
         return add(new Write(this, kind, via, instance, Set.of(), Duration.ZERO));
     }
 
+    /** Begins reporting the result of a check. Record a check that starts as critical as a failure, too. */
+    public Write checkResult(String via, String instance, boolean passing) {
+        Write.Kind kind = passing ? Write.Kind.PASS_CHECK : Write.Kind.FAIL_CHECK;
+        return add(new Write(this, kind, via, instance, Set.of(), Duration.ZERO));
+    }
+
+    /** @param token an id that no instance or entry has */
+    public Write createToken(String via, String token) {
+        return add(new Write(this, Write.Kind.CREATE_TOKEN, via, token, Set.of(token), Write.NO_LEASE));
+    }
+
+    public Write revokeToken(String via, String token) {
+        return add(new Write(this, Write.Kind.REVOKE_TOKEN, via, token, Set.of(), Duration.ZERO));
+    }
+
     private synchronized Write add(Write write) {
         grow(1);
         writes.add(write);
         return write;
     }
 
-    /** Begins a lookup, a concept query or a listing. */
+    /** Begins a lookup, a concept query, a listing, an export or an authentication. */
     public Read read(String via) {
         return new Read(this, via, nowNanos());
     }
@@ -108,8 +128,8 @@ public final class History {
     }
 
     /**
-     * Records that all registrations may be lost, as in a restart of the whole cluster. Status overrides must survive.
-     * Call it just before the fault.
+     * Records that all leased registrations may be lost, as in a restart of the whole cluster. Everything else must
+     * survive. Call it just before the fault.
      *
      * @param during registrations that begin within this time may be lost too
      */

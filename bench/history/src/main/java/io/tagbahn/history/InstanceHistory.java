@@ -4,7 +4,10 @@ package io.tagbahn.history;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The writes to one instance, as two independent registers: its registration and its status override. */
+/**
+ * The writes to one instance, as three independent registers: its registration, its status override and the result of its
+ * check. A token uses the first of them.
+ */
 final class InstanceHistory {
 
     /** What a result must say about the instance. */
@@ -14,6 +17,7 @@ final class InstanceHistory {
         SHOWN_AGAIN,
         UNREGISTERED,
         HIDDEN,
+        FAILING,
         EITHER
     }
 
@@ -27,13 +31,21 @@ final class InstanceHistory {
 
     private final List<Step> registrations = new ArrayList<>();
     private final List<Step> overrides = new ArrayList<>();
+    private final List<Step> checks = new ArrayList<>();
     private final List<Write> writes = new ArrayList<>();
 
     void add(Write write, Interval effective, long lostNanos) {
         writes.add(write);
-        boolean isOverride = write.kind == Write.Kind.HIDE || write.kind == Write.Kind.SHOW;
-        (isOverride ? overrides : registrations)
-                .add(new Step(write, effective, lostNanos, write.liveUntilNanos(Interval.NEVER)));
+        List<Step> register = switch (write.kind) {
+            case REGISTER, DEREGISTER, CREATE_TOKEN, REVOKE_TOKEN -> registrations;
+            case HIDE, SHOW -> overrides;
+            case FAIL_CHECK, PASS_CHECK -> checks;
+        };
+        register.add(new Step(
+                write,
+                effective,
+                write.isDurable() ? Interval.NEVER : lostNanos,
+                write.liveUntilNanos(Interval.NEVER)));
     }
 
     List<Write> writes() {
@@ -41,25 +53,37 @@ final class InstanceHistory {
     }
 
     /** @param renewedBeforeNanos later heartbeats may not have reached the nodes that answered */
-    Expected expected(String entry, Interval read, long renewedBeforeNanos) {
+    Expected expected(String entry, Result result, long renewedBeforeNanos) {
+        Interval read = result.interval();
         List<Step> registered = possiblyLast(registrations, read);
         if (registered.stream().noneMatch(step -> step.write().entries.contains(entry))) {
             return Expected.UNREGISTERED;
+        }
+        boolean live = anyPrecedes(registrations, read)
+                && registered.stream().allMatch(step -> isLive(step, entry, read, renewedBeforeNanos));
+        if (result.kind() != Result.Kind.LOOKUP) {
+            return live && registered.stream().allMatch(step -> step.write().isDurable())
+                    ? Expected.PRESENT
+                    : Expected.EITHER;
         }
         List<Step> overridden = possiblyLast(overrides, read);
         if (anyPrecedes(overrides, read) && overridden.stream().allMatch(InstanceHistory::hides)) {
             return Expected.HIDDEN;
         }
-        boolean live = anyPrecedes(registrations, read)
-                && registered.stream().allMatch(step -> isLive(step, entry, read, renewedBeforeNanos));
-        if (!live || overridden.stream().anyMatch(InstanceHistory::hides)) {
+        List<Step> checked = possiblyLast(checks, read);
+        if (anyPrecedes(checks, read) && checked.stream().allMatch(InstanceHistory::hides)) {
+            return Expected.FAILING;
+        }
+        if (!live
+                || overridden.stream().anyMatch(InstanceHistory::hides)
+                || checked.stream().anyMatch(InstanceHistory::hides)) {
             return Expected.EITHER;
         }
         return overridden.isEmpty() ? Expected.PRESENT : Expected.SHOWN_AGAIN;
     }
 
     private static boolean hides(Step step) {
-        return step.write().kind == Write.Kind.HIDE;
+        return step.write().kind == Write.Kind.HIDE || step.write().kind == Write.Kind.FAIL_CHECK;
     }
 
     private static boolean isLive(Step step, String entry, Interval read, long renewedBeforeNanos) {

@@ -26,20 +26,34 @@ public final class Read {
      * @param instancesByEntry the instance ids for every entry that the request covered, also those with none
      */
     public void found(Map<String, ? extends Collection<String>> instancesByEntry) {
+        add(Result.Kind.LOOKUP, instancesByEntry);
+    }
+
+    /** Records all persistent registrations of a service, whatever their status and health. */
+    public void exported(String service, Collection<String> instances) {
+        add(Result.Kind.EXPORT, Map.of(service, instances));
+    }
+
+    /** Records that a token was accepted, or was rejected as unknown or revoked. */
+    public void authenticated(String token, boolean accepted) {
+        add(Result.Kind.AUTHENTICATION, Map.of(token, accepted ? Set.of(token) : Set.<String>of()));
+    }
+
+    private void add(Result.Kind kind, Map<String, ? extends Collection<String>> instancesByEntry) {
         Map<String, Set<String>> copy = new HashMap<>();
         instancesByEntry.forEach((entry, instances) -> copy.put(entry, Set.copyOf(instances)));
-        history.add(new Result(via, interval(), true, Map.copyOf(copy), Optional.empty()));
+        history.add(new Result(kind, via, interval(), true, Map.copyOf(copy), Optional.empty()));
     }
 
     /** Records a listing, over all its pages, of the entries with a prefix. No page said that it may be incomplete. */
     public void listed(String prefix, Collection<String> entries) {
         Result.Listing listing = new Result.Listing(prefix, Set.copyOf(entries));
-        history.add(new Result(via, interval(), true, Map.of(), Optional.of(listing)));
+        history.add(new Result(Result.Kind.LOOKUP, via, interval(), true, Map.of(), Optional.of(listing)));
     }
 
     /** Records an error, or a result that says that it may be missing instances. It is only counted. */
     public void incomplete() {
-        history.add(new Result(via, interval(), false, Map.of(), Optional.empty()));
+        history.add(new Result(Result.Kind.LOOKUP, via, interval(), false, Map.of(), Optional.empty()));
     }
 
     private Interval interval() {

@@ -20,7 +20,13 @@ public record Violation(Kind kind, String instance, String entry, long atNanos, 
         /** An instance is returned although a status override hides it. */
         OVERRIDE_IGNORED,
         /** An instance is missing after its status override was cleared. */
-        OVERRIDE_RETURNED
+        OVERRIDE_RETURNED,
+        /** An instance is returned although its check has failed. */
+        FAILED_CHECK_IGNORED,
+        /** A valid token is rejected. */
+        TOKEN_REJECTED,
+        /** A token is accepted after it was revoked. */
+        TOKEN_ACCEPTED
     }
 
     /** A fault that was injected. */

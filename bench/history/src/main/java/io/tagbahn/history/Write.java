@@ -15,8 +15,15 @@ public final class Write {
         REGISTER,
         DEREGISTER,
         HIDE,
-        SHOW
+        SHOW,
+        FAIL_CHECK,
+        PASS_CHECK,
+        CREATE_TOKEN,
+        REVOKE_TOKEN
     }
+
+    /** The lease of what is on disk: it never ends, and survives a restart of all nodes. */
+    static final Duration NO_LEASE = Duration.ofNanos(Interval.NEVER);
 
     final Kind kind;
     final String instance;
@@ -64,6 +71,10 @@ public final class Write {
         };
     }
 
+    boolean isDurable() {
+        return leaseNanos == Interval.NEVER;
+    }
+
     boolean isRejected() {
         return rejected;
     }
@@ -74,6 +85,9 @@ public final class Write {
 
     /** Returns the time until which the lease certainly lasted, by the heartbeats that ended before a given time. */
     long liveUntilNanos(long renewedBeforeNanos) {
+        if (isDurable()) {
+            return Interval.NEVER;
+        }
         long untilNanos = startNanos + leaseNanos;
         synchronized (renewals) {
             for (Interval renewal : renewals) {
@@ -88,7 +102,7 @@ public final class Write {
 
     @Override
     public String toString() {
-        return kind.name().toLowerCase(Locale.ROOT) + " " + instance
+        return kind.name().toLowerCase(Locale.ROOT).replace('_', ' ') + " " + instance
                 + (kind == Kind.REGISTER ? " " + new TreeSet<>(entries) : "") + " via " + via + ", " + interval()
                 + (endNanos == Interval.NEVER ? ", outcome unknown" : "");
     }

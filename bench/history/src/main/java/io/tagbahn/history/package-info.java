@@ -10,6 +10,9 @@
  *   <li>Such a result holds no instance that was deregistered, or registered again without the entry.
  *   <li>The last acknowledged status override holds, whether it hides the instance or shows it again.
  *   <li>A watch's current value meets the same rules, after a delay that the caller states.
+ *   <li>Persistent registrations, their deletions and the results of their checks survive any restart. A lookup holds no
+ *       instance whose last check failed, and an export holds every persistent registration.
+ *   <li>A token is accepted from its creation until its revocation, and rejected afterwards.
  * </ol>
  *
  * <p>Overlapping writes may take effect in either order. A write that failed without a definite answer may take effect

@@ -56,6 +56,48 @@ class HistoryTest {
     }
 
     @Test
+    void persistentRegistrationOutlastsEveryLeaseAndARestart() {
+        history.registerPersistent("n0", "a", Set.of("pay")).acknowledged();
+        history.registrationsLost(LEASE);
+        pass(3_600);
+        read("a");
+        assertThat(violations()).isEmpty();
+
+        read();
+
+        assertThat(violations()).containsExactly(Kind.MISSING);
+    }
+
+    @Test
+    void failedCheckHidesAnInstanceFromLookupsButNotFromAnExport() {
+        history.registerPersistent("n0", "a", Set.of("pay")).acknowledged();
+        history.checkResult("n0", "a", false).acknowledged();
+        read();
+        history.read("n1").exported("pay", List.of("a"));
+        assertThat(violations()).isEmpty();
+
+        read("a");
+        history.read("n1").exported("pay", List.of());
+
+        assertThat(violations()).containsExactly(Kind.FAILED_CHECK_IGNORED, Kind.MISSING);
+    }
+
+    @Test
+    void tokenIsValidFromItsCreationUntilItsRevocation() {
+        history.createToken("n0", "t").acknowledged();
+        history.read("n1").authenticated("t", false);
+        Write revocation = history.revokeToken("n0", "t");
+        history.read("n1").authenticated("t", true);
+        revocation.acknowledged();
+        history.read("n1").authenticated("t", false);
+        assertThat(violations()).containsExactly(Kind.TOKEN_REJECTED);
+
+        history.read("n1").authenticated("t", true);
+
+        assertThat(violations()).containsExactly(Kind.TOKEN_REJECTED, Kind.TOKEN_ACCEPTED);
+    }
+
+    @Test
     void readThatOverlapsAWriteMaySeeEitherState() {
         Write write = register("pay");
         Read early = history.read("n1");
