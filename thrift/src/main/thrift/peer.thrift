@@ -352,6 +352,14 @@ struct PersistentCopy {
   4: optional i32 deletedDay
 }
 
+/** The nodes of which a durable write needs a majority. The higher version wins; 0 means that none are known. */
+struct VoterSet {
+  1: required i64 version
+  2: required list<string> members
+  /** A former member that still votes, because the number of members is even. */
+  3: optional string tieBreaker
+}
+
 struct PersistentPage {
   1: required list<PersistentCopy> copies
   2: required bool more
@@ -486,6 +494,20 @@ service Peer {
 
   /** Returns the digests of the receiver's persistent registrations by bucket; none if their sum is `digest`. */
   list<i64> persistentDigests(1: required Caller caller, 2: required i64 digest)
+    throws (1: tagbahn.Unauthorized unauthorized, 2: tagbahn.NotReady notReady, 3: tagbahn.Overloaded overloaded,
+            4: tagbahn.InvalidArgument invalidArgument)
+
+  /** Like `persistentDigests`, but the digests also cover the records' health verdicts. */
+  list<i64> persistentDigestsWithVerdicts(1: required Caller caller, 2: required i64 digest)
+    throws (1: tagbahn.Unauthorized unauthorized, 2: tagbahn.NotReady notReady, 3: tagbahn.Overloaded overloaded,
+            4: tagbahn.InvalidArgument invalidArgument)
+
+  /**
+   * Offers the caller's voters. Returns the newer of those and the receiver's.
+   *
+   * @param candidate whether the caller has caught up with a majority, so that it may become a voter
+   */
+  VoterSet exchangeVoters(1: required Caller caller, 2: required VoterSet voters, 3: required bool candidate)
     throws (1: tagbahn.Unauthorized unauthorized, 2: tagbahn.NotReady notReady, 3: tagbahn.Overloaded overloaded,
             4: tagbahn.InvalidArgument invalidArgument)
 

@@ -26,23 +26,37 @@ public final class Access {
     private final boolean anonymousReads;
     private final Supplier<TokenSet> tokens;
     private final BooleanSupplier knowsTokens;
+    private final Runnable checkSynchronized;
     private final InstantSource clock;
 
     /**
      * @param anonymousReads whether callers without a token may read when tokens are required
-     * @param knowsTokens whether this node has received the cluster's tokens yet
+     * @param knowsTokens whether a token that this node lacks is certainly invalid
+     * @param checkSynchronized throws {@link NotReady} while this node may have missed revocations
      */
     public Access(
             AccessMode mode,
             boolean anonymousReads,
             Supplier<TokenSet> tokens,
             BooleanSupplier knowsTokens,
+            Runnable checkSynchronized,
             InstantSource clock) {
         this.mode = mode;
         this.anonymousReads = anonymousReads;
         this.tokens = tokens;
         this.knowsTokens = knowsTokens;
+        this.checkSynchronized = checkSynchronized;
         this.clock = clock;
+    }
+
+    /** Creates an instance whose tokens are never outdated, although some may be missing. */
+    public Access(
+            AccessMode mode,
+            boolean anonymousReads,
+            Supplier<TokenSet> tokens,
+            BooleanSupplier knowsTokens,
+            InstantSource clock) {
+        this(mode, anonymousReads, tokens, knowsTokens, () -> {}, clock);
     }
 
     public long epochMillis() {
@@ -62,7 +76,7 @@ public final class Access {
      * Authenticates a caller by the token that it presents, if any.
      *
      * @throws Unauthorized if the token is malformed, unknown, expired or revoked
-     * @throws NotReady if the token is unknown and this node has not yet received the cluster's tokens
+     * @throws NotReady if this node may lack the token or its revocation
      */
     public Principal caller(Optional<String> presented) {
         if (mode == AccessMode.OPEN) {
@@ -75,11 +89,14 @@ public final class Access {
         if (text.isEmpty()) {
             throw badToken("malformed token: expected the format tgb_ID_SECRET");
         }
+        checkSynchronized.run();
         Principal found = tokens.get().find(text.get().id());
         Token token = found == null ? null : found.token();
         if (found == null || token == null || !token.matches(text.get())) {
             if (!knowsTokens.getAsBoolean()) {
-                throw new NotReady("node is still loading the cluster's tokens", Optional.of(RETRY_AFTER));
+                throw new NotReady(
+                        "this node does not know the token, but may lack some of the cluster's tokens",
+                        Optional.of(RETRY_AFTER));
             }
             throw badToken("unknown token");
         }

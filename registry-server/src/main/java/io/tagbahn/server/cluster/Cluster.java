@@ -4,10 +4,12 @@ package io.tagbahn.server.cluster;
 import io.tagbahn.concurrent.Scheduler;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InstanceSelector;
+import io.tagbahn.model.NotReady;
 import io.tagbahn.server.changes.ChangeLogs;
 import io.tagbahn.server.cluster.ownership.Decommission;
 import io.tagbahn.server.cluster.ownership.Ownership;
 import io.tagbahn.server.cluster.ownership.StateTransfer;
+import io.tagbahn.server.cluster.ownership.VoterStore;
 import io.tagbahn.server.cluster.read.CatalogReader;
 import io.tagbahn.server.cluster.read.ChangeFeed;
 import io.tagbahn.server.cluster.read.EntryListing;
@@ -35,15 +37,19 @@ import io.tagbahn.server.cluster.view.Membership;
 import io.tagbahn.server.cluster.write.LeaseExpiry;
 import io.tagbahn.server.cluster.write.WriteCoordinator;
 import io.tagbahn.server.protocol.Change;
+import io.tagbahn.server.protocol.OverridePage;
 import io.tagbahn.server.protocol.PersistentPage;
 import io.tagbahn.server.protocol.ScanCursor;
 import io.tagbahn.server.replication.Hints;
 import io.tagbahn.server.store.Buckets;
 import io.tagbahn.server.store.Now;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -93,6 +99,7 @@ public final class Cluster implements AutoCloseable {
             ClusterConfig config,
             Membership membership,
             LocalStore local,
+            VoterStore voters,
             ChangeLogs changeLogs,
             PeerConnections<?> connections,
             Scheduler timer,
@@ -108,7 +115,7 @@ public final class Cluster implements AutoCloseable {
         this.random = random;
         this.hotKeys = new HotKeys(config.hotPerSecond());
         this.hints = new Hints(ClusterConfig.HINTS_PER_NODE_MAX, ClusterConfig.HINT_TTL.toNanos());
-        this.ownership = new Ownership(self, membership, config, local, timer, ticker);
+        this.ownership = new Ownership(self, membership, config, local, voters, timer, ticker);
         ChangeLogServer logServer = new ChangeLogServer(changeLogs, ownership, timer, ticker);
         changeLogs.onWakeNeeded(logServer::wakeSoon);
         Supplier<Now> now = () -> new Now(ticker.getAsLong(), clock.millis());
@@ -118,12 +125,14 @@ public final class Cluster implements AutoCloseable {
         CopyTransfer transfer = new CopyTransfer(config.copyBytesMax());
         this.coordinator = new WriteCoordinator(
                 local, ownership, peers, hints, transfer, config.peerTimeout(), timer, ticker, hybridClock);
-        this.overrides = new OverrideRepair(ownership, local, peers, timer, now, random);
+        this.overrides = new OverrideRepair(ownership, local, peers, timer, now);
         this.persistent = new PersistentRepair(ownership, local, peers, timer, ticker);
         this.antiEntropy = new AntiEntropySchedule(
                 new AntiEntropy(ownership, local, peers, transfer, ticker), config.repairInterval(), timer, random);
         this.handoff = new HintedHandoff(hints, ownership, peers, config, timer, ticker);
         this.decommission = new Decommission(ownership, membership, peers, config, ticker);
+        ownership.caughtUpWhen(() ->
+                overrides.catchUp().hasMetMajority() && persistent.catchUp().hasMetMajority());
         ownership.onViewChanged(handoff::viewChanged);
         ownership.onPartitionHealed(antiEntropy::partitionHealed);
     }
@@ -137,10 +146,14 @@ public final class Cluster implements AutoCloseable {
     public void start(List<BooleanSupplier> readiness) {
         LeaseExpiry expiry = new LeaseExpiry(local, ownership, peers, hints, config.peerTimeout(), ticker);
         local.onExpiry(expiry::accept);
+        List<BooleanSupplier> conditions = new ArrayList<>(readiness);
+        conditions.addAll(
+                List.of(overrides.catchUp()::isReady, persistent.catchUp()::isReady, ownership.voters()::isSaved));
         ownership.start(
                 peers,
                 new StateTransfer(ownership::view, membership, local, peers, persistent::pull, timer, ticker, random),
-                () -> readiness.stream().allMatch(BooleanSupplier::getAsBoolean) && overrides.isReady());
+                // Asking a condition starts its work, so all are asked.
+                () -> conditions.stream().filter(BooleanSupplier::getAsBoolean).count() == conditions.size());
         overrides.start();
         persistent.start();
         handoff.start();
@@ -182,7 +195,7 @@ public final class Cluster implements AutoCloseable {
 
     /** Returns true if this is the only node and its local store can answer every query completely. */
     public boolean isAlone() {
-        return view().isAlone() && !ownership.isDegraded();
+        return view().isAlone() && !ownership.isDegraded() && !ownership.isStale();
     }
 
     /** Returns this node's ownership state, for the features that are built on the cluster. */
@@ -243,6 +256,20 @@ public final class Cluster implements AutoCloseable {
         return new ServiceCensus(ownership, peers, deadlineNanos);
     }
 
+    /** Like {@link #record}, for a response that cannot be marked as incomplete. It fails where the record may be stale. */
+    public CompletionStage<Optional<Change.RecordCopy>> currentRecord(InstanceId id, long deadlineNanos) {
+        return record(id, deadlineNanos).thenApply(found -> {
+            if (ownership.isStale()
+                    && found.map(Change.RecordCopy::isPersistent).orElse(true)) {
+                throw new NotReady(
+                        "this node has not met a majority since it started, so its persistent registrations may be outdated"
+                                + ownership.quorum().advice(),
+                        Optional.of(Duration.ofSeconds(1)));
+            }
+            return found;
+        });
+    }
+
     /** Returns the record of an instance, or empty if it is not registered. */
     public CompletionStage<Optional<Change.RecordCopy>> record(InstanceId id, long deadlineNanos) {
         return new RecordReader(ownership, peers).of(id, deadlineNanos);
@@ -256,8 +283,17 @@ public final class Cluster implements AutoCloseable {
      */
     public CompletionStage<PersistentPage> persistentRegistrations(Optional<InstanceId> after, long deadlineNanos) {
         return persistent
+                .catchUp()
                 .pullFromMajority()
                 .thenCompose(done -> self().persistent().page(Buckets.ALL, after, deadlineNanos));
+    }
+
+    /** Like {@link #persistentRegistrations}, for the status overrides, including cleared ones. */
+    public CompletionStage<OverridePage> statusOverrides(Optional<InstanceId> after, long deadlineNanos) {
+        return overrides
+                .catchUp()
+                .pullFromMajority()
+                .thenCompose(done -> self().overrides(OptionalLong.empty(), after, deadlineNanos));
     }
 
     /** Returns a reader of the additions and removals of entries in the whole cluster. */

@@ -3,6 +3,7 @@ package io.tagbahn.server.cluster;
 
 import io.tagbahn.server.ring.Placement;
 import java.time.Duration;
+import java.util.Set;
 
 /**
  * Replication settings of a node.
@@ -14,7 +15,9 @@ import java.time.Duration;
  * @param repairInterval mean time between anti-entropy rounds
  * @param handover how long a leaving node waits for the others to copy its data
  * @param copyBytesMax bytes of copies in one message; a single record may be larger
- * @param hotPerSecond lookups per second above which reads of an entry rotate among all its owners; 0 disables this
+ * @param hotPerSecond lookups per second above which reads of an entry rotate among all its owners; 0  disables this
+ * @param forget how long a missing node counts towards the total of which a majority is needed
+ * @param lostNodes the nodes that the operator has declared gone for good
  */
 public record ClusterConfig(
         String name,
@@ -24,7 +27,9 @@ public record ClusterConfig(
         Duration repairInterval,
         Duration handover,
         int copyBytesMax,
-        int hotPerSecond) {
+        int hotPerSecond,
+        Duration forget,
+        Set<String> lostNodes) {
 
     /** Maximum hints queued for one unreachable node. */
     static final int HINTS_PER_NODE_MAX = 10_000;
@@ -46,6 +51,8 @@ public record ClusterConfig(
         positive("settle", settle);
         positive("repairInterval", repairInterval);
         positive("handover", handover);
+        positive("forget", forget);
+        lostNodes = Set.copyOf(lostNodes);
         if (copyBytesMax < 1) {
             throw new IllegalArgumentException("copyBytesMax must be at least 1, got " + copyBytesMax);
         }

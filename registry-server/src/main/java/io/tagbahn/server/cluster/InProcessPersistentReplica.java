@@ -5,6 +5,7 @@ import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.server.cluster.replica.LocalStore;
 import io.tagbahn.server.cluster.replica.PersistentReplica;
+import io.tagbahn.server.protocol.DigestScope;
 import io.tagbahn.server.protocol.GenerationClaim;
 import io.tagbahn.server.protocol.KnownGenerations;
 import io.tagbahn.server.protocol.PersistentCopy;
@@ -54,12 +55,12 @@ final class InProcessPersistentReplica implements PersistentReplica {
     }
 
     @Override
-    public CompletionStage<List<Long>> digests(long digest, long deadlineNanos) {
+    public CompletionStage<List<Long>> digests(DigestScope scope, long digest, long deadlineNanos) {
         return local.write(
                 deadlineNanos,
-                (store, now) -> store.persistent().digest() == digest
+                (store, now) -> store.persistent().digest(scope) == digest
                         ? List.of()
-                        : store.persistent().digests());
+                        : store.persistent().digests(scope));
     }
 
     @Override

@@ -34,6 +34,8 @@ import io.tagbahn.server.protocol.RenewResponse;
 import io.tagbahn.server.protocol.ReplicaStatus;
 import io.tagbahn.server.protocol.ScanCursor;
 import io.tagbahn.server.protocol.StatusOverride;
+import io.tagbahn.server.protocol.VoterOffer;
+import io.tagbahn.server.protocol.VoterSet;
 import io.tagbahn.server.protocol.WriteRequest;
 import io.tagbahn.server.protocol.WriteResponse;
 import io.tagbahn.server.replication.BatchLimits;
@@ -309,6 +311,12 @@ final class InProcessReplica implements Replica {
                     new ClockReading(now.epochMillis(), store.clock().millis(now));
             return new OverridePage(page, page.size() < next.size(), clock);
         });
+    }
+
+    @Override
+    public CompletionStage<VoterSet> exchangeVoters(String sender, VoterOffer offered, long deadlineNanos) {
+        return CompletableFuture.completedFuture(offered)
+                .thenApply(offer -> ownership.voters().exchange(sender, offer));
     }
 
     @Override

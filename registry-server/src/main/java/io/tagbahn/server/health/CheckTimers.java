@@ -51,8 +51,14 @@ public final class CheckTimers {
         private Optional<Duration> delay() {
             if (deregisters()) {
                 // Checks begin critical, so a probe that this node cannot run says nothing about the instance.
-                boolean unprobed = check.kind() instanceof NamedCheck.Probed && result.isUnchecked();
-                return unprobed ? Optional.empty() : check.deregisterAfter();
+                if (check.kind() instanceof NamedCheck.Probed && result.isUnchecked()) {
+                    return Optional.empty();
+                }
+                // If its result was lost, the instance may be healthy and send its next report a whole TTL from now.
+                Duration grace = result.since() == 0 && check.kind() instanceof NamedCheck.Ttl reported
+                        ? reported.ttl()
+                        : Duration.ZERO;
+                return check.deregisterAfter().map(grace::plus);
             }
             return check.kind() instanceof NamedCheck.Ttl reported ? Optional.of(reported.ttl()) : Optional.empty();
         }

@@ -37,6 +37,7 @@ import io.tagbahn.server.inference.InferenceEngine;
 import io.tagbahn.server.inference.InferencePeer;
 import io.tagbahn.server.inference.LocalMatcher;
 import io.tagbahn.server.node.disk.MemberFiles;
+import io.tagbahn.server.node.disk.VoterFile;
 import io.tagbahn.server.ontology.cluster.OntologyReplicator;
 import io.tagbahn.server.ring.RingMember;
 import io.tagbahn.server.trace.Span;
@@ -88,6 +89,7 @@ record ClusterStartup(
      */
     void join(Optional<Node.Joining> joining, LocalStore store, ChangeLogs changeLogs, InferenceEngine engine) {
         Node.Sources sources = resources.sources();
+        VoterFile voters = opened.add(new VoterFile(resources.directory()));
         Membership membership = membership(joining, () -> holdsData(store, engine));
         ThreadScheduler timer =
                 opened.add(new ThreadScheduler("cluster-timer", ThreadScheduler.OnClose.DISCARD, Span::carried));
@@ -98,6 +100,7 @@ record ClusterStartup(
                 resources.config().cluster(),
                 membership,
                 store,
+                voters,
                 changeLogs,
                 connections,
                 timer,
@@ -137,8 +140,7 @@ record ClusterStartup(
                 connections.role(PeerClient::features),
                 config.cluster().peerTimeout(),
                 timer,
-                ticker,
-                random));
+                ticker));
         Quotas quotas = opened.add(new Quotas(
                 config.quotas(), ownership, connections.roleUnlessStalled(PeerClient::features), timer, ticker));
         HealthChecker health =

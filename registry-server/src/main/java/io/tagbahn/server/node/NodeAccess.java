@@ -50,8 +50,13 @@ final class NodeAccess implements AutoCloseable {
         this.tls = config.access().tls().map(tlsFiles -> tls(tlsFiles, sources.clock()));
         this.files = new AccessFiles(directory, tls);
         this.tokens = new TokenTable(files, config.access().tokensMax(), sources.clock());
-        this.access =
-                new Access(mode, config.access().anonymousReads(), tokens::current, this::knowsTokens, sources.clock());
+        this.access = new Access(
+                mode,
+                config.access().anonymousReads(),
+                tokens::current,
+                () -> replicator().knowsAllTokens(),
+                () -> replicator().checkSynchronized(),
+                sources.clock());
     }
 
     /** @throws InvalidConfig if the certificate cannot be loaded */
@@ -92,11 +97,6 @@ final class NodeAccess implements AutoCloseable {
     /** Sets the replicator of the tokens, once the node has joined. */
     void replicatedBy(TokenReplicator tokenReplicator) {
         replicator = tokenReplicator;
-    }
-
-    private boolean knowsTokens() {
-        TokenReplicator shared = replicator;
-        return shared != null && shared.isReady();
     }
 
     private TokenReplicator replicator() {

@@ -84,6 +84,20 @@ public record HealthVerdict(boolean failing, String reason, long version, List<C
         return failing && result() == Result.NOT_CHECKED;
     }
 
+    /** Returns true if the verdicts differ at most in their versions and in the wording of their reasons. */
+    public boolean agreesWith(HealthVerdict other) {
+        return failing == other.failing
+                && result() == other.result()
+                && statuses().equals(other.statuses());
+    }
+
+    private List<CheckResult> statuses() {
+        return checks.stream()
+                .map(check ->
+                        new CheckResult(check.checkId(), check.status(), check.isUnchecked() ? NOT_CHECKED : "", 0))
+                .toList();
+    }
+
     /**
      * Returns true if this verdict wins over another. On equal versions the one that keeps the instance in service
      * wins, because it does no harm.

@@ -80,10 +80,7 @@ public record NamedChecks(List<NamedCheck> all) {
         return all.stream().filter(check -> check.id().equals(checkId)).findFirst();
     }
 
-    /**
-     * Returns a check's result in a verdict. Verdicts are not on disk, so a restart of all nodes loses the results. A
-     * check then passes until it is found to fail, because an empty registry is the worse mistake.
-     */
+    /** Returns a check's result in a verdict. A check without one has its initial status, which is critical by default. */
     public static CheckResult result(NamedCheck check, HealthVerdict verdict) {
         if (check.kind() instanceof NamedCheck.Fixed) {
             return new CheckResult(check.id(), check.initial(), "", 0);
@@ -93,7 +90,7 @@ public record NamedChecks(List<NamedCheck> all) {
                 return result;
             }
         }
-        return new CheckResult(check.id(), CheckStatus.PASSING, "", 0);
+        return new CheckResult(check.id(), check.initial(), HealthVerdict.NOT_CHECKED_YET, 0);
     }
 
     /** Returns the result of each check, in order. */

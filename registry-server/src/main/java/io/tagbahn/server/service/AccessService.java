@@ -4,7 +4,6 @@ package io.tagbahn.server.service;
 import io.tagbahn.model.CallContext;
 import io.tagbahn.model.NewToken;
 import io.tagbahn.model.NotFound;
-import io.tagbahn.model.NotReady;
 import io.tagbahn.model.Overloaded;
 import io.tagbahn.model.Scope;
 import io.tagbahn.model.Signal;
@@ -37,7 +36,6 @@ public final class AccessService {
     private static final Logger log = LoggerFactory.getLogger(AccessService.class);
 
     private static final Duration WRITE_DEADLINE = RequestGuard.WRITE_DEADLINE_DEFAULT;
-    private static final Duration NOT_READY_RETRY = Duration.ofMillis(500);
 
     private final RequestGuard guard;
     private final TokenTable tokens;
@@ -165,9 +163,7 @@ public final class AccessService {
 
     private <T> CompletionStage<T> manageTokens(CallContext context, RequestGuard.AuthenticatedCall<T> call) {
         return guard.admitted(context, Permissions.MANAGE_TOKENS, WRITE_DEADLINE, (deadlineNanos, caller) -> {
-            if (!replicator.get().acceptsChanges()) {
-                throw new NotReady("node is still loading the cluster's tokens", Optional.of(NOT_READY_RETRY));
-            }
+            replicator.get().checkSynchronized();
             return call.start(deadlineNanos, caller);
         });
     }

@@ -96,12 +96,15 @@ public final class BackupService {
                 true);
     }
 
-    /** Returns a page of this node's tokens or, after the last of them, of its status overrides. */
+    /** Returns a page of the tokens or, after the last of them, of the status overrides. It needs a majority. */
     public CompletionStage<Page<AdminState>> export(Optional<String> cursor, CallContext context) {
         CompletionStage<Page<AdminState>> page = administer(context, deadlineNanos -> {
             String from = cursor.orElse(TOKENS);
             if (from.startsWith(TOKENS)) {
-                return CompletableFuture.completedFuture(tokensAfter(from.substring(TOKENS.length())));
+                return replicator
+                        .get()
+                        .pullFromMajority()
+                        .thenApply(done -> tokensAfter(from.substring(TOKENS.length())));
             }
             if (!from.startsWith(OVERRIDES)) {
                 throw invalidCursor();
@@ -109,10 +112,7 @@ public final class BackupService {
             Optional<InstanceId> after = Optional.of(from.substring(OVERRIDES.length()))
                     .filter(id -> !id.isEmpty())
                     .map(BackupService::instanceId);
-            return cluster.get()
-                    .self()
-                    .overrides(OptionalLong.empty(), after, deadlineNanos)
-                    .thenApply(BackupService::overrides);
+            return cluster.get().statusOverrides(after, deadlineNanos).thenApply(BackupService::overrides);
         });
         return guard.audited("exportAdminState", Map.of(), context, page);
     }

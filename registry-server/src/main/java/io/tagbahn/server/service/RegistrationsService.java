@@ -155,7 +155,7 @@ public final class RegistrationsService {
                 Permissions.READ,
                 RequestGuard.READ_DEADLINE_DEFAULT,
                 (deadlineNanos, caller) -> cluster.get()
-                        .record(id, deadlineNanos)
+                        .currentRecord(id, deadlineNanos)
                         .thenApply(record -> record.map(RegistrationView::of)
                                 .flatMap(guard.visibility(caller)::visible)
                                 .orElseThrow(() -> new NotFound("instance " + id + " is not registered"))));

@@ -42,7 +42,12 @@ public final class InitialVerdicts {
                 .orElseGet(() -> new HealthVerdict(false, "", version.getAsLong()));
     }
 
-    /** Returns the verdict of a persistent instance whose results are unknown, because they are not on disk. */
+    /** Returns true if a verdict stands for unknown results. Earlier releases write only such verdicts to disk. */
+    static boolean isRestored(HealthVerdict verdict) {
+        return verdict.version() <= RESTORED;
+    }
+
+    /** Returns the verdict of a persistent instance whose results are unknown. */
     static HealthVerdict restored(Instance instance) {
         return NamedChecks.areDeclaredBy(instance)
                 ? HealthVerdict.of(NamedChecks.of(instance).results(HealthVerdict.NONE), RESTORED)

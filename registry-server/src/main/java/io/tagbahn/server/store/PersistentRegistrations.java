@@ -7,6 +7,7 @@ import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.LeaseRef;
 import io.tagbahn.server.protocol.ApplyOutcome;
 import io.tagbahn.server.protocol.Change;
+import io.tagbahn.server.protocol.DigestScope;
 import io.tagbahn.server.protocol.HealthVerdict;
 import io.tagbahn.server.protocol.KnownGenerations;
 import io.tagbahn.server.protocol.PersistentCopy;
@@ -34,6 +35,7 @@ import java.util.stream.IntStream;
  *   <li>The store rejects every copy that is older than the map's entry (see {@link ReplicaMerge}).
  *   <li>If the store learns of a deregistration or a newer leased record, the map's entry becomes a tombstone.
  *   <li>A persistent record that reaches the store from another node is added to the map.
+ *   <li>The map and the store both keep a record's newest health verdict, so that check results survive a restart.
  * </ul>
  */
 public final class PersistentRegistrations {
@@ -99,6 +101,11 @@ public final class PersistentRegistrations {
     /** Returns the record or tombstone of an instance. Thread-safe. */
     public Optional<PersistentCopy> find(InstanceId id) {
         return Optional.ofNullable(table.get(id));
+    }
+
+    /** Returns true if there is neither a record nor a tombstone. Thread-safe. */
+    public boolean isEmpty() {
+        return table.size() == 0;
     }
 
     /** Returns the number of registrations. Thread-safe. */
@@ -168,9 +175,13 @@ public final class PersistentRegistrations {
     public void merge(PersistentCopy copy, Now now) {
         boolean changed = put(copy, now);
         if (copy.isLive()) {
+            Change.RecordCopy sent = copy.record().orElseThrow();
+            recordOf(sent.id(), sent.generation(), sent.origin())
+                    .ifPresent(record -> putVerdict(record, sent.verdict()));
             supersede(copy.id(), now);
             if (table.isLive(copy.id(), copy.generation())) {
-                project(copy.record().orElseThrow(), now);
+                project(find(copy.id()).flatMap(PersistentCopy::record).orElseThrow(), now);
+                shareVerdict(copy.id());
             }
         } else if (changed && state.find(copy.id()) != null) {
             merge.apply(new Change.Removal(copy.id(), copy.generation(), false), now);
@@ -180,17 +191,52 @@ public final class PersistentRegistrations {
     private boolean put(PersistentCopy copy, Now now) {
         PersistentCopy known = table.get(copy.id());
         if (known == null ? isExpired(copy, now) : !wins(copy, known)) {
+
             return false;
         }
-        // Overrides and verdicts are stored elsewhere. A tombstone that still finds a record to delete starts its
-        // retention again, in case the day came from a slow clock.
-        PersistentCopy stored = copy.record()
-                .map(sent ->
-                        PersistentCopy.of(record(sent.instance(), sent.entries(), sent.generation(), sent.origin())))
-                .orElseGet(() -> known != null && known.isLive() && isExpired(copy, now) ? tombstone(copy, now) : copy);
-        table.put(stored);
-        changeListener.accept(stored);
+        // A tombstone that still finds a record to delete starts its retention again, in case the day came from a slow
+        // clock.
+        save(copy.record()
+                .map(sent -> PersistentCopy.of(durablePart(sent)))
+                .orElseGet(
+                        () -> known != null && known.isLive() && isExpired(copy, now) ? tombstone(copy, now) : copy));
         return true;
+    }
+
+    /** Drops the status override, which is stored elsewhere. */
+    private static Change.RecordCopy durablePart(Change.RecordCopy sent) {
+        Change.RecordCopy record = record(sent.instance(), sent.entries(), sent.generation(), sent.origin());
+        return InitialVerdicts.isRestored(sent.verdict()) ? record : record.withVerdict(sent.verdict());
+    }
+
+    private void save(PersistentCopy copy) {
+        table.put(copy);
+        changeListener.accept(copy);
+    }
+
+    /** Returns the map's record if it is that of the given registration. */
+    private Optional<Change.RecordCopy> recordOf(InstanceId id, long generation, long origin) {
+        return find(id).flatMap(PersistentCopy::record)
+                .filter(record -> record.generation() == generation && record.origin() == origin);
+    }
+
+    private void putVerdict(Change.RecordCopy record, HealthVerdict verdict) {
+        if (!InitialVerdicts.isRestored(verdict) && verdict.supersedes(record.verdict())) {
+            save(PersistentCopy.of(record.withVerdict(verdict)));
+        }
+    }
+
+    /** Gives the map and the store the newer of their two verdicts. A new output alone is not worth a write to disk. */
+    void shareVerdict(InstanceId id) {
+        StoredInstance stored = table.get(id) == null ? null : state.find(id);
+        if (stored != null) {
+            recordOf(id, stored.generation(), stored.origin()).ifPresent(record -> {
+                state.verdict(stored, record.verdict());
+                if (!stored.verdict().agreesWith(record.verdict())) {
+                    putVerdict(record, stored.verdict());
+                }
+            });
+        }
     }
 
     private static PersistentCopy tombstone(PersistentCopy of, Now now) {
@@ -221,6 +267,7 @@ public final class PersistentRegistrations {
         }
         ApplyOutcome outcome = merge.apply(change, now);
         supersede(change.id(), now);
+        shareVerdict(change.id());
         return change instanceof Change.Removal && table.get(change.id()) != null ? outcome.asPersistent() : outcome;
     }
 
@@ -288,13 +335,15 @@ public final class PersistentRegistrations {
     }
 
     /** Returns a hash that is equal on nodes with the same records and tombstones. */
-    public long digest() {
-        return table.digest();
+    public long digest(DigestScope scope) {
+        return table.digest(scope);
     }
 
     /** Returns the digest of each bucket. */
-    public List<Long> digests() {
-        return IntStream.range(0, Buckets.COUNT).mapToObj(table::digest).toList();
+    public List<Long> digests(DigestScope scope) {
+        return IntStream.range(0, Buckets.COUNT)
+                .mapToObj(bucket -> table.digest(scope, bucket))
+                .toList();
     }
 
     /**

@@ -2,6 +2,8 @@
 package io.tagbahn.server.store;
 
 import io.tagbahn.model.InstanceId;
+import io.tagbahn.server.protocol.DigestScope;
+import io.tagbahn.server.protocol.HealthVerdict;
 import io.tagbahn.server.protocol.PersistentCopy;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,7 +19,9 @@ final class PersistentTable {
 
     private final List<NavigableMap<InstanceId, PersistentCopy>> buckets = new ArrayList<>(Buckets.COUNT);
     private final long[] digests = new long[Buckets.COUNT];
+    private final long[] verdictDigests = new long[Buckets.COUNT];
     private long digest;
+    private long verdictDigest;
     private volatile int liveCount;
     private volatile int size;
 
@@ -69,16 +73,22 @@ final class PersistentTable {
                 hash, copy.isLive() ? copy.record().orElseThrow().origin() : copy.deletedDay());
         digests[Buckets.of(copy.id())] += sign * hash;
         digest += sign * hash;
+        if (copy.isLive()) {
+            HealthVerdict verdict = copy.record().orElseThrow().verdict();
+            long verdictHash = ContentHash.mixed(ContentHash.mixed(hash, verdict.version()), verdict.failing() ? 1 : 0);
+            verdictDigests[Buckets.of(copy.id())] += sign * verdictHash;
+            verdictDigest += sign * verdictHash;
+        }
         size += sign;
         liveCount += copy.isLive() ? sign : 0;
     }
 
-    long digest() {
-        return digest;
+    long digest(DigestScope scope) {
+        return digest + (scope == DigestScope.WITH_VERDICTS ? verdictDigest : 0);
     }
 
-    long digest(int bucket) {
-        return digests[bucket];
+    long digest(DigestScope scope, int bucket) {
+        return digests[bucket] + (scope == DigestScope.WITH_VERDICTS ? verdictDigests[bucket] : 0);
     }
 
     int liveCount() {

@@ -257,13 +257,13 @@ public final class RegistrationStore {
             return Optional.empty();
         }
         long version = state.clock.after(stored.verdict().version(), now);
-        state.verdict(stored, new HealthVerdict(failing, reason, version));
-        return Optional.of(state.snapshot(stored, now));
+        return setVerdict(stored.id(), new HealthVerdict(failing, reason, version), now);
     }
 
-    /** Stores the verdict of an instance's named checks, unless a newer one is stored, and returns the instance. */
+    /** Stores an instance's verdict, unless a newer one is stored, and returns the instance. */
     public Optional<InstanceSnapshot> setVerdict(InstanceId id, HealthVerdict verdict, Now now) {
         Optional.ofNullable(state.find(id)).ifPresent(stored -> state.verdict(stored, verdict));
+        persistent.shareVerdict(id);
         return snapshot(id, now);
     }
 
@@ -278,8 +278,7 @@ public final class RegistrationStore {
         if (stored == null || !stored.isHome() || !stored.verdict().equals(verdict)) {
             return Optional.empty();
         }
-        state.verdict(stored, new HealthVerdict(verdict.failing(), reason, verdict.version() + 1));
-        return Optional.of(state.snapshot(stored, now));
+        return setVerdict(id, new HealthVerdict(verdict.failing(), reason, verdict.version() + 1), now);
     }
 
     /** Increases with every change of {@link #checkedInstances()}. Writer only. */

@@ -213,6 +213,7 @@ final class HistoryScenario {
             if (wiped) {
                 history.event("erase the disk of " + node.id);
                 cluster.disks.remove(node.id);
+                cluster.voterStores.remove(node.id);
                 cluster.members.disk(node.number).wipe();
             }
             restart(node);

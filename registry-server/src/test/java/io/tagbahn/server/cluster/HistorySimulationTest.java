@@ -39,6 +39,16 @@ class HistorySimulationTest {
         assertThat(report.mustLack()).isGreaterThan(1_000);
     }
 
+    @ParameterizedTest(name = "seed {0}")
+    @MethodSource("seeds")
+    void restartsOfTheWholeClusterCauseNoViolation(long seed) {
+        Report report = RestartScenario.random(seed);
+
+        assertThat(report.violations()).isEmpty();
+        assertThat(report.mustHold()).isPositive();
+        assertThat(report.mustLack()).isPositive();
+    }
+
     /** The last node to join sends no writes to the owners on earlier rings, who become owners again after the kill. */
     @ParameterizedTest(name = "seed {0}")
     @ValueSource(longs = {3, 6, 13, 14})

@@ -10,7 +10,6 @@ import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InstanceStatus;
 import io.tagbahn.model.LeaseRef;
-import io.tagbahn.model.OutcomeUnknown;
 import io.tagbahn.model.RegisterMode;
 import io.tagbahn.model.RegisterRequest;
 import io.tagbahn.model.ServiceName;
@@ -35,9 +34,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -53,7 +50,6 @@ final class HistoryWorkload {
             IntStream.range(0, 16).mapToObj(i -> TAG_PREFIX + i).toList();
     private static final Duration STEP = Duration.ofMillis(50);
     private static final Duration HEARTBEAT_INTERVAL = Duration.ofSeconds(2);
-    private static final Duration CLIENT_TIMEOUT = Duration.ofMillis(2_500);
 
     private final SimulatedCluster cluster;
     private final History history;
@@ -153,20 +149,6 @@ final class HistoryWorkload {
         return nodes.isEmpty() ? Optional.empty() : Optional.of(nodes.get(random.nextInt(nodes.size())));
     }
 
-    /** Sends a request to a node. Its deadline starts when the node reads it, as with a request in a socket. */
-    private <T> CompletionStage<T> call(SimulatedNode node, Function<Long, CompletionStage<T>> request) {
-        CompletableFuture<T> response = new CompletableFuture<>();
-        node.process.run(() -> request.apply(cluster.deadline()).whenComplete((value, error) -> {
-            if (error == null) {
-                response.complete(value);
-            } else {
-                response.completeExceptionally(error);
-            }
-        }));
-        cluster.at(CLIENT_TIMEOUT, () -> response.completeExceptionally(new OutcomeUnknown("timed out")));
-        return response;
-    }
-
     // ------------------------------------------------------------ writes
 
     private void write(Slot slot) {
@@ -204,7 +186,7 @@ final class HistoryWorkload {
         track(
                 slot,
                 write,
-                call(node, deadline -> node.cluster.coordinator().register(command, deadline))
+                cluster.call(node, deadline -> node.cluster.coordinator().register(command, deadline))
                         .thenAccept(written -> {
                             slot.registration = write;
                             slot.generation = written.generation();
@@ -217,7 +199,7 @@ final class HistoryWorkload {
         track(
                 slot,
                 history.deregister(node.id, slot.id.value()),
-                call(node, deadline -> node.cluster.coordinator().deregister(lease, deadline)));
+                cluster.call(node, deadline -> node.cluster.coordinator().deregister(lease, deadline)));
     }
 
     private void override(Slot slot, SimulatedNode node) {
@@ -227,7 +209,7 @@ final class HistoryWorkload {
         track(
                 slot,
                 history.override(node.id, id.value(), slot.hidden),
-                call(node, deadline -> node.cluster.coordinator().setStatus(id, status, "", deadline)));
+                cluster.call(node, deadline -> node.cluster.coordinator().setStatus(id, status, "", deadline)));
     }
 
     private void track(Slot slot, Write write, CompletionStage<Void> response) {
@@ -252,7 +234,7 @@ final class HistoryWorkload {
         }
         List<LeaseRef> sent = List.copyOf(leases.keySet());
         anyNode()
-                .ifPresent(node -> call(
+                .ifPresent(node -> cluster.call(
                                 node, deadline -> node.cluster.coordinator().heartbeat(sent, deadline))
                         .thenAccept(result -> {
                             result.unknown().forEach(leases::remove);
@@ -278,7 +260,7 @@ final class HistoryWorkload {
         int from = random.nextInt(entries.size());
         List<String> asked = random.nextBoolean() ? entries : entries.subList(from, Math.min(from + 3, entries.size()));
         Read read = history.read(node.id);
-        call(node, deadline -> node.cluster.find(asked, deadline)).whenComplete((found, error) -> {
+        cluster.call(node, deadline -> node.cluster.find(asked, deadline)).whenComplete((found, error) -> {
             if (error != null || found.degraded()) {
                 read.incomplete();
                 return;
@@ -293,7 +275,7 @@ final class HistoryWorkload {
 
     private void list(SimulatedNode node) {
         Read read = history.read(node.id);
-        call(node, deadline -> node.cluster.list(TAG_PREFIX, Optional.empty(), TAGS.size(), deadline))
+        cluster.call(node, deadline -> node.cluster.list(TAG_PREFIX, Optional.empty(), TAGS.size(), deadline))
                 .whenComplete((page, error) -> {
                     if (error != null || page.degraded()) {
                         read.incomplete();
@@ -306,7 +288,7 @@ final class HistoryWorkload {
     private void match(SimulatedNode node) {
         String tag = TAGS.get(random.nextInt(TAGS.size()));
         Read read = history.read(node.id + " (concept query)");
-        call(node, deadline -> node.inference.match(MatchQuery.of(TagPattern.parse(tag)), deadline))
+        cluster.call(node, deadline -> node.inference.match(MatchQuery.of(TagPattern.parse(tag)), deadline))
                 .whenComplete((result, error) -> {
                     if (error != null || result.degraded()) {
                         read.incomplete();
@@ -351,7 +333,10 @@ final class HistoryWorkload {
                             cluster::nowNanos,
                             at::schedule));
             WatchTarget target = new WatchTarget.Entries(List.of(entry));
-            call(node, deadline -> hub.watch(target, token, Duration.ofSeconds(2), CLIENT_TIMEOUT))
+            cluster.call(
+                            node,
+                            deadline ->
+                                    hub.watch(target, token, Duration.ofSeconds(2), SimulatedCluster.CLIENT_TIMEOUT))
                     .whenComplete((update, error) -> {
                         if (error == null && update.answer().orElse(null) instanceof WatchAnswer.Exact exact) {
                             token = Optional.of(update.token());

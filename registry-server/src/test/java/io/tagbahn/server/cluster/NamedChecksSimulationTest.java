@@ -171,7 +171,7 @@ final class NamedChecksSimulationTest {
         List.of(0, 0).forEach(first -> cluster.crash(cluster.running().get(first).id));
         cluster.run(Duration.ofMinutes(11));
         survivor.lookAway("n0", true); // makes the simulated node read its member list again
-        assertThat(cluster.runUntil(() -> survivor.cluster.view().voters() == 1, TTL))
+        assertThat(cluster.runUntil(() -> survivor.cluster.view().memberCount() == 1, TTL))
                 .isTrue();
         cluster.run(TTL.plus(DEREGISTER_AFTER).multipliedBy(2));
         assertThat(survivor.store.instanceCount()).isEqualTo(INSTANCES);

@@ -15,6 +15,7 @@ import io.tagbahn.model.ServiceName;
 import io.tagbahn.server.cluster.SimulatedCluster.SimulatedNode;
 import io.tagbahn.server.cluster.read.LookupResult;
 import io.tagbahn.server.cluster.write.WriteCoordinator;
+import io.tagbahn.server.protocol.DigestScope;
 import io.tagbahn.server.protocol.PersistentCopy;
 import io.tagbahn.server.protocol.PersistentPage;
 import io.tagbahn.server.protocol.RegisterCommand;
@@ -85,7 +86,7 @@ class PersistentSimulationTest {
         cluster.run(Duration.ofSeconds(10));
         checkLookups();
         assertThat(cluster.running().stream()
-                        .map(node -> node.store.persistent().digest())
+                        .map(node -> node.store.persistent().digest(DigestScope.WITH_VERDICTS))
                         .distinct())
                 .as(description())
                 .hasSize(1);

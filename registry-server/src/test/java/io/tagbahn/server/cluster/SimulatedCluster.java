@@ -6,7 +6,12 @@ import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.Locality;
 import io.tagbahn.model.MemberState;
+import io.tagbahn.model.OutcomeUnknown;
 import io.tagbahn.model.RegistryFault;
+import io.tagbahn.server.access.Access;
+import io.tagbahn.server.access.AccessMode;
+import io.tagbahn.server.access.cluster.TokenReplicator;
+import io.tagbahn.server.access.cluster.TokenTable;
 import io.tagbahn.server.changes.ChangeLogs;
 import io.tagbahn.server.changes.Retention;
 import io.tagbahn.server.cluster.ownership.Ownership;
@@ -43,6 +48,7 @@ import io.tagbahn.server.swim.Effect;
 import io.tagbahn.server.swim.MemberView;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -57,6 +63,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -69,6 +76,7 @@ public final class SimulatedCluster {
     public static final long MILLI = 1_000_000;
     private static final long TICK_NANOS = 100 * MILLI;
     static final Duration CALL_TIMEOUT = Duration.ofMillis(200);
+    static final Duration CLIENT_TIMEOUT = Duration.ofMillis(2_500);
     private static final long EPOCH_MILLIS = 1_700_000_000_000L;
 
     final SplittableRandom random;
@@ -100,6 +108,10 @@ public final class SimulatedCluster {
     @Nullable
     BiFunction<String, Instance, CompletionStage<ProbeResult>> prober;
 
+    /** Applies to nodes started later. */
+    Set<String> lostNodes = Set.of();
+    /** Applies to the voters of nodes started later, and not to their member lists. */
+    Duration forget = NodeConfig.defaults().cluster().forget();
     /** The number of first-page requests: one per source in each state transfer. */
     int firstPages;
 
@@ -121,6 +133,8 @@ public final class SimulatedCluster {
     /** The persistent registrations on each node's disk. */
     final Map<String, Map<InstanceId, PersistentCopy>> logs = new HashMap<>();
 
+    final Map<String, InMemoryVoterStore> voterStores = new HashMap<>();
+    private final Map<String, SimulatedTokenStore> tokenStores = new HashMap<>();
     /** The error with which a node answers the methods that the last release lacks. */
     final Map<String, RegistryFault> newMethodFaults = new HashMap<>();
 
@@ -154,6 +168,8 @@ public final class SimulatedCluster {
         final Optional<HealthChecker> health;
         final OntologyReplicator ontologies;
         final InferencePeer matcher;
+        final TokenReplicator tokens;
+        final Access access;
         private final Roster roster;
         private final List<Runnable> listeners = new ArrayList<>();
         private final List<Runnable> doubters = new ArrayList<>();
@@ -211,7 +227,9 @@ public final class SimulatedCluster {
                     repairInterval,
                     Duration.ofSeconds(10),
                     Math.min(1 << 20, frameBytesMax / 2),
-                    200);
+                    200,
+                    forget,
+                    lostNodes);
             PeerConnections<SimulatedLink> links =
                     new PeerConnections<>(member -> new SimulatedLink(SimulatedCluster.this, this, member.id()));
             Scheduler timer = this::schedule;
@@ -221,6 +239,7 @@ public final class SimulatedCluster {
                     config,
                     new Members(),
                     replica,
+                    voterStores.computeIfAbsent(id, node -> new InMemoryVoterStore()),
                     changeLogs,
                     links,
                     timer,
@@ -233,6 +252,13 @@ public final class SimulatedCluster {
             this.matcher = new LocalMatcher(meaning, replica, ownership, ontologies::isReady, ontologies::isCurrent);
             PeerLookup<InferencePeer> matchers = links.role(SimulatedFeatureLink::new);
             this.inference = new ClusterInference(meaning, ownership, matchers.withLocal(matcher), timer, ticker);
+            InstantSource clock = () -> Instant.ofEpochMilli(now().epochMillis());
+            TokenTable table =
+                    new TokenTable(tokenStores.computeIfAbsent(id, node -> new SimulatedTokenStore()), 1_000, clock);
+            this.tokens = new TokenReplicator(
+                    table, ownership, links.role(SimulatedFeatureLink::new), CALL_TIMEOUT, timer, ticker);
+            this.access = new Access(
+                    AccessMode.TOKENS, false, table::current, tokens::knowsAllTokens, tokens::checkSynchronized, clock);
             this.health = Optional.ofNullable(prober)
                     .map(probes -> new HealthChecker(
                             new HealthChecks(NodeConfig.defaults().health().terms(), own, nowNanos()),
@@ -292,6 +318,7 @@ public final class SimulatedCluster {
         private void close() {
             health.ifPresent(HealthChecker::close);
             ontologies.close();
+            tokens.close();
             cluster.close();
         }
 
@@ -304,8 +331,9 @@ public final class SimulatedCluster {
                     later(Duration.ZERO, this::tell);
                 }
             });
-            cluster.start(List.of(ontologies::isReady));
+            cluster.start(List.of(ontologies::isReady, tokens::isReady));
             ontologies.start();
+            tokens.start();
             health.ifPresent(HealthChecker::start);
             tick();
         }
@@ -400,6 +428,20 @@ public final class SimulatedCluster {
         return nowNanos() + 2_000 * MILLI;
     }
 
+    /** Sends a client's request to a node. Its deadline starts when the node reads it, as with a request in a socket. */
+    <T> CompletionStage<T> call(SimulatedNode node, Function<Long, CompletionStage<T>> request) {
+        CompletableFuture<T> response = new CompletableFuture<>();
+        node.process.run(() -> request.apply(deadline()).whenComplete((value, error) -> {
+            if (error == null) {
+                response.complete(value);
+            } else {
+                response.completeExceptionally(error);
+            }
+        }));
+        at(CLIENT_TIMEOUT, () -> response.completeExceptionally(new OutcomeUnknown("timed out")));
+        return response;
+    }
+
     void at(Duration delay, Runnable task) {
         time.after(delay, task);
     }
@@ -416,7 +458,11 @@ public final class SimulatedCluster {
     /** Starts an empty node. It counts as running once it has joined the cluster. */
     public void start(int number) {
         int[] seeds = running().stream().mapToInt(node -> node.number).limit(3).toArray();
-        SimProcess process = members.start(number, seeds.length == 0 ? new int[] {0} : seeds);
+        start(number, seeds.length == 0 ? new int[] {0} : seeds);
+    }
+
+    void start(int number, int[] seeds) {
+        SimProcess process = members.start(number, seeds);
         process.watch(effect -> {
             if (effect instanceof Effect.Joined) {
                 SimulatedNode node = new SimulatedNode(number, process);
@@ -488,9 +534,11 @@ public final class SimulatedCluster {
         }
         node.cluster.decommission().othersHaveTakenOver(deadline()).whenComplete((done, error) -> {
             if ((error == null && done) || nowNanos() > endNanos) {
-                nodes.remove(node.id, node);
-                node.process.leave();
-                at(Duration.ofSeconds(2), node::close);
+                node.cluster.decommission().resign().thenRun(() -> {
+                    nodes.remove(node.id, node);
+                    node.process.leave();
+                    at(Duration.ofSeconds(2), node::close);
+                });
             } else {
                 node.later(Duration.ofMillis(50), () -> leaveOnceTakenOver(node, endNanos));
             }

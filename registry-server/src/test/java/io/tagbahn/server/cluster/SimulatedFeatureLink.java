@@ -2,6 +2,7 @@
 package io.tagbahn.server.cluster;
 
 import io.tagbahn.model.RegistryFault;
+import io.tagbahn.server.access.cluster.TokenPeer;
 import io.tagbahn.server.health.CheckKey;
 import io.tagbahn.server.health.cluster.HealthPeer;
 import io.tagbahn.server.inference.InferencePeer;
@@ -12,13 +13,24 @@ import io.tagbahn.server.protocol.MatchRequest;
 import io.tagbahn.server.protocol.MatchResponse;
 import io.tagbahn.server.protocol.OntologyHead;
 import io.tagbahn.server.protocol.OntologyHeads;
+import io.tagbahn.server.protocol.TokenPage;
 import io.tagbahn.server.store.InstanceView;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
 /** The roles of a simulated node's features, reached over the same lossy link as its replica. */
-record SimulatedFeatureLink(SimulatedLink link) implements InferencePeer, OntologyPeer, HealthPeer {
+record SimulatedFeatureLink(SimulatedLink link) implements InferencePeer, OntologyPeer, HealthPeer, TokenPeer {
+    @Override
+    public CompletionStage<TokenPage> tokens(String digest, String after, long deadlineNanos) {
+        return link.callNode(deadlineNanos, node -> node.tokens.tokens(digest, after, deadlineNanos));
+    }
+
+    @Override
+    public CompletionStage<Void> tokensChanged(List<String> lines, long deadlineNanos) {
+        return link.callNode(deadlineNanos, node -> node.tokens.tokensChanged(lines, deadlineNanos));
+    }
 
     @Override
     public CompletionStage<MatchResponse<InstanceView>> match(MatchRequest question, long deadlineNanos) {

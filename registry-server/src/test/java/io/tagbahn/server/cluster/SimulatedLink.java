@@ -29,6 +29,8 @@ import io.tagbahn.server.protocol.RenewResponse;
 import io.tagbahn.server.protocol.ReplicaStatus;
 import io.tagbahn.server.protocol.ScanCursor;
 import io.tagbahn.server.protocol.StatusOverride;
+import io.tagbahn.server.protocol.VoterOffer;
+import io.tagbahn.server.protocol.VoterSet;
 import io.tagbahn.server.protocol.WriteRequest;
 import io.tagbahn.server.protocol.WriteResponse;
 import io.tagbahn.server.store.InstanceView;
@@ -286,6 +288,11 @@ final class SimulatedLink implements RemoteReplica {
                 read.next(),
                 read.reset(),
                 read.changes());
+    }
+
+    @Override
+    public CompletionStage<VoterSet> exchangeVoters(String sender, VoterOffer offered, long deadlineNanos) {
+        return callNewMethod(deadlineNanos, node -> node.exchangeVoters(sender, offered, deadlineNanos));
     }
 
     @Override

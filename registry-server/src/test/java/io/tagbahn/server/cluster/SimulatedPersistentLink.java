@@ -3,6 +3,7 @@ package io.tagbahn.server.cluster;
 
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.server.cluster.replica.PersistentReplica;
+import io.tagbahn.server.protocol.DigestScope;
 import io.tagbahn.server.protocol.GenerationClaim;
 import io.tagbahn.server.protocol.KnownGenerations;
 import io.tagbahn.server.protocol.PersistentCopy;
@@ -35,8 +36,8 @@ record SimulatedPersistentLink(SimulatedLink link) implements PersistentReplica 
     }
 
     @Override
-    public CompletionStage<List<Long>> digests(long digest, long deadlineNanos) {
-        return call(deadlineNanos, node -> node.digests(digest, deadlineNanos));
+    public CompletionStage<List<Long>> digests(DigestScope scope, long digest, long deadlineNanos) {
+        return call(deadlineNanos, node -> node.digests(scope, digest, deadlineNanos));
     }
 
     @Override

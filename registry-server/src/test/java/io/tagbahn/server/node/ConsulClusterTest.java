@@ -80,7 +80,7 @@ final class ConsulClusterTest {
 
         long bytes = persistedBytes();
         for (int i = 0; i < 20; i++) {
-            nodes.get(i % nodes.size()).put("agent/check/pass/service:web?note=beat" + i, "");
+            nodes.get(i % nodes.size()).put("agent/check/fail/service:web?note=beat" + i, "");
         }
         assertThat(persistedBytes()).isPositive().isEqualTo(bytes);
 

@@ -9,6 +9,7 @@ import io.tagbahn.server.changes.ChangeLogs;
 import io.tagbahn.server.changes.Retention;
 import io.tagbahn.server.cluster.Cluster;
 import io.tagbahn.server.cluster.ClusterConfig;
+import io.tagbahn.server.cluster.InMemoryVoterStore;
 import io.tagbahn.server.cluster.replica.LocalStore;
 import io.tagbahn.server.cluster.replica.PeerConnections;
 import io.tagbahn.server.cluster.view.ClusterMember;
@@ -22,6 +23,7 @@ import io.tagbahn.server.ring.RingMember;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.LongSupplier;
 
@@ -36,7 +38,9 @@ final class SingleNodeCluster {
             Duration.ofSeconds(1),
             Duration.ofSeconds(1),
             1 << 20,
-            200);
+            200,
+            Duration.ofMinutes(10),
+            Set.of());
 
     private static final Scheduler NEVER = (delay, task) -> () -> {};
 
@@ -60,6 +64,7 @@ final class SingleNodeCluster {
                         MemberState.ALIVE,
                         1)),
                 replica,
+                new InMemoryVoterStore(),
                 new ChangeLogs(1, Retention.of(1_000, 1 << 20, 1 << 20), ticker),
                 new PeerConnections<>(member -> {
                     throw new IllegalStateException("no other node is there: " + member);

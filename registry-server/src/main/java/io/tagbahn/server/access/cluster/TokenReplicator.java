@@ -7,15 +7,14 @@ import io.tagbahn.model.NotReady;
 import io.tagbahn.server.access.Token;
 import io.tagbahn.server.access.TokenLine;
 import io.tagbahn.server.cluster.ownership.Ownership;
+import io.tagbahn.server.cluster.repair.CatchUp;
 import io.tagbahn.server.cluster.replica.Broadcast;
 import io.tagbahn.server.cluster.replica.BroadcastResult;
-import io.tagbahn.server.cluster.replica.OlderNodes;
 import io.tagbahn.server.cluster.replica.PeerLookup;
 import io.tagbahn.server.cluster.view.ClusterView;
+import io.tagbahn.server.cluster.view.Quorum;
 import io.tagbahn.server.protocol.TokenPage;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -23,23 +22,22 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
-import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Replicates tokens to all nodes. A new or revoked token is broadcast at once, and each node periodically compares
- * digests with a random peer to catch up on what it missed. Thread-safe.
+ * digests with another node to catch up on what it missed. Thread-safe.
  *
  * <p>A token never changes except to be revoked, and revocation wins, so no versions or clocks are needed.
  */
 public final class TokenReplicator implements TokenPeer, AutoCloseable {
 
-    /** Mean time between comparisons. It limits how long a node that missed a revocation keeps accepting the token. */
+    /** Time between comparisons. It limits how long a node that missed a revocation keeps accepting the token. */
     private static final Duration INTERVAL = Duration.ofSeconds(1);
 
-    private static final Duration UNTIL_SYNCED = Duration.ofMillis(50);
-    private static final Duration RETRY = Duration.ofMillis(500);
+    private static final Duration RETRY_AFTER = Duration.ofMillis(500);
 
     private static final Logger log = LoggerFactory.getLogger(TokenReplicator.class);
 
@@ -49,8 +47,8 @@ public final class TokenReplicator implements TokenPeer, AutoCloseable {
     private final Duration peerTimeout;
     private final Scheduler timer;
     private final LongSupplier ticker;
-    private final RandomGenerator random;
-    private volatile boolean synced;
+    private final CatchUp catchUp;
+
     private volatile boolean closed;
 
     public TokenReplicator(
@@ -59,34 +57,53 @@ public final class TokenReplicator implements TokenPeer, AutoCloseable {
             PeerLookup<TokenPeer> peers,
             Duration peerTimeout,
             Scheduler timer,
-            LongSupplier ticker,
-            RandomGenerator random) {
+            LongSupplier ticker) {
         this.tokens = tokens;
         this.ownership = ownership;
         this.peers = peers;
         this.peerTimeout = peerTimeout;
         this.timer = timer;
         this.ticker = ticker;
-        this.random = random;
+        this.catchUp = new CatchUp("tokens", ownership, this::compare, timer, ticker);
     }
 
     public void start() {
-        timer.after(Duration.ZERO, this::round);
+        catchUp.start();
+        timer.after(INTERVAL, this::round);
     }
 
     @Override
     public void close() {
         closed = true;
+        catchUp.close();
     }
 
-    /** Returns true once this node has synchronized with another one, or if it is alone. */
+    /** Returns true once this node has the tokens of all reachable nodes. */
     public boolean isReady() {
-        return synced || ownership.view().isAlone();
+        return catchUp.isReady();
     }
 
-    /** Returns true if tokens may be created and revoked here. A node that served alone stays able to when others join. */
-    public boolean acceptsChanges() {
-        return isReady() || ownership.isReady();
+    /** @throws NotReady if this node may have missed creations and revocations while it was not running */
+    public void checkSynchronized() {
+        if (!catchUp.hasMetMajority()) {
+            boolean joining = ownership.view().isJoining(ownership.view().self());
+            throw new NotReady(
+                    joining
+                            ? "node is still loading the cluster's tokens"
+                            : "this node has not met a majority since it started, so its tokens may be outdated"
+                                    + ownership.quorum().advice(),
+                    Optional.of(RETRY_AFTER));
+        }
+    }
+
+    /** Returns true if a token that this node lacks is invalid, and not merely newer than its last contact with the others. */
+    public boolean knowsAllTokens() {
+        return catchUp.hasMetMajority() && ownership.quorum().isReachable();
+    }
+
+    /** Completes once this node has the tokens of a majority, and fails with {@link NotReady} without one. */
+    public CompletionStage<Void> pullFromMajority() {
+        return catchUp.pullFromMajority();
     }
 
     /** Stores new or revoked tokens and broadcasts them, even if this node cannot write to its disk. */
@@ -99,6 +116,13 @@ public final class TokenReplicator implements TokenPeer, AutoCloseable {
         long untilNanos = latestNanos - deadlineNanos < 0 ? latestNanos : deadlineNanos;
         List<String> lines = changed.stream().map(TokenLine::of).toList();
         ClusterView view = ownership.view();
+        Quorum quorum = ownership.quorum();
+        // Absent nodes catch up before they serve, unless they can form a majority without this one.
+        List<String> absent = quorum.isReachable()
+                ? List.of()
+                : quorum.absent().stream()
+                        .filter(node -> !view.reachable().containsKey(node))
+                        .toList();
         Set<String> unsaved = ConcurrentHashMap.newKeySet();
         if (!saved) {
             unsaved.add(view.self());
@@ -114,7 +138,10 @@ public final class TokenReplicator implements TokenPeer, AutoCloseable {
                                 error.get().getMessage());
                     }
                 })
-                .thenApply(failed -> BroadcastResult.of(view.reachable().size(), failed, unsaved));
+                .thenApply(failed -> BroadcastResult.of(
+                        view.reachable().size() + absent.size(),
+                        Stream.concat(failed.stream(), absent.stream()).toList(),
+                        unsaved));
     }
 
     /** Completes with false if the node uses the change but could not save it. Its digest tells that from other faults. */
@@ -145,35 +172,11 @@ public final class TokenReplicator implements TokenPeer, AutoCloseable {
         });
     }
 
-    private List<String> others() {
-        ClusterView view = ownership.view();
-        return view.reachable().keySet().stream()
-                .filter(node -> !node.equals(view.self()))
-                .toList();
-    }
-
     private void round() {
-        if (closed) {
-            return;
+        if (!closed) {
+            timer.after(INTERVAL, this::round);
+            catchUp.pullNext(this::compare);
         }
-        List<String> others = new ArrayList<>(others());
-        if (others.isEmpty()) {
-            timer.after(synced ? INTERVAL : UNTIL_SYNCED, this::round);
-            return;
-        }
-        Collections.sort(others); // so that the choice depends on the random source only
-        String node = others.get(random.nextInt(others.size()));
-        compare(node).whenComplete((done, error) -> {
-            // A node of a version without tokens has none to send.
-            boolean responded = error == null || OlderNodes.lacksMethod(error);
-            synced |= responded;
-            timer.after(responded ? next() : RETRY, this::round);
-        });
-    }
-
-    private Duration next() {
-        // Jitter, so that nodes started together do not compare together.
-        return Duration.ofNanos(INTERVAL.toNanos() / 2 + random.nextLong(INTERVAL.toNanos()));
     }
 
     private CompletionStage<Void> compare(String node) {

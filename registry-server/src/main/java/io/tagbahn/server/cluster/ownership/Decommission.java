@@ -51,8 +51,14 @@ public final class Decommission {
                     break;
                 }
             }
+            resign().toCompletableFuture().join();
         }
         depart();
+    }
+
+    /** Gives up this node's vote. Call after the handover. */
+    public CompletionStage<Void> resign() {
+        return ownership.voters().resign();
     }
 
     /** Tells the other nodes that this one has left. It may still get requests while that news spreads. */
@@ -73,6 +79,9 @@ public final class Decommission {
         ClusterView view = ownership.view();
         if (view.reachable().values().stream().allMatch(member -> member.stage() == NodeStage.LEAVING)) {
             return CompletableFuture.completedFuture(true); // no node is left to take over
+        }
+        if (ownership.isStale()) {
+            return CompletableFuture.completedFuture(true); // the others cannot become complete either
         }
         if (view.pendingRing().member(view.self()).isPresent()) {
             return CompletableFuture.completedFuture(false); // this node's own view does not show the announcement yet

@@ -10,6 +10,7 @@ import io.tagbahn.server.cluster.replica.Replicas;
 import io.tagbahn.server.cluster.view.ClusterView;
 import io.tagbahn.server.cluster.view.Membership;
 import io.tagbahn.server.cluster.view.NodeStage;
+import io.tagbahn.server.cluster.view.Quorum;
 import io.tagbahn.server.protocol.ReplicaStatus;
 import io.tagbahn.server.ring.RingMember;
 import io.tagbahn.server.store.InstanceSnapshot;
@@ -52,9 +53,11 @@ public final class Ownership {
     private final Scheduler timer;
     private final LongSupplier ticker;
     private final Coverage nothing;
+    private final Voters voters;
     private final DroppedCopies droppedCopies = new DroppedCopies(ClusterView.HOMES);
     private Runnable partitionHealedListener = () -> {};
     private BiConsumer<ClusterView, ClusterView> viewListener = (before, after) -> {};
+    private volatile BooleanSupplier caughtUp = () -> true;
     private volatile @Nullable Driver running;
     private volatile OwnershipState state;
     private volatile boolean closed;
@@ -64,6 +67,7 @@ public final class Ownership {
             Membership membership,
             ClusterConfig config,
             LocalStore local,
+            VoterStore voterStore,
             Scheduler timer,
             LongSupplier ticker) {
         this.self = self;
@@ -74,6 +78,7 @@ public final class Ownership {
         this.ticker = ticker;
         this.nothing = Coverage.nothing(self);
         this.state = newMachine().state();
+        this.voters = new Voters(state.view(), config, voterStore, timer, ticker);
         local.onRejection(droppedCopies::rejected);
     }
 
@@ -94,6 +99,11 @@ public final class Ownership {
         viewListener = listener;
     }
 
+    /** Sets the condition that this node has caught up with a majority since it started. It must not take a lock. */
+    public void caughtUpWhen(BooleanSupplier condition) {
+        caughtUp = condition;
+    }
+
     /**
      * Starts following the membership. The node stays JOINING until it is bootstrapped and the readiness condition
      * holds.
@@ -101,6 +111,7 @@ public final class Ownership {
     public void start(Replicas peers, StateTransfer transfers, BooleanSupplier readiness) {
         Driver driver = new Driver(newMachine(), peers, transfers, readiness);
         running = driver;
+        voters.start(peers);
         membership.onChange(driver::membersChanged);
         membership.onDeclaredDead(() -> driver.post(new OwnershipEvent.DeclaredDead()));
         driver.step(new OwnershipEvent.MembersChanged(membership.members()));
@@ -118,12 +129,30 @@ public final class Ownership {
         return state.view();
     }
 
+    public Voters voters() {
+        return voters;
+    }
+
+    public Quorum quorum() {
+        return voters.quorum();
+    }
+
+    /**
+     * Returns true if this node's persistent registrations and status overrides may be outdated, because it has not met a
+     * majority since it started. A cluster that has only leases does not depend on a majority.
+     */
+    public boolean isStale() {
+        return !caughtUp.getAsBoolean() && local.hasDurableState();
+    }
+
     public Coverage coverage() {
         return coverage(state);
     }
 
     private Coverage coverage(OwnershipState now) {
-        return now.dataLost() || droppedCopies.isLacking() || hasUnnoticedPause(now) ? nothing : now.coverage();
+        return now.dataLost() || droppedCopies.isLacking() || hasUnnoticedPause(now) || isStale()
+                ? nothing
+                : now.coverage();
     }
 
     /** After a pause, requests that waited in sockets may be served before the machine's next step notices it. */
@@ -140,7 +169,7 @@ public final class Ownership {
     private ReplicaStatus status(OwnershipState now, Coverage coverage) {
         return new ReplicaStatus(
                 now.view().hash(),
-                now.bootstrapped() && !droppedCopies.isLacking() && !hasUnnoticedPause(now),
+                now.bootstrapped() && !droppedCopies.isLacking() && !hasUnnoticedPause(now) && !isStale(),
                 local.isSelfPreserving(),
                 coverage.hashes(),
                 OptionalLong.of(now.view().layout()));
@@ -217,6 +246,7 @@ public final class Ownership {
     /** Suppresses warnings about work that fails because the node is stopping. */
     public void close() {
         closed = true;
+        voters.close();
     }
 
     /** Feeds the machine, publishes its state and carries out its effects. */
@@ -275,6 +305,7 @@ public final class Ownership {
 
         private void viewChanged(ClusterView before, ClusterView view) {
             peers.keepOnly(view.reachable());
+            voters.viewChanged(view);
             viewListener.accept(before, view);
             droppedCopies.keepOnly(others(view));
             if (!view.pendingRing().equals(before.pendingRing())) {

@@ -7,26 +7,20 @@ import io.tagbahn.model.InstanceStatus;
 import io.tagbahn.model.NotReady;
 import io.tagbahn.server.cluster.ownership.Ownership;
 import io.tagbahn.server.cluster.replica.LocalStore;
-import io.tagbahn.server.cluster.replica.OlderNodes;
 import io.tagbahn.server.cluster.replica.Replica;
 import io.tagbahn.server.cluster.replica.Replicas;
-import io.tagbahn.server.cluster.view.ClusterMember;
 import io.tagbahn.server.cluster.view.ClusterView;
-import io.tagbahn.server.cluster.view.NodeStage;
 import io.tagbahn.server.protocol.OverrideCopy;
 import io.tagbahn.server.protocol.StatusOverride;
 import io.tagbahn.server.store.Now;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
-import java.util.random.RandomGenerator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -39,13 +33,9 @@ import org.slf4j.LoggerFactory;
  */
 public final class OverrideRepair {
 
-    private static final Duration TICK = Duration.ofMillis(100);
     private static final Duration INTERVAL = Duration.ofSeconds(1);
-    private static final Duration RETRY = Duration.ofMillis(300);
-    private static final Duration PAGE_DEADLINE = Duration.ofSeconds(2);
 
-    /** How long a joining node tries a member that only other nodes can reach. */
-    private static final Duration UNREACHABLE_MAX = Duration.ofSeconds(10);
+    private static final Duration PAGE_DEADLINE = Duration.ofSeconds(2);
 
     /** Expiry rounds per retention period. */
     private static final int EXPIRY_ROUNDS = 16;
@@ -55,55 +45,39 @@ public final class OverrideRepair {
 
     private static final Logger log = LoggerFactory.getLogger(OverrideRepair.class);
 
-    /** What this node knows about another node's overrides. */
-    private static final class Source {
-        private final long incarnation;
-        private final long sinceNanos;
-        private long dueNanos;
-        private boolean pulling;
-        private boolean pulled;
-
-        Source(long incarnation, long nowNanos) {
-            this.incarnation = incarnation;
-            this.sinceNanos = nowNanos;
-            this.dueNanos = nowNanos;
-        }
-    }
-
     private final Ownership ownership;
     private final LocalStore local;
     private final Replicas peers;
     private final Scheduler timer;
     private final Supplier<Now> clock;
-    private final RandomGenerator random;
+
     private final ClockSkew skew = new ClockSkew();
     private final Duration expiryInterval;
-    private final Map<String, Source> sources = new TreeMap<>();
-    private long incarnation;
-    private boolean resuming;
-    private int turn;
+    private final CatchUp catchUp;
+
     private volatile boolean closed;
 
-    public OverrideRepair(
-            Ownership ownership,
-            LocalStore local,
-            Replicas peers,
-            Scheduler timer,
-            Supplier<Now> clock,
-            RandomGenerator random) {
+    public OverrideRepair(Ownership ownership, LocalStore local, Replicas peers, Scheduler timer, Supplier<Now> clock) {
         this.ownership = ownership;
         this.local = local;
         this.peers = peers;
         this.timer = timer;
         this.clock = clock;
-        this.random = random;
+        this.catchUp = new CatchUp(
+                "status overrides",
+                ownership,
+                this::pull,
+                timer,
+                () -> clock.get().nanos());
         this.expiryInterval = local.overrideRetention().dividedBy(EXPIRY_ROUNDS);
     }
 
-    public synchronized void start() {
-        turn = random.nextInt(1 << 16); // so that the nodes do not all ask the same one
-        every(TICK, TICK, this::catchUp);
-        every(INTERVAL, INTERVAL, this::pullNext);
+    public void start() {
+        catchUp.start();
+        every(INTERVAL, INTERVAL, () -> {
+            skew.keepOnly(ownership.view().reachable().keySet());
+            catchUp.pullNext(this::pull);
+        });
         every(
                 expiryInterval.compareTo(FIRST_EXPIRY_MAX) < 0 ? expiryInterval : FIRST_EXPIRY_MAX,
                 expiryInterval,
@@ -123,75 +97,13 @@ public final class OverrideRepair {
         return skew;
     }
 
-    /** Returns true once this node has the overrides of all other nodes. Starts to pull those that it lacks. */
-    public synchronized boolean isReady() {
-        catchUp();
-        long nowNanos = clock.get().nanos();
-        return ownership.isBootstrapped()
-                && sources.values().stream()
-                        .allMatch(source -> source.pulled || nowNanos - source.sinceNanos > UNREACHABLE_MAX.toNanos());
+    public CatchUp catchUp() {
+        return catchUp;
     }
 
-    /**
-     * Pulls from the nodes that are new or have returned, and from all if this node was paused or suspected. A joining
-     * node waits for the end of its state transfer, because only then do all nodes send it their writes.
-     */
-    private synchronized void catchUp() {
-        ClusterView view = ownership.view();
-        ClusterMember self = view.reachable().get(view.self());
-        boolean resumed = !resuming && ownership.isResuming();
-        resuming = ownership.isResuming();
-        boolean joining = self == null || self.stage() == NodeStage.JOINING;
-        if (self == null || (joining && !ownership.isBootstrapped())) {
-            sources.clear();
-            return;
-        }
-        if (resumed || self.incarnation() != incarnation) {
-            incarnation = self.incarnation();
-            sources.clear();
-        }
-        sources.keySet().retainAll(view.reachable().keySet());
-        skew.keepOnly(view.reachable().keySet());
-        long nowNanos = clock.get().nanos();
-        for (ClusterMember member : view.reachable().values()) {
-            if (member.id().equals(view.self()) || (!joining && member.stage() == NodeStage.JOINING)) {
-                sources.remove(member.id());
-                continue;
-            }
-            Source source = sources.compute(
-                    member.id(),
-                    (id, known) -> known != null && known.incarnation == member.incarnation()
-                            ? known
-                            : new Source(member.incarnation(), nowNanos));
-            if (!source.pulled && !source.pulling && nowNanos - source.dueNanos >= 0) {
-                pull(member.id(), source);
-            }
-        }
-    }
-
-    private synchronized void pullNext() {
-        List<Map.Entry<String, Source>> idle = sources.entrySet().stream()
-                .filter(entry -> !entry.getValue().pulling)
-                .toList();
-        if (!idle.isEmpty()) {
-            Map.Entry<String, Source> next = idle.get(Math.floorMod(turn++, idle.size()));
-            pull(next.getKey(), next.getValue());
-        }
-    }
-
-    private void pull(String node, Source source) {
-        source.pulling = true;
-        local.write(deadline(), (store, now) -> store.overrides().digest())
-                .thenCompose(digest -> pull(node, OptionalLong.of(digest), Optional.empty()))
-                // Continue on the scheduler, because the store's writer must not wait for this object's lock.
-                .whenComplete((done, error) -> timer.after(Duration.ZERO, () -> {
-                    synchronized (this) {
-                        source.pulling = false;
-                        // A node of an older version lacks the call. Its overrides arrive with its registrations.
-                        source.pulled |= error == null || OlderNodes.lacksMethod(error);
-                        source.dueNanos = clock.get().nanos() + RETRY.toNanos();
-                    }
-                }));
+    private CompletionStage<Void> pull(String node) {
+        return local.write(deadline(), (store, now) -> store.overrides().digest())
+                .thenCompose(digest -> pull(node, OptionalLong.of(digest), Optional.empty()));
     }
 
     /** Merges a node's overrides, page by page, unless they have this digest. */
@@ -228,7 +140,7 @@ public final class OverrideRepair {
         ClusterView view = ownership.view();
         local.write(deadline(), (store, now) -> store.overrides().absentFor(expiryInterval, now))
                 .thenCompose(absent -> {
-                    if (absent.isEmpty() || view.reachable().size() <= view.voters() / 2) {
+                    if (absent.isEmpty() || !ownership.quorum().isReachable()) {
                         return CompletableFuture.completedFuture(null);
                     }
                     List<CompletableFuture<Void>> pulls = new ArrayList<>();
@@ -268,5 +180,6 @@ public final class OverrideRepair {
 
     public void close() {
         closed = true;
+        catchUp.close();
     }
 }

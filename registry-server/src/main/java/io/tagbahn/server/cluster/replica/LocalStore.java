@@ -73,6 +73,7 @@ public final class LocalStore implements AutoCloseable {
     private Now ticked;
     private final ExpiryLog expiryLog;
     private volatile int leases;
+    private volatile boolean hasOverrides;
     private final LongAdder expired = new LongAdder();
 
     /** @param writesQueuedMax capacity of the write queue; further writes are rejected */
@@ -103,6 +104,7 @@ public final class LocalStore implements AutoCloseable {
         this.ticked = now;
         this.expiryLog = new ExpiryLog(now.nanos());
         store.overrides().restore(persisted, now);
+        this.hasOverrides = !persisted.isEmpty();
         this.saver = new OverrideSaver(store.overrides(), overrides, now);
         store.persistent().onRejection(() -> rejectionListener.run());
     }
@@ -285,6 +287,7 @@ public final class LocalStore implements AutoCloseable {
             expiryListener.accept(expiry);
         }
         leases = store.leaseCount();
+        hasOverrides = store.overrides().digest() != 0;
         expired.add(expiry.ended().size());
         expiryLog.add(expiry.ended(), now.nanos());
         ticked = now;
@@ -325,6 +328,16 @@ public final class LocalStore implements AutoCloseable {
     /** Returns the record or tombstone of an instance that is or was persistent, without locking. */
     public Optional<PersistentCopy> findPersistent(InstanceId id) {
         return store.persistent().find(id);
+    }
+
+    /** Returns true if this node knows of any persistent registration or status override, even of a removed one. */
+    public boolean hasDurableState() {
+        return hasOverrides || knowsPersistent();
+    }
+
+    /** Returns true if this node knows of any persistent registration, even of a deleted one. */
+    public boolean knowsPersistent() {
+        return !store.persistent().isEmpty();
     }
 
     /** Returns the number of persistent registrations in the cluster, as far as this node knows. */

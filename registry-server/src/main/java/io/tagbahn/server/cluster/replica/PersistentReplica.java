@@ -2,6 +2,7 @@
 package io.tagbahn.server.cluster.replica;
 
 import io.tagbahn.model.InstanceId;
+import io.tagbahn.server.protocol.DigestScope;
 import io.tagbahn.server.protocol.GenerationClaim;
 import io.tagbahn.server.protocol.KnownGenerations;
 import io.tagbahn.server.protocol.PersistentCopy;
@@ -22,7 +23,7 @@ public interface PersistentReplica {
     CompletionStage<Boolean> store(PersistentCopy copy, long deadlineNanos);
 
     /** Returns the digest of each bucket, or nothing if all buckets together have the given digest. */
-    CompletionStage<List<Long>> digests(long digest, long deadlineNanos);
+    CompletionStage<List<Long>> digests(DigestScope scope, long digest, long deadlineNanos);
 
     /**
      * Returns a page of the records and tombstones in some buckets.

@@ -20,6 +20,8 @@ import io.tagbahn.server.protocol.RenewResponse;
 import io.tagbahn.server.protocol.ReplicaStatus;
 import io.tagbahn.server.protocol.ScanCursor;
 import io.tagbahn.server.protocol.StatusOverride;
+import io.tagbahn.server.protocol.VoterOffer;
+import io.tagbahn.server.protocol.VoterSet;
 import io.tagbahn.server.protocol.WriteRequest;
 import io.tagbahn.server.protocol.WriteResponse;
 import io.tagbahn.server.store.InstanceView;
@@ -96,6 +98,9 @@ public interface Replica {
 
     /** Returns a page of the node's status overrides, which is empty if they have the given digest. */
     CompletionStage<OverridePage> overrides(OptionalLong digest, Optional<InstanceId> after, long deadlineNanos);
+
+    /** Offers the sender's voters. Returns the newer of those and the node's own. */
+    CompletionStage<VoterSet> exchangeVoters(String sender, VoterOffer offered, long deadlineNanos);
 
     /** Returns the node's role of storing persistent registrations. */
     PersistentReplica persistent();

@@ -221,8 +221,13 @@ public final class ClusterView {
         return all.stream().anyMatch(member -> member.id().equals(node));
     }
 
-    /** Returns the number of members that count towards a majority: all that have not left, even if they are dead. */
-    public int voters() {
+    /** Returns all known members, including dead and departed ones. */
+    public List<ClusterMember> all() {
+        return all;
+    }
+
+    /** Returns the number of listed members that have not left, even if they are dead. A {@link Quorum} may have more. */
+    public int memberCount() {
         return (int) all.stream()
                 .filter(member -> member.state() != MemberState.LEFT)
                 .count();

@@ -7,12 +7,15 @@ import io.tagbahn.model.StaleGeneration;
 import io.tagbahn.server.cluster.replica.OlderNodes;
 import io.tagbahn.server.cluster.replica.Replica;
 import io.tagbahn.server.cluster.view.ClusterView;
+import io.tagbahn.server.cluster.view.Quorum;
 import io.tagbahn.server.protocol.GenerationClaim;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
@@ -28,7 +31,7 @@ final class ClaimRound {
     private final MajorityWrite.Context context;
     private final GenerationClaim claim;
     private final long deadlineNanos;
-    private final AtomicInteger grants = new AtomicInteger();
+    private final Set<String> grants = ConcurrentHashMap.newKeySet();
     private final AtomicInteger refusals = new AtomicInteger();
 
     ClaimRound(MajorityWrite.Context context, GenerationClaim claim, long deadlineNanos) {
@@ -48,27 +51,30 @@ final class ClaimRound {
                 .thenCompose(first -> refusals.get() > 0
                         ? CompletableFuture.completedFuture(null)
                         : ask(nodes.stream().skip(1).toList()))
-                .thenRun(() -> checkMajority(view.voters()));
+                .thenRun(this::checkMajority);
     }
 
     private CompletionStage<Void> ask(List<Replica> nodes) {
         long untilNanos = context.readDeadline(deadlineNanos);
         return Futures.all(nodes.stream()
-                .map(node -> node.persistent().claim(claim, untilNanos).whenComplete(this::count))
+                .map(node -> node.persistent()
+                        .claim(claim, untilNanos)
+                        .whenComplete((granted, error) -> count(node, granted, error)))
                 .toList());
     }
 
     /** A node of an earlier release cannot vote. It counts as a grant, so that changes work during an upgrade. */
-    private void count(@Nullable Boolean granted, @Nullable Throwable error) {
-        if (granted != null) {
-            (granted ? grants : refusals).incrementAndGet();
-        } else if (error != null && OlderNodes.lacksMethod(error)) {
-            grants.incrementAndGet();
+    private void count(Replica node, @Nullable Boolean granted, @Nullable Throwable error) {
+        if (granted != null && !granted) {
+            refusals.incrementAndGet();
+        } else if (error == null || OlderNodes.lacksMethod(error)) {
+            grants.add(node.id());
         }
     }
 
-    private void checkMajority(int voters) {
-        if (grants.get() > voters / 2) {
+    private void checkMajority() {
+        Quorum quorum = context.quorum().get();
+        if (quorum.allowsWrite(grants)) {
             return;
         }
         if (refusals.get() > 0) {
@@ -76,7 +82,7 @@ final class ClaimRound {
                     "another request is changing instance " + claim.id() + "; retry the call", claim.generation());
         }
         throw new NotReady(
-                "only " + grants.get() + " of " + voters + " nodes responded, and this change needs a majority",
+                quorum.tooFew(grants) + " responded, and this change needs a majority" + quorum.advice(),
                 Optional.of(MajorityWrite.RETRY_AFTER));
     }
 }

@@ -7,6 +7,7 @@ import io.tagbahn.server.cluster.replica.LocalStore;
 import io.tagbahn.server.cluster.replica.Replica;
 import io.tagbahn.server.cluster.replica.Replicas;
 import io.tagbahn.server.cluster.view.ClusterView;
+import io.tagbahn.server.cluster.view.Quorum;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashSet;
@@ -32,6 +33,7 @@ final class MajorityWrite {
     /** What all writes to a majority share. */
     record Context(
             Supplier<ClusterView> view,
+            Supplier<Quorum> quorum,
             LocalStore local,
             Replicas peers,
             WriteFanOut fanOut,
@@ -56,23 +58,22 @@ final class MajorityWrite {
     static final Duration RETRY_AFTER = Duration.ofSeconds(1);
 
     private final String subject;
-    private final int voters;
+    private final Quorum quorum;
     private final CompletableFuture<Integer> written = new CompletableFuture<>();
 
     // Guarded by this.
     private final Set<String> awaited;
     private final Set<String> pending = new HashSet<>();
     private final Set<String> diskFailed = new TreeSet<>();
-    private int durable;
+    private final Set<String> durable = new HashSet<>();
 
     /**
      * @param subject what is written, for error messages
-     * @param voters the number of nodes of which a majority is needed
      * @param responsive the nodes to wait for even if a majority has responded
      */
-    MajorityWrite(String subject, int voters, Collection<String> responsive) {
+    MajorityWrite(String subject, Quorum quorum, Collection<String> responsive) {
         this.subject = subject;
-        this.voters = voters;
+        this.quorum = quorum;
         this.awaited = new HashSet<>(responsive);
     }
 
@@ -106,7 +107,7 @@ final class MajorityWrite {
     private void count(Replica node, @Nullable Boolean saved) {
         pending.remove(node.id());
         if (saved != null && saved) {
-            durable++;
+            durable.add(node.id());
         } else if (saved != null) {
             diskFailed.add(node.id());
         }
@@ -118,11 +119,11 @@ final class MajorityWrite {
         NotReady failure;
         synchronized (this) {
             change.run();
-            boolean majority = durable > voters / 2;
+            boolean majority = quorum.allowsWrite(durable);
             if (!pending.isEmpty() && (!majority || pending.stream().anyMatch(awaited::contains))) {
                 return;
             }
-            copies = durable;
+            copies = durable.size();
             failure = majority ? null : failure();
         }
         if (failure == null) {
@@ -133,8 +134,8 @@ final class MajorityWrite {
     }
 
     private NotReady failure() {
-        String outcome = subject + " may be in effect, but only " + durable + " of " + voters
-                + " nodes have it on disk, so it may be lost; ";
+        String outcome =
+                subject + " may be in effect, but " + quorum.tooFew(durable) + " have it on disk, so it may be lost; ";
         String advice = diskFailed.isEmpty()
                 ? "retry the call"
                 : "check the free space and the logs of " + String.join(", ", diskFailed);

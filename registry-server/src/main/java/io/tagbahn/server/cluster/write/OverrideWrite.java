@@ -8,6 +8,7 @@ import io.tagbahn.model.NotReady;
 import io.tagbahn.server.cluster.replica.OlderNodes;
 import io.tagbahn.server.cluster.replica.Replica;
 import io.tagbahn.server.cluster.view.ClusterView;
+import io.tagbahn.server.cluster.view.Quorum;
 import io.tagbahn.server.protocol.Change;
 import io.tagbahn.server.protocol.StatusOverride;
 import io.tagbahn.server.protocol.WriteRequest;
@@ -61,8 +62,6 @@ final class OverrideWrite {
     private Change.@Nullable RecordCopy record;
     private long removedUpTo;
     private int homesRead;
-
-    private int voters;
 
     private OverrideWrite(
             MajorityWrite.Context context, WriteRequest.StatusChange change, Target target, long deadlineNanos) {
@@ -131,14 +130,15 @@ final class OverrideWrite {
     }
 
     private synchronized CompletionStage<Void> decide(ClusterView view, long millis) {
-        voters = view.voters() - older.size();
+        Quorum quorum = quorum();
         if (context.ticker().getAsLong() - deadlineNanos >= 0) {
             throw new NotReady("the deadline has passed; the status was not changed", Optional.of(RETRY_AFTER));
         }
-        if (responsive.size() <= voters / 2) {
+        if (!quorum.allowsWrite(responsive)) {
             throw new NotReady(
-                    "only " + responsive.size() + " of " + voters + " nodes responded and a status override needs a"
-                            + " majority; the status was not changed",
+                    quorum.tooFew(responsive)
+                            + " responded and a status override needs a majority; the status was not changed"
+                            + quorum.advice(),
                     Optional.of(RETRY_AFTER));
         }
         StatusOverride override =
@@ -153,6 +153,10 @@ final class OverrideWrite {
             }
             return write(override);
         });
+    }
+
+    private synchronized Quorum quorum() {
+        return context.quorum().get().without(older);
     }
 
     private synchronized void checkUnregistered(ClusterView view) {
@@ -190,8 +194,8 @@ final class OverrideWrite {
         List<Replica> nodes = context.replicas(context.view().get()).stream()
                 .filter(node -> !older.contains(node.id()))
                 .toList();
-        voters = Math.max(voters, nodes.size());
-        return new MajorityWrite("the status", voters, responsive)
+
+        return new MajorityWrite("the status", quorum(), responsive)
                 .execute(context, nodes, node -> node.storeOverride(id, override, deadlineNanos), deadlineNanos)
                 .thenRun(() -> {
                     String reason = change.reason().isEmpty() ? "" : ": " + change.reason();

@@ -10,6 +10,7 @@ import io.tagbahn.model.StaleGeneration;
 import io.tagbahn.server.cluster.replica.OlderNodes;
 import io.tagbahn.server.cluster.replica.Replica;
 import io.tagbahn.server.cluster.view.ClusterView;
+import io.tagbahn.server.cluster.view.Quorum;
 import io.tagbahn.server.protocol.Change;
 import io.tagbahn.server.protocol.CopyPage;
 import io.tagbahn.server.protocol.HealthVerdict;
@@ -76,7 +77,8 @@ final class PersistentWrite {
                                 record.generation(),
                                 Duration.ZERO,
                                 copies,
-                                Math.max(copies, view.voters()),
+                                Math.max(
+                                        copies, context.quorum().get().members().size()),
                                 replacesLease())));
     }
 
@@ -98,6 +100,14 @@ final class PersistentWrite {
                     .forEach(node -> responsive.add(node.id()));
         }
         return writeTombstone(generation, epochMillis);
+    }
+
+    /** Makes a new health verdict durable. */
+    CompletionStage<Integer> saveVerdict(Change.RecordCopy record) {
+        synchronized (this) {
+            responsive.add(view.self());
+        }
+        return write("the result of the check", PersistentCopy.of(record));
     }
 
     private CompletionStage<Void> readGenerations() {
@@ -200,10 +210,11 @@ final class PersistentWrite {
         if (context.ticker().getAsLong() - deadlineNanos >= 0) {
             throw new NotReady("the deadline has passed; retry the call", Optional.of(MajorityWrite.RETRY_AFTER));
         }
-        if (responsive.size() <= view.voters() / 2) {
+        Quorum quorum = context.quorum().get();
+        if (!quorum.allowsWrite(responsive)) {
             throw new NotReady(
-                    "only " + responsive.size() + " of " + view.voters()
-                            + " nodes responded, and a change of a persistent registration needs a majority",
+                    quorum.tooFew(responsive) + " responded, and a change of a persistent registration needs a majority"
+                            + quorum.advice(),
                     Optional.of(MajorityWrite.RETRY_AFTER));
         }
     }
@@ -222,7 +233,7 @@ final class PersistentWrite {
         ClusterView sentIn = context.view().get();
         MajorityWrite write;
         synchronized (this) {
-            write = new MajorityWrite(subject, Math.max(view.voters(), sentIn.voters()), responsive);
+            write = new MajorityWrite(subject, context.quorum().get(), responsive);
         }
         return write.execute(
                         context,

@@ -100,7 +100,8 @@ public final class WriteCoordinator {
                         registrations.register(ownership.view(), command, deadlineNanos, RegistrationWrite.Raise.NEVER),
                 ticker);
         this.heartbeats = new HeartbeatBatcher(this::renew, timer, ticker);
-        this.majority = new MajorityWrite.Context(ownership::view, local, peers, fanOut, peerTimeout, timer, ticker);
+        this.majority = new MajorityWrite.Context(
+                ownership::view, ownership::quorum, local, peers, fanOut, peerTimeout, timer, ticker);
         this.transfer = transfer;
         this.peerTimeout = peerTimeout;
         this.ticker = ticker;
@@ -193,15 +194,22 @@ public final class WriteCoordinator {
                 : CompletableFuture.completedFuture(null));
     }
 
-    /** Removes an instance from its homes and owners. Returns true if one of them knows it as persistent. */
+    /** Returns true if an instance that this side of the cluster does not know may be a persistent one on the other side. */
+    private boolean mayMissPersistent() {
+        return local.knowsPersistent()
+                && (ownership.isStale() || !ownership.quorum().isReachable());
+    }
+
+    /** Removes an instance from its homes and owners. Returns true if it may be persistent. */
     private CompletionStage<Boolean> deregisterLeased(LeaseRef lease, long deadlineNanos) {
         ClusterView view = ownership.view();
-        if (lease.generation() == 0 && view.voters() > 1 && ownership.isResuming()) {
+        if (lease.generation() == 0 && view.memberCount() > 1 && ownership.isResuming()) {
             return CompletableFuture.failedFuture(Ownership.refusalAfterPause());
         }
         if (view.isAlone()) {
             return local.deregister(lease, deadlineNanos)
-                    .thenApply(done -> local.findPersistent(lease.instanceId()).isPresent());
+                    .thenApply(done -> local.findPersistent(lease.instanceId()).isPresent()
+                            || (done.removed().isEmpty() && mayMissPersistent()));
         }
         if (view.isJoining(view.self())) {
             return CompletableFuture.failedFuture(joining());
@@ -228,12 +236,17 @@ public final class WriteCoordinator {
         return applyAsPrimary(view, new WriteRequest.Deregistration(lease), deadlineNanos)
                 .thenCompose(applied -> {
                     long generation = applied.response().generation();
+                    boolean unseen = applied.response().removed().isEmpty() && mayMissPersistent();
                     if (generation == 0) {
                         return CompletableFuture.completedFuture(
-                                applied.response().persistent());
+                                unseen || applied.response().persistent());
                     }
                     return replicateRemoval(
-                            view, applied, new Change.Removal(lease.instanceId(), generation, false), deadlineNanos);
+                                    view,
+                                    applied,
+                                    new Change.Removal(lease.instanceId(), generation, false),
+                                    deadlineNanos)
+                            .thenApply(persistent -> unseen || persistent);
                 });
     }
 
@@ -291,7 +304,7 @@ public final class WriteCoordinator {
 
     /** Sets or clears a status override. Completes once a majority of the nodes has it on disk. */
     public CompletionStage<Void> setStatus(InstanceId id, InstanceStatus status, String reason, long deadlineNanos) {
-        if (ownership.view().voters() == 1) {
+        if (ownership.quorum().isOnly(ownership.view().self())) {
             return local.setStatus(id, status, reason, deadlineNanos);
         }
         return writeOverride(
@@ -313,10 +326,10 @@ public final class WriteCoordinator {
     /** Starts a write to a majority, unless this node may not know all members or the request waited during a pause. */
     private <T> CompletionStage<T> unlessOutdated(Supplier<CompletionStage<T>> write) {
         ClusterView view = ownership.view();
-        if (view.voters() > 1 && view.isJoining(view.self())) {
+        if (view.memberCount() > 1 && view.isJoining(view.self())) {
             return CompletableFuture.failedFuture(joining());
         }
-        if (view.voters() > 1 && ownership.isResuming()) {
+        if (view.memberCount() > 1 && ownership.isResuming()) {
             return CompletableFuture.failedFuture(Ownership.refusalAfterPause());
         }
         return write.get();
@@ -413,15 +426,26 @@ public final class WriteCoordinator {
         }
     }
 
-    /** Sends a record that this node has changed in its own store, as a home, to the other homes and tag owners. */
+    /**
+     * Sends a record whose health verdict this node has changed, as a home, to the other homes and tag owners. A new status of
+     * a persistent instance also goes to the disks of all nodes.
+     */
     public CompletionStage<Void> replicate(InstanceSnapshot changed, long deadlineNanos) {
         ClusterView view = ownership.view();
+        Change.RecordCopy record = ExpectedCopies.record(changed);
+        boolean newStatus = local.findPersistent(record.id())
+                .flatMap(PersistentCopy::record)
+                .filter(durable -> durable.verdict().equals(record.verdict()))
+                .isPresent();
+        CompletionStage<?> saved = newStatus && record.isPersistent()
+                ? new PersistentWrite(majority, record.id(), fanOut.untilNanos(deadlineNanos)).saveVerdict(record)
+                : CompletableFuture.completedFuture(null);
         if (view.isAlone()) {
-            return CompletableFuture.completedFuture(null);
+            return saved.thenAccept(done -> {});
         }
-        WriteResponse response = new WriteResponse(
-                ownership.status(), changed.generation(), true, Optional.of(ExpectedCopies.record(changed)), List.of());
+        WriteResponse response =
+                new WriteResponse(ownership.status(), changed.generation(), true, Optional.of(record), List.of());
         return fanOut.replicate(view, new PrimaryWrite.Result(peers.self(), response), deadlineNanos)
-                .thenAccept(acks -> {});
+                .thenAcceptBoth(saved, (acks, copies) -> {});
     }
 }

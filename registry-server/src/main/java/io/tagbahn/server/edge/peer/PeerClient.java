@@ -29,6 +29,8 @@ import io.tagbahn.server.protocol.RenewResponse;
 import io.tagbahn.server.protocol.ReplicaStatus;
 import io.tagbahn.server.protocol.ScanCursor;
 import io.tagbahn.server.protocol.StatusOverride;
+import io.tagbahn.server.protocol.VoterOffer;
+import io.tagbahn.server.protocol.VoterSet;
 import io.tagbahn.server.protocol.WriteRequest;
 import io.tagbahn.server.protocol.WriteResponse;
 import io.tagbahn.server.store.InstanceView;
@@ -336,6 +338,17 @@ public final class PeerClient implements RemoteReplica {
                 },
                 Peer.changes_result::new,
                 result -> WireLog.fromWire(result.getSuccess()));
+    }
+
+    @Override
+    public CompletionStage<VoterSet> exchangeVoters(String sender, VoterOffer offered, long deadlineNanos) {
+        return call(
+                "exchangeVoters",
+                deadlineNanos,
+                from -> new Peer.exchangeVoters_args(
+                        from, WirePersistent.toWire(offered.voters()), offered.candidate()),
+                Peer.exchangeVoters_result::new,
+                result -> WirePersistent.fromWire(result.getSuccess()));
     }
 
     @Override

@@ -7,6 +7,8 @@ import io.tagbahn.server.changes.ChangeLogs;
 import io.tagbahn.server.edge.ThriftMethods;
 import io.tagbahn.server.health.CheckKey;
 import io.tagbahn.server.protocol.CheckStatus;
+import io.tagbahn.server.protocol.DigestScope;
+import io.tagbahn.server.protocol.VoterOffer;
 import io.tagbahn.server.protocol.WriteRequest;
 import io.tagbahn.server.store.InstanceView;
 import io.tagbahn.thrift.ServicePeer;
@@ -345,7 +347,30 @@ public final class PeerEdge {
                 Peer.persistentDigests_args::getCaller,
                 Peer.persistentDigests_result::new,
                 Peer.persistentDigests_result::setSuccess,
-                (local, arguments, deadline) -> local.replica().persistent().digests(arguments.getDigest(), deadline));
+                (local, arguments, deadline) -> local.replica()
+                        .persistent()
+                        .digests(DigestScope.REGISTRATIONS, arguments.getDigest(), deadline));
+        method(
+                "persistentDigestsWithVerdicts",
+                Peer.persistentDigestsWithVerdicts_args::new,
+                Peer.persistentDigestsWithVerdicts_args::getCaller,
+                Peer.persistentDigestsWithVerdicts_result::new,
+                Peer.persistentDigestsWithVerdicts_result::setSuccess,
+                (local, arguments, deadline) -> local.replica()
+                        .persistent()
+                        .digests(DigestScope.WITH_VERDICTS, arguments.getDigest(), deadline));
+        method(
+                "exchangeVoters",
+                Peer.exchangeVoters_args::new,
+                Peer.exchangeVoters_args::getCaller,
+                Peer.exchangeVoters_result::new,
+                Peer.exchangeVoters_result::setSuccess,
+                (local, arguments, deadline) -> local.replica()
+                        .exchangeVoters(
+                                arguments.getCaller().getNode(),
+                                new VoterOffer(WirePersistent.fromWire(arguments.getVoters()), arguments.isCandidate()),
+                                deadline)
+                        .thenApply(WirePersistent::toWire));
         method(
                 "persistentPage",
                 Peer.persistentPage_args::new,

@@ -4,6 +4,7 @@ package io.tagbahn.server.edge.peer;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.server.cluster.replica.PersistentReplica;
+import io.tagbahn.server.protocol.DigestScope;
 import io.tagbahn.server.protocol.GenerationClaim;
 import io.tagbahn.server.protocol.KnownGenerations;
 import io.tagbahn.server.protocol.PersistentCopy;
@@ -13,6 +14,7 @@ import io.tagbahn.thrift.peer.Peer;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
 
 /** Another node's persistent registrations. Calls share the connection of its {@link PeerClient}. */
 final class PersistentClient implements PersistentReplica {
@@ -59,20 +61,30 @@ final class PersistentClient implements PersistentReplica {
     }
 
     @Override
-    public CompletionStage<List<Long>> digests(long digest, long deadlineNanos) {
-        return client.call(
-                "persistentDigests",
-                deadlineNanos,
-                from -> new Peer.persistentDigests_args(from, digest),
-                Peer.persistentDigests_result::new,
-                result -> {
-                    if (result.getSuccessSize() != 0 && result.getSuccessSize() != Buckets.COUNT) {
-                        throw new InvalidArgument(
-                                "digests",
-                                "must have 0 or " + Buckets.COUNT + " elements, got " + result.getSuccessSize());
-                    }
-                    return result.isSetSuccess() ? result.getSuccess() : List.of();
-                });
+    public CompletionStage<List<Long>> digests(DigestScope scope, long digest, long deadlineNanos) {
+        return switch (scope) {
+            case REGISTRATIONS ->
+                client.call(
+                        "persistentDigests",
+                        deadlineNanos,
+                        from -> new Peer.persistentDigests_args(from, digest),
+                        Peer.persistentDigests_result::new,
+                        result -> digests(result.getSuccess()));
+            case WITH_VERDICTS ->
+                client.call(
+                        "persistentDigestsWithVerdicts",
+                        deadlineNanos,
+                        from -> new Peer.persistentDigestsWithVerdicts_args(from, digest),
+                        Peer.persistentDigestsWithVerdicts_result::new,
+                        result -> digests(result.getSuccess()));
+        };
+    }
+
+    private static List<Long> digests(@Nullable List<Long> wire) {
+        if (wire != null && !wire.isEmpty() && wire.size() != Buckets.COUNT) {
+            throw new InvalidArgument("digests", "must have 0 or " + Buckets.COUNT + " elements, got " + wire.size());
+        }
+        return wire == null ? List.of() : wire;
     }
 
     @Override

@@ -8,15 +8,17 @@ import io.tagbahn.server.protocol.GenerationClaim;
 import io.tagbahn.server.protocol.KnownGenerations;
 import io.tagbahn.server.protocol.PersistentCopy;
 import io.tagbahn.server.protocol.PersistentPage;
+import io.tagbahn.server.protocol.VoterSet;
 import io.tagbahn.thrift.peer.Peer;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Optional;
 import org.apache.thrift.TDeserializer;
 import org.apache.thrift.TException;
 import org.apache.thrift.TSerializer;
 import org.apache.thrift.protocol.TCompactProtocol;
 
-/** Maps persistent registrations to and from their Thrift types. */
+/** Maps persistent registrations and their voters to and from their Thrift types. */
 public final class WirePersistent {
 
     private WirePersistent() {}
@@ -71,6 +73,16 @@ public final class WirePersistent {
     static PersistentPage fromWire(io.tagbahn.thrift.peer.PersistentPage wire) {
         return new PersistentPage(
                 wire.getCopies().stream().map(WirePersistent::fromWire).toList(), wire.isMore());
+    }
+
+    static io.tagbahn.thrift.peer.VoterSet toWire(VoterSet voters) {
+        var wire = new io.tagbahn.thrift.peer.VoterSet(voters.version(), voters.members());
+        voters.tieBreaker().ifPresent(wire::setTieBreaker);
+        return wire;
+    }
+
+    static VoterSet fromWire(io.tagbahn.thrift.peer.VoterSet wire) {
+        return new VoterSet(wire.getVersion(), wire.getMembers(), Optional.ofNullable(wire.getTieBreaker()));
     }
 
     static io.tagbahn.thrift.peer.KnownGenerations toWire(KnownGenerations known) {

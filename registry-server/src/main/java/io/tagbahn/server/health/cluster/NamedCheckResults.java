@@ -56,12 +56,6 @@ final class NamedCheckResults {
     private final Duration peerTimeout;
     private final LongSupplier ticker;
 
-    /**
-     * The number of nodes that were reachable when this node last lacked a majority, or 0 once it has reached more. A
-     * minority that has merely forgotten the other members must not deregister their instances.
-     */
-    private volatile int strandedWith;
-
     NamedCheckResults(
             LocalStore local,
             Ownership ownership,
@@ -194,21 +188,17 @@ final class NamedCheckResults {
 
     // ------------------------------------------------------------ timers
 
-    /** Exactly half may expire TTLs, or two nodes would not survive losing one. A deregistration cannot be undone. */
+    /**
+     * A deregistration cannot be undone, so it needs a majority. Half of the listed members may expire TTLs, or two nodes would
+     * not survive losing one, and a node that stays alone would keep dead instances passing for ever.
+     */
     private boolean hasQuorum(ClusterView view, CheckTimers.Subject subject) {
-        int reachable = view.reachable().size();
         return subject.deregisters()
-                ? 2 * reachable > view.voters() && reachable > strandedWith
-                : 2 * reachable >= view.voters();
+                ? ownership.quorum().isReachable()
+                : 2 * view.reachable().size() >= view.memberCount();
     }
 
     void watch(ClusterView view, List<CheckTimers.Subject> subjects) {
-        int reachable = view.reachable().size();
-        if (2 * reachable <= view.voters()) {
-            strandedWith = reachable;
-        } else if (reachable > strandedWith) {
-            strandedWith = 0;
-        }
         List<CheckTimers.Subject> timed =
                 subjects.stream().filter(subject -> hasQuorum(view, subject)).toList();
         synchronized (timers) {

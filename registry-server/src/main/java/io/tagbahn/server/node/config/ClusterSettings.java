@@ -10,11 +10,13 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /** The {@code cluster.*} settings: membership and replication. */
 public final class ClusterSettings {
 
     private static final int SEEDS_MAX = 64;
+    private static final int LOST_NODES_MAX = 1_024;
     private static final int NAME_BYTES_MAX = 64;
 
     /** A larger message between nodes would delay the others on its connection for too long. */
@@ -105,6 +107,13 @@ public final class ClusterSettings {
             Duration.ofDays(7),
             "Time a departed node stays in the member list. Reconnection attempts continue for at least a" + " day.");
 
+    public static final Setting<List<String>> LOST_NODES = Setting.list(
+            "cluster.lost-nodes",
+            "",
+            LOST_NODES_MAX,
+            ClusterSettings::checkNodeId,
+            "Ids of nodes that are gone for good, so that the rest can form a majority. Set it for one start only.");
+
     static final List<Setting<?>> ALL = List.of(
             NAME,
             REPLICAS,
@@ -118,7 +127,8 @@ public final class ClusterSettings {
             REPAIR_INTERVAL,
             HANDOVER,
             HOT_READS_PER_SECOND,
-            FORGET);
+            FORGET,
+            LOST_NODES);
 
     private ClusterSettings() {}
 
@@ -131,7 +141,16 @@ public final class ClusterSettings {
                 settings.get(REPAIR_INTERVAL),
                 settings.get(HANDOVER),
                 Math.min(COPY_BYTES_MAX, settings.get(RpcSettings.FRAME_BYTES) / 2),
-                settings.get(HOT_READS_PER_SECOND));
+                settings.get(HOT_READS_PER_SECOND),
+                settings.get(FORGET),
+                Set.copyOf(settings.get(LOST_NODES)));
+    }
+
+    private static String checkNodeId(String id) {
+        if (!NodeSettings.isNodeId(id)) {
+            throw Setting.invalidValue("must be node ids, separated by commas");
+        }
+        return id;
     }
 
     private static String checkName(String name) {

@@ -22,6 +22,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class MemberFiles implements MembershipStore {
 
+    static final String CLUSTER_ID = "cluster-id";
     static final String INCARNATION = "incarnation";
     static final String PEERS = "peers";
 
@@ -37,7 +38,7 @@ public final class MemberFiles implements MembershipStore {
 
     public MemberFiles(DataDirectory directory) {
         this.writer = directory.writer();
-        this.clusterId = directory.stored("cluster-id", DiskWriter.Content.MEMBERS);
+        this.clusterId = directory.stored(CLUSTER_ID, DiskWriter.Content.MEMBERS);
         this.incarnation = directory.stored(INCARNATION, DiskWriter.Content.MEMBERS);
         this.peers = directory.stored(PEERS, DiskWriter.Content.MEMBERS);
     }

@@ -1,0 +1,243 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.server.cluster.repair;
+
+import io.tagbahn.concurrent.Futures;
+import io.tagbahn.concurrent.Scheduler;
+import io.tagbahn.model.NotReady;
+import io.tagbahn.server.cluster.ownership.Ownership;
+import io.tagbahn.server.cluster.ownership.Voters;
+import io.tagbahn.server.cluster.replica.OlderNodes;
+import io.tagbahn.server.cluster.view.ClusterMember;
+import io.tagbahn.server.cluster.view.ClusterView;
+import io.tagbahn.server.cluster.view.NodeStage;
+import io.tagbahn.server.cluster.view.Quorum;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Pulls data that every node stores in full from each node that may have changes which this one missed: from all of them
+ * after a start or a pause, and from those that are new or have returned. Thread-safe.
+ */
+public final class CatchUp implements AutoCloseable {
+    private static final Duration TICK = Duration.ofMillis(100);
+    private static final Duration RETRY = Duration.ofMillis(300);
+    private static final Duration RETRY_AFTER = Duration.ofSeconds(1);
+    /** How long a joining node tries a member that only other nodes can reach. */
+    private static final Duration UNREACHABLE_MAX = Duration.ofSeconds(10);
+
+    private static final int NEVER = -1;
+
+    private static final Logger log = LoggerFactory.getLogger(CatchUp.class);
+
+    /** What this node knows about another node's data. */
+    private static final class Source {
+        private final long incarnation;
+        private final long sinceNanos;
+        private long dueNanos;
+        private boolean pulling;
+        private boolean pulled;
+        /** Whether it had caught up itself when this node pulled, so that it stands for a majority. */
+        private boolean pulledCaughtUp;
+
+        Source(long incarnation, long nowNanos) {
+            this.incarnation = incarnation;
+            this.sinceNanos = nowNanos;
+            this.dueNanos = nowNanos;
+        }
+    }
+
+    private final String subject;
+    private final Ownership ownership;
+    private final Function<String, CompletionStage<Void>> pull;
+    private final Scheduler timer;
+    private final LongSupplier ticker;
+    private final Map<String, Source> sources = new TreeMap<>();
+
+    private long incarnation;
+    private boolean resuming;
+    private int mergers;
+    private int turn;
+    /** The value of {@link Voters#mergers} when this node last had the data of a majority. */
+    private volatile int metMajorityAt;
+
+    private volatile boolean closed;
+
+    /**
+     * @param subject what is pulled, for messages
+     * @param pull merges everything that a node has
+     */
+    public CatchUp(
+            String subject,
+            Ownership ownership,
+            Function<String, CompletionStage<Void>> pull,
+            Scheduler timer,
+            LongSupplier ticker) {
+        this.subject = subject;
+        this.ownership = ownership;
+        this.pull = pull;
+        this.timer = timer;
+        this.ticker = ticker;
+        String self = ownership.view().self();
+        this.metMajorityAt =
+                ownership.quorum().isOnly(self) ? ownership.voters().mergers() : NEVER;
+        this.turn = self.hashCode(); // so that the nodes do not all ask the same one
+    }
+
+    public void start() {
+        ownership.voters().require(this::hasMetMajority);
+        tick();
+    }
+
+    private void tick() {
+        timer.after(TICK, () -> {
+            if (!closed) {
+                tick();
+                isReady();
+            }
+        });
+    }
+
+    /** Returns true once this node has pulled from all reachable nodes. Starts the pulls that are due. */
+    public synchronized boolean isReady() {
+        pullMissing();
+        long nowNanos = ticker.getAsLong();
+        Quorum quorum = ownership.quorum();
+        Set<String> pulled = new HashSet<>(Set.of(ownership.view().self()));
+        boolean ready = ownership.isBootstrapped();
+        for (Map.Entry<String, Source> each : sources.entrySet()) {
+            if (each.getValue().pulled && quorum.confirmed().contains(each.getKey())) {
+                pulled.add(each.getKey());
+            } else {
+                ready &= nowNanos - each.getValue().sinceNanos > UNREACHABLE_MAX.toNanos();
+            }
+        }
+        if (ready
+                && (quorum.isMajority(pulled) || sources.values().stream().anyMatch(source -> source.pulledCaughtUp))) {
+            metMajorityAt = mergers;
+        }
+        return ready;
+    }
+
+    /** Returns true if this node has every change that a majority acknowledged before it started. Takes no lock. */
+    public boolean hasMetMajority() {
+        return metMajorityAt == ownership.voters().mergers();
+    }
+
+    /** A joining node waits for the end of its state transfer, because only then do all nodes send it their writes. */
+    private void pullMissing() {
+        ClusterView view = ownership.view();
+        ClusterMember self = view.reachable().get(view.self());
+        boolean resumed = !resuming && ownership.isResuming();
+        resuming = ownership.isResuming();
+        boolean joining = self == null || self.stage() == NodeStage.JOINING;
+        if (self == null || (joining && !ownership.isBootstrapped())) {
+            sources.clear();
+            return;
+        }
+        if (resumed || self.incarnation() != incarnation || ownership.voters().mergers() != mergers) {
+            mergers = ownership.voters().mergers();
+            incarnation = self.incarnation();
+            sources.clear();
+        }
+        sources.keySet().retainAll(view.reachable().keySet());
+        long nowNanos = ticker.getAsLong();
+        for (ClusterMember member : view.reachable().values()) {
+            if (member.id().equals(view.self()) || (!joining && member.stage() == NodeStage.JOINING)) {
+                sources.remove(member.id());
+                continue;
+            }
+            Source source = sources.compute(
+                    member.id(),
+                    (id, known) -> known != null && known.incarnation == member.incarnation()
+                            ? known
+                            : new Source(member.incarnation(), nowNanos));
+            if (!source.pulled && !source.pulling && nowNanos - source.dueNanos >= 0) {
+                run(member.id(), source, pull);
+            }
+        }
+    }
+
+    /** Runs one round of anti-entropy: a pull from the next node in turn. */
+    public synchronized void pullNext(Function<String, CompletionStage<Void>> round) {
+        List<Map.Entry<String, Source>> idle = sources.entrySet().stream()
+                .filter(entry -> !entry.getValue().pulling)
+                .toList();
+        if (!idle.isEmpty()) {
+            Map.Entry<String, Source> next = idle.get(Math.floorMod(turn++, idle.size()));
+            run(next.getKey(), next.getValue(), round);
+        }
+    }
+
+    private void run(String node, Source source, Function<String, CompletionStage<Void>> round) {
+        source.pulling = true;
+        boolean caughtUp = ownership.quorum().caughtUp().contains(node);
+        tolerant(round.apply(node))
+                // Continue on the scheduler, because the store's writer must not wait for this object's lock.
+                .whenComplete((done, error) -> timer.execute(() -> {
+                    if (error != null) {
+                        log.debug("cannot pull the {} of node {}: {}", subject, node, error.toString());
+                    }
+                    synchronized (this) {
+                        source.pulling = false;
+                        source.pulled |= error == null;
+                        source.pulledCaughtUp = error == null && caughtUp;
+                        source.dueNanos = ticker.getAsLong() + RETRY.toNanos();
+                        isReady();
+                    }
+                }));
+    }
+
+    /** A node of an earlier release that lacks the call has nothing to pull. */
+    private static CompletionStage<Void> tolerant(CompletionStage<Void> pulled) {
+        return pulled.exceptionallyCompose(error -> OlderNodes.lacksMethod(error)
+                ? CompletableFuture.completedFuture(null)
+                : CompletableFuture.failedFuture(error));
+    }
+
+    /**
+     * Pulls from all other nodes now, so that this one has every change that was acknowledged before.
+     *
+     * @return fails with {@link NotReady} unless a majority responded and this node has joined
+     */
+    public CompletionStage<Void> pullFromMajority() {
+        ClusterView view = ownership.view();
+        if (view.memberCount() > 1 && view.isJoining(view.self())) {
+            // It may not know all members yet, and its own disk may be empty.
+            return CompletableFuture.failedFuture(new NotReady(
+                    "this node is still joining its cluster, so " + subject + " may be missing",
+                    Optional.of(RETRY_AFTER)));
+        }
+        Set<String> responded = ConcurrentHashMap.newKeySet();
+        responded.add(view.self());
+        return Futures.all(view.reachable().keySet().stream()
+                        .filter(node -> !node.equals(view.self()))
+                        .map(node -> tolerant(pull.apply(node)).thenRun(() -> responded.add(node)))
+                        .toList())
+                .thenRun(() -> {
+                    Quorum quorum = ownership.quorum();
+                    if (!quorum.isMajority(responded)) {
+                        throw new NotReady(
+                                quorum.tooFew(responded) + " responded, so " + subject + " may be missing"
+                                        + quorum.advice(),
+                                Optional.of(RETRY_AFTER));
+                    }
+                });
+    }
+
+    @Override
+    public void close() {
+        closed = true;
+    }
+}
