@@ -3,6 +3,8 @@ package io.tagbahn.router.http;
 
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ChannelOutboundHandlerAdapter;
+import io.netty.channel.ChannelPromise;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpStatusClass;
 import io.netty.handler.codec.http2.Http2Connection;
@@ -13,6 +15,7 @@ import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.handler.codec.http2.Http2Stream;
 import io.netty.util.AttributeKey;
 import io.vertx.core.http.HttpServerRequest;
+import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
@@ -40,6 +43,7 @@ final class Http2Filter extends Http2FrameListenerDecorator {
         codec.decoder().frameListener(filter);
         context.pipeline().addBefore(context.name(), null, new OversizedHeaders());
         if (!codec.connection().isServer()) {
+            context.pipeline().addBefore(context.name(), null, new FailedWrites());
             Http2Retirement.install(context, codec);
         }
     }
@@ -76,6 +80,23 @@ final class Http2Filter extends Http2FrameListenerDecorator {
             headers.status(HttpResponseStatus.EARLY_HINTS.codeAsText());
         }
         super.onHeadersRead(context, streamId, headers, dependency, weight, exclusive, padding, endOfStream);
+    }
+
+    /**
+     * Leaves it to the reading side to report a lost connection. An instance may send GOAWAY and close, and a failed write
+     * would end the streams before the GOAWAY shows which of them can be repeated.
+     */
+    private static final class FailedWrites extends ChannelOutboundHandlerAdapter {
+        @Override
+        public void write(ChannelHandlerContext context, Object message, ChannelPromise promise) {
+            var unused = context.write(message).addListener(written -> {
+                if (written.isSuccess() || written.cause() instanceof IOException) {
+                    promise.trySuccess();
+                } else {
+                    promise.tryFailure(written.cause());
+                }
+            });
+        }
     }
 
     /** Headers above the peer's limit fail their stream. Vert.x would also close the connection, with all the others. */

@@ -49,9 +49,16 @@ final class Http2Retirement extends Http2ConnectionAdapter {
     static void cancel(HttpClientRequest request) {
         Http2Retirement retirement =
                 Pipelines.context(request.connection()).channel().attr(KEY).get();
+        if (!retirement.context.channel().isActive()) {
+            return;
+        }
         int id = (int) request.streamId();
+        Http2Stream stream = id < 0 ? null : retirement.connection.stream(id);
+        if (stream != null && !stream.isHeadersSent()) {
+            return; // Netty is closing it, and a reset of a stream that the instance never saw would end the connection
+        }
         // Vert.x never returns the pool slot of a stream that was not started.
-        if (id < 0 || (retirement.connection.stream(id) != null && ++retirement.resets >= RESETS_MAX)) {
+        if (id < 0 || (stream != null && ++retirement.resets >= RESETS_MAX)) {
             retirement.retire();
         }
         request.cancel();

@@ -37,8 +37,8 @@ final class Pipelines {
             Http2Filter.install(context, codec);
         } else if (context.pipeline().get(Http1Filter.class) == null) {
             context.pipeline().addBefore(context.name(), null, new Http1Filter());
-            // An instance may refuse an upload and close. The failed write must not discard its response.
-            context.channel().config().setAutoClose(connection instanceof HttpServerConnection);
         }
+        // An instance may send its last response or GOAWAY and close. A failed write must not discard what it has sent.
+        context.channel().config().setAutoClose(connection instanceof HttpServerConnection);
     }
 }

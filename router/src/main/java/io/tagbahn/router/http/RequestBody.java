@@ -110,7 +110,8 @@ final class RequestBody {
     /** Sends what has arrived, and then the rest as it arrives. */
     void sendTo(HttpClientRequest upstream) {
         boolean hasTrailers = trailers != null && (ended ? !trailers.isEmpty() : announcesTrailers());
-        if (upstream.version() == HttpVersion.HTTP_2) {
+        boolean chunked = request.version() != HttpVersion.HTTP_2 && head.length() == RequestHead.UNKNOWN_LENGTH;
+        if (chunked || upstream.version() == HttpVersion.HTTP_2) {
             upstream.setChunked(true); // keeps Vert.x from adding a length
         } else if (hasTrailers) {
             upstream.headers().remove(HttpHeaders.CONTENT_LENGTH); // HTTP/1.1 has trailers only after chunks

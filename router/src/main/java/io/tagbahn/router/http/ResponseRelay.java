@@ -42,16 +42,13 @@ final class ResponseRelay {
         if (isCloseDelimited()) {
             ConnectionGuard.of(request).resetOnClose(true); // or a part would look like the whole
         }
-        if (attempt.isResponseEnded()) {
-            if (remaining < 0 && !from.trailers().isEmpty()) {
-                to.setChunked(true);
-            }
-            end();
-            return;
-        }
-        boolean streamed = remaining < 0 && hasBody() && !from.headers().contains(ProxyHeaders.GRPC_STATUS);
+        boolean streamed = remaining < 0 && hasBody();
         if (streamed) {
             to.setChunked(true);
+        }
+        if (attempt.isResponseEnded()) {
+            end();
+            return;
         }
         from.handler(this::write).endHandler(done -> end());
         Buffer first = attempt.firstChunk();
@@ -59,7 +56,10 @@ final class ResponseRelay {
             write(first);
             return;
         }
-        if (streamed && request.version() != HttpVersion.HTTP_1_0) {
+        // A gRPC status without messages must end the stream with its headers.
+        if (streamed
+                && request.version() != HttpVersion.HTTP_1_0
+                && !from.headers().contains(ProxyHeaders.GRPC_STATUS)) {
             to.writeHead();
         }
         from.resume();
@@ -81,7 +81,6 @@ final class ResponseRelay {
             List<String> codings = ProxyHeaders.transferCodings(from);
             if (!codings.isEmpty()) {
                 to.headersEndHandler(ready -> to.headers()
-                        .remove(HttpHeaders.CONTENT_LENGTH)
                         .set(HttpHeaders.TRANSFER_ENCODING, String.join(", ", codings))
                         .add(HttpHeaders.TRANSFER_ENCODING, HttpHeaders.CHUNKED));
             }
@@ -103,9 +102,6 @@ final class ResponseRelay {
             }
         }
         if (chunk.length() > 0) {
-            if (!to.headWritten() && remaining < 0) {
-                to.setChunked(true);
-            }
             flow.write(chunk);
         }
     }
