@@ -529,6 +529,12 @@ struct ListInstancesResult {
   4: optional DegradedReason degradedReason
 }
 
+struct WithdrawnQuery {
+  /** At most 1000. */
+  1: required list<string> instanceIds
+  10: optional CallContext context
+}
+
 // ---------------------------------------------------------------- catalog and watches
 
 /** Reads all entries in pages, then follows changes. A client uses it to keep a local copy for inference. */
@@ -844,6 +850,13 @@ service Discovery {
   ListInstancesResult listInstances(1: required ListInstancesQuery query)
     throws (1: InvalidServiceName invalidServiceName, 2: InvalidArgument invalidArgument,
             3: NotReady notReady, 4: Overloaded overloaded, 5: Unauthorized unauthorized)
+
+  /**
+   * Returns those of the ids that were recently deregistered or whose status is not UP. An id that the registry does not know
+   * is not returned, because a restart may have lost it.
+   */
+  list<string> findWithdrawn(1: required WithdrawnQuery query)
+    throws (2: InvalidArgument invalidArgument, 3: NotReady notReady, 4: Overloaded overloaded, 5: Unauthorized unauthorized)
 
   /** Returns the tags that match a pattern under the cluster's ontologies, with their live instances. */
   SemanticResult semanticDiscover(1: required SemanticQuery query)

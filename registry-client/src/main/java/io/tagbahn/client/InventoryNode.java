@@ -2,10 +2,12 @@
 package io.tagbahn.client;
 
 import io.tagbahn.model.CallContext;
+import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InstanceSelector;
 import io.tagbahn.model.InstancesPage;
 import io.tagbahn.model.ServicesPage;
 import io.tagbahn.model.ServicesQuery;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
@@ -15,4 +17,6 @@ interface InventoryNode {
     CompletionStage<ServicesPage> services(ServicesQuery query, CallContext context);
 
     CompletionStage<InstancesPage> instances(InstanceSelector selector, Optional<String> cursor, CallContext context);
+
+    CompletionStage<List<InstanceId>> withdrawn(List<InstanceId> ids, CallContext context);
 }

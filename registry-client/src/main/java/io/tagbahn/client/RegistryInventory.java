@@ -1,11 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client;
 
+import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InstanceSelector;
 import io.tagbahn.model.InstancesPage;
 import io.tagbahn.model.RegistryException;
 import io.tagbahn.model.ServicesPage;
 import io.tagbahn.model.ServicesQuery;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -16,6 +18,9 @@ import java.util.concurrent.CompletionStage;
  * <p>Methods without {@code Async} block for at most {@code call.readTimeout} and throw a {@link RegistryException} on failure.
  */
 public final class RegistryInventory {
+
+    /** The most ids in one call of {@link #withdrawnAsync}. */
+    public static final int WITHDRAWN_IDS_MAX = 1_000;
 
     private final ClientRuntime runtime;
 
@@ -53,5 +58,16 @@ public final class RegistryInventory {
 
     private CompletableFuture<InstancesPage> readInstances(InstanceSelector selector, Optional<String> cursor) {
         return runtime.calls().read((node, context) -> node.inventory().instances(selector, cursor, context));
+    }
+
+    /**
+     * Returns those of the instances that were recently deregistered or whose status is not {@code UP}. An instance that the
+     * registry does not know is not returned, because a restart may have lost it.
+     *
+     * @param ids at most {@link #WITHDRAWN_IDS_MAX}
+     */
+    public CompletionStage<List<InstanceId>> withdrawnAsync(List<InstanceId> ids) {
+        return runtime.callbacks()
+                .on(runtime.calls().read((node, context) -> node.inventory().withdrawn(ids, context)));
     }
 }

@@ -2,14 +2,17 @@
 package io.tagbahn.client;
 
 import io.tagbahn.model.CallContext;
+import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InstanceSelector;
 import io.tagbahn.model.InstancesPage;
 import io.tagbahn.model.ServicesPage;
 import io.tagbahn.model.ServicesQuery;
 import io.tagbahn.thrift.Discovery;
 import io.tagbahn.thrift.ListInstancesQuery;
+import io.tagbahn.thrift.WithdrawnQuery;
 import io.tagbahn.wire.WireContext;
 import io.tagbahn.wire.WireInventory;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
@@ -39,5 +42,20 @@ record ThriftInventory(ThriftNode node) implements InventoryNode {
                 Discovery.listInstances_result::new,
                 context,
                 result -> WireInventory.fromWire(ThriftNode.present(result.getSuccess())));
+    }
+
+    @Override
+    public CompletionStage<List<InstanceId>> withdrawn(List<InstanceId> ids, CallContext context) {
+        WithdrawnQuery query = new WithdrawnQuery(
+                        ids.stream().map(InstanceId::value).toList())
+                .setContext(WireContext.toWire(context));
+        return node.call(
+                "findWithdrawn",
+                new Discovery.findWithdrawn_args(query),
+                Discovery.findWithdrawn_result::new,
+                context,
+                result -> ThriftNode.present(result.getSuccess()).stream()
+                        .map(InstanceId::new)
+                        .toList());
     }
 }

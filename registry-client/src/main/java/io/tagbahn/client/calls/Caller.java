@@ -5,6 +5,7 @@ import io.tagbahn.client.RegistryClient;
 import io.tagbahn.concurrent.Scheduler;
 import io.tagbahn.concurrent.ThreadScheduler;
 import io.tagbahn.model.Instance;
+import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.NotReady;
 import io.tagbahn.model.OutcomeUnknown;
 import io.tagbahn.model.RankedInstance;
@@ -14,6 +15,7 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
@@ -161,6 +163,13 @@ public final class Caller implements AutoCloseable {
         public void ranked(List<RankedInstance> instances, boolean complete) {
             if (!closed) {
                 context.roster().ranked(instances, complete);
+            }
+        }
+
+        @Override
+        public void withdrawn(Set<InstanceId> ids) {
+            if (!closed) {
+                context.roster().withdraw(ids);
             }
         }
 

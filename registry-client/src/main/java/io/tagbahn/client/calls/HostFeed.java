@@ -2,10 +2,12 @@
 package io.tagbahn.client.calls;
 
 import io.tagbahn.model.Instance;
+import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.RankedInstance;
 import io.tagbahn.model.RegistryException;
 import java.util.Collection;
 import java.util.List;
+import java.util.Set;
 
 /** Supplies the current host list and every change, until it is closed. */
 interface HostFeed extends AutoCloseable {
@@ -20,6 +22,9 @@ interface HostFeed extends AutoCloseable {
         default void ranked(List<RankedInstance> instances, boolean complete) {
             listed(instances.stream().map(RankedInstance::instance).toList(), complete);
         }
+
+        /** Called with hosts that are missing from the list because they were deregistered or drained, not lost. */
+        default void withdrawn(Set<InstanceId> ids) {}
 
         /** Called when a request to the registry fails. */
         default void unavailable(RegistryException why) {}

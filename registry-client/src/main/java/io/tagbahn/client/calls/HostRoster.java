@@ -12,6 +12,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -131,6 +132,20 @@ final class HostRoster {
      */
     synchronized void outage() {
         recovery.recordFailure(nanos.getAsLong());
+    }
+
+    /** Removes hosts that were kept although the registry no longer lists them. */
+    synchronized void withdraw(Set<InstanceId> ids) {
+        List<Instance> kept = tracked.values().stream()
+                .map(TrackedHost::instance)
+                .filter(instance -> !ids.contains(instance.id()))
+                .toList();
+        if (kept.size() < tracked.size()) {
+            deferred = deferred.map(listed -> listed.stream()
+                    .filter(instance -> !ids.contains(instance.id()))
+                    .toList());
+            replace(kept, true, nanos.getAsLong());
+        }
     }
 
     private void replace(Collection<Instance> instances, boolean complete, long now) {

@@ -66,6 +66,13 @@ final class InstanceListGuard {
                 && (lastFailure.isEmpty() || nowNanos - lastFailure.getAsLong() >= GRACE_PERIOD.toNanos());
     }
 
+    /** Stops retaining instances that the registry has not merely lost. */
+    void withdraw(Set<InstanceId> ids) {
+        current = current.map(instances -> instances.stream()
+                .filter(instance -> !ids.contains(instance.id()))
+                .toList());
+    }
+
     void unavailable(long nowNanos) {
         lastFailure = OptionalLong.of(nowNanos);
         recovery.recordFailure(nowNanos);

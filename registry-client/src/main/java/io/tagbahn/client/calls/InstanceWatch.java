@@ -4,12 +4,14 @@ package io.tagbahn.client.calls;
 import io.tagbahn.client.RegistryClient;
 import io.tagbahn.client.calls.InstanceListGuard.EmptyList;
 import io.tagbahn.model.Instance;
+import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.RankedInstance;
 import io.tagbahn.model.RegistryException;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
@@ -21,7 +23,7 @@ import java.util.function.LongSupplier;
  *
  * <p>While the registry is unavailable, the last list stays in effect. Instances missing from a list that is
  * incomplete, is empty or follows an outage are retained for 30 s, because a restarted registry knows only the
- * instances that have registered again. The listener is notified when they are removed.
+ * instances that have registered again. Those that the registry reports as deregistered or drained are removed at once.
  *
  * <p>Thread-safe.
  */
@@ -97,6 +99,14 @@ public final class InstanceWatch implements AutoCloseable {
                     }
                 }
                 HostFeed.Sink.super.ranked(instances, complete);
+            }
+
+            @Override
+            public void withdrawn(Set<InstanceId> ids) {
+                synchronized (guard) {
+                    guard.withdraw(ids);
+                }
+                notifyListener();
             }
 
             @Override

@@ -9,6 +9,7 @@ import io.tagbahn.model.Degradable;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InstanceQuery;
+import io.tagbahn.model.RankedInstance;
 import io.tagbahn.model.RegistryException;
 import io.tagbahn.model.TagPeers;
 import io.tagbahn.model.Unauthorized;
@@ -35,6 +36,7 @@ final class RegistryFeed implements HostFeed {
     private final WatchFailureLog failureLog = new WatchFailureLog();
     private volatile boolean received;
     private @Nullable Watch watch;
+    private @Nullable MissingInstances missing;
 
     RegistryFeed(RegistryClient registry, CallTarget target) {
         this.registry = registry;
@@ -42,7 +44,9 @@ final class RegistryFeed implements HostFeed {
     }
 
     @Override
-    public synchronized void start(Sink sink) {
+    public synchronized void start(Sink receiver) {
+        missing = new MissingInstances(registry, receiver::withdrawn);
+        Sink sink = new Tracking(receiver, missing);
         if (target instanceof CallTarget.Named named) {
             watch = tags(List.of(named.name().toString()), sink);
         } else if (target instanceof CallTarget.Tagged tagged) {
@@ -51,6 +55,27 @@ final class RegistryFeed implements HostFeed {
             watch = semantic(meant.query(), sink);
         } else if (target instanceof CallTarget.Queried queried) {
             watch = query(queried.query(), sink);
+        }
+    }
+
+    /** Passes each event on, and then notes which instances are missing. */
+    private record Tracking(Sink receiver, MissingInstances missing) implements Sink {
+        @Override
+        public void listed(Collection<Instance> instances, boolean complete) {
+            receiver.listed(instances, complete);
+            missing.listed(instances, complete);
+        }
+
+        @Override
+        public void ranked(List<RankedInstance> instances, boolean complete) {
+            receiver.ranked(instances, complete);
+            missing.listed(instances.stream().map(RankedInstance::instance).toList(), complete);
+        }
+
+        @Override
+        public void unavailable(RegistryException why) {
+            missing.unavailable();
+            receiver.unavailable(why);
         }
     }
 
@@ -136,6 +161,9 @@ final class RegistryFeed implements HostFeed {
         Watch running = watch;
         if (running != null) {
             running.close();
+        }
+        if (missing != null) {
+            missing.close();
         }
     }
 }

@@ -22,6 +22,7 @@ import io.tagbahn.server.cluster.read.RecordList;
 import io.tagbahn.server.cluster.read.RecordMirror;
 import io.tagbahn.server.cluster.read.RecordReader;
 import io.tagbahn.server.cluster.read.ServiceCensus;
+import io.tagbahn.server.cluster.read.WithdrawnInstances;
 import io.tagbahn.server.cluster.repair.AntiEntropy;
 import io.tagbahn.server.cluster.repair.AntiEntropySchedule;
 import io.tagbahn.server.cluster.repair.CopyTransfer;
@@ -55,6 +56,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
@@ -294,6 +296,12 @@ public final class Cluster implements AutoCloseable {
                 .catchUp()
                 .pullFromMajority()
                 .thenCompose(done -> self().overrides(OptionalLong.empty(), after, deadlineNanos));
+    }
+
+    /** Returns those of the instances that were deregistered or are not {@code UP}. See {@link WithdrawnInstances}. */
+    public CompletionStage<List<InstanceId>> withdrawn(
+            List<InstanceId> ids, Predicate<Change.RecordCopy> visible, long deadlineNanos) {
+        return new WithdrawnInstances(view(), peers).among(ids, self(), visible, deadlineNanos);
     }
 
     /** Returns a reader of the additions and removals of entries in the whole cluster. */

@@ -85,6 +85,28 @@ public final class RegistrationsService {
                 });
     }
 
+    /**
+     * Returns those of the instances that were recently deregistered or whose status is not {@code UP}.
+     *
+     * @return fails with {@link InvalidArgument}
+     */
+    public CompletionStage<List<InstanceId>> withdrawn(List<String> ids, CallContext context) {
+        return guard.admitted(
+                context, Permissions.READ, RequestGuard.READ_DEADLINE_DEFAULT, (deadlineNanos, caller) -> {
+                    if (ids.size() > REGISTRATIONS_PER_PAGE_MAX) {
+                        throw new InvalidArgument(
+                                "instanceIds",
+                                "must have at most " + REGISTRATIONS_PER_PAGE_MAX + " ids, got " + ids.size()
+                                        + "; split them across several calls");
+                    }
+                    return cluster.get()
+                            .withdrawn(
+                                    ids.stream().map(InstanceId::new).toList(),
+                                    guard.visibility(caller)::shows,
+                                    deadlineNanos);
+                });
+    }
+
     private interface Records {
         CompletionStage<RecordList> read(ScanCursor from, int size, long deadlineNanos);
     }

@@ -36,6 +36,7 @@ import io.tagbahn.thrift.TokenInfo;
 import io.tagbahn.thrift.TokenQuery;
 import io.tagbahn.thrift.WatchQuery;
 import io.tagbahn.thrift.WatchTarget;
+import io.tagbahn.thrift.WithdrawnQuery;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -256,6 +257,14 @@ final class AccessCaller implements AutoCloseable {
                 new Discovery.listInstances_args(new ListInstancesQuery().setContext(context())),
                 Discovery.listInstances_result::new,
                 result -> result.getSuccess().getInstancesSize());
+    }
+
+    List<String> findWithdrawn(String... ids) {
+        return calls.call(
+                "findWithdrawn",
+                new Discovery.findWithdrawn_args(new WithdrawnQuery(List.of(ids)).setContext(context())),
+                Discovery.findWithdrawn_result::new,
+                Discovery.findWithdrawn_result::getSuccess);
     }
 
     void owners() {

@@ -144,6 +144,7 @@ class AccessTest {
         all.put("tagDiscover", caller -> caller.tagDiscover("svc"));
         all.put("listServices", AccessCaller::listServices);
         all.put("listInstances", AccessCaller::listInstances);
+        all.put("findWithdrawn", caller -> caller.findWithdrawn("svc-1"));
         all.put("serviceNames", AccessCaller::names);
         all.put("semanticDiscover", caller -> caller.semantic(NS + "Book"));
         all.put("query", caller -> caller.query("svc"));
@@ -283,6 +284,7 @@ class AccessTest {
                         "tagDiscover",
                         "listServices",
                         "listInstances",
+                        "findWithdrawn",
                         "listPersistent",
                         "serviceNames",
                         "semanticDiscover",
@@ -351,6 +353,10 @@ class AccessTest {
         assertDenied(Unauthorized.Reason.NOT_ALLOWED, () -> books.query(NS + "Book", "shop"));
         assertDenied(Unauthorized.Reason.NOT_ALLOWED, books::listPersistent);
         assertThat(operator.listServices().getCounts().getUp()).isEqualTo(3);
+
+        List.of("1", "3").forEach(operator::setStatus);
+        assertThat(operator.findWithdrawn("1", "2", "3", "unknown")).containsExactly("1", "3");
+        assertThat(books.findWithdrawn("1", "2", "3", "unknown")).containsExactly("1");
     }
 
     @Test

@@ -140,7 +140,7 @@ public final class RecordReader {
                 : end.after().isPresent() && record.id().compareTo(end.after().get()) <= 0;
     }
 
-    private static Change.RecordCopy newer(Change.RecordCopy one, Change.RecordCopy other) {
+    static Change.RecordCopy newer(Change.RecordCopy one, Change.RecordCopy other) {
         if (one.generation() != other.generation()) {
             return one.generation() > other.generation() ? one : other;
         }

@@ -2,6 +2,7 @@
 package io.tagbahn.server.edge.thrift;
 
 import io.tagbahn.model.CallContext;
+import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InstancesPage;
 import io.tagbahn.model.ListedInstance;
 import io.tagbahn.rpc.RpcService;
@@ -42,6 +43,16 @@ final class InventoryEdge {
                                 arguments.getQuery(),
                                 admission.admitted(arguments.getQuery().getContext(), call))
                         .thenApply(WireInventory::toWire));
+        service.method(
+                "findWithdrawn",
+                Discovery.findWithdrawn_args::new,
+                Discovery.findWithdrawn_result::new,
+                Discovery.findWithdrawn_result::setSuccess,
+                (arguments, call) -> registrations
+                        .withdrawn(
+                                arguments.getQuery().getInstanceIds(),
+                                admission.admitted(arguments.getQuery().getContext(), call))
+                        .thenApply(ids -> ids.stream().map(InstanceId::value).toList()));
         return service.build();
     }
 
