@@ -43,8 +43,6 @@
     <module>registry-client</module>
     <module>router</module>
     <module>bench</module>
-    <module>bench/lab</module>
-    <module>bench/micro</module>
     <module>cli</module>
   </modules>
 
@@ -83,6 +81,8 @@
     <vertx.version>5.2.3</vertx.version>
     <zipkin.version>3.6.0</zipkin.version>
 
+    <!-- The profile "analysis" turns the API comparison on. -->
+    <japicmp.skip>true</japicmp.skip>
     <!-- Whether the API comparison also fails on changes that break only recompilation. -->
     <api.sourceCompatible>true</api.sourceCompatible>
 
@@ -437,23 +437,7 @@
               <arg>-Xlint:all,-processing,-serial${lint.newer}</arg>
               <!-- Otherwise each string concatenation generates classes when it first runs, which slows a cold node. -->
               <arg>-XDstringConcat=inline</arg>
-              <arg>-XDcompilePolicy=simple</arg>
-              <arg>--should-stop=ifError=FLOW</arg>
-              <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
-              <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/generated-sources/.* -Xep:MissingSummary:OFF -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true</arg>
             </compilerArgs>
-            <annotationProcessorPaths>
-              <path>
-                <groupId>com.google.errorprone</groupId>
-                <artifactId>error_prone_core</artifactId>
-                <version>${errorprone.version}</version>
-              </path>
-              <path>
-                <groupId>com.uber.nullaway</groupId>
-                <artifactId>nullaway</artifactId>
-                <version>${nullaway.version}</version>
-              </path>
-            </annotationProcessorPaths>
           </configuration>
         </plugin>
         <plugin>
@@ -595,19 +579,6 @@
           </execution>
         </executions>
       </plugin>
-      <plugin>
-        <groupId>com.diffplug.spotless</groupId>
-        <artifactId>spotless-maven-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>format</id>
-            <phase>process-sources</phase>
-            <goals>
-              <goal>check</goal>
-            </goals>
-          </execution>
-        </executions>
-      </plugin>
     </plugins>
   </build>
 
@@ -617,6 +588,14 @@
       <id>integrations</id>
       <modules>
         <module>integrations</module>
+      </modules>
+    </profile>
+    <!-- So are the fuzzers and the developers' measurements, which are not shipped. -->
+    <profile>
+      <id>lab</id>
+      <modules>
+        <module>bench/lab</module>
+        <module>bench/micro</module>
       </modules>
     </profile>
     <!-- Runs only the tests with @Tag("slow"), which the default build leaves out. -->
@@ -650,17 +629,11 @@
         <test.excludedGroups/>
       </properties>
     </profile>
-    <!-- -Dquick compiles without Error Prone and skips the format and API checks. -->
+    <!-- Static analysis: Error Prone, NullAway, the format and the public API. It sees only what is compiled, so run it with clean. -->
     <profile>
-      <id>quick</id>
-      <activation>
-        <property>
-          <name>quick</name>
-        </property>
-      </activation>
+      <id>analysis</id>
       <properties>
-        <spotless.check.skip>true</spotless.check.skip>
-        <japicmp.skip>true</japicmp.skip>
+        <japicmp.skip>false</japicmp.skip>
       </properties>
       <build>
         <pluginManagement>
@@ -669,11 +642,43 @@
               <groupId>org.apache.maven.plugins</groupId>
               <artifactId>maven-compiler-plugin</artifactId>
               <configuration>
-                <compilerArgs combine.self="override"/>
+                <compilerArgs combine.children="append">
+                  <arg>-XDcompilePolicy=simple</arg>
+                  <arg>--should-stop=ifError=FLOW</arg>
+                  <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
+                  <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/generated-sources/.* -Xep:MissingSummary:OFF -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true</arg>
+                </compilerArgs>
+                <annotationProcessorPaths>
+                  <path>
+                    <groupId>com.google.errorprone</groupId>
+                    <artifactId>error_prone_core</artifactId>
+                    <version>${errorprone.version}</version>
+                  </path>
+                  <path>
+                    <groupId>com.uber.nullaway</groupId>
+                    <artifactId>nullaway</artifactId>
+                    <version>${nullaway.version}</version>
+                  </path>
+                </annotationProcessorPaths>
               </configuration>
             </plugin>
           </plugins>
         </pluginManagement>
+        <plugins>
+          <plugin>
+            <groupId>com.diffplug.spotless</groupId>
+            <artifactId>spotless-maven-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>format</id>
+                <phase>process-sources</phase>
+                <goals>
+                  <goal>check</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
       </build>
     </profile>
     <!-- Adds the sources and javadoc jars that Maven Central requires. -->

@@ -21,6 +21,9 @@
     <maven.deploy.skip>true</maven.deploy.skip>
     <maven.javadoc.skip>true</maven.javadoc.skip>
     <maven.source.skip>true</maven.source.skip>
+    <!-- The default build leaves this module out, so it runs all its tests, with or without -Pslow. -->
+    <test.groups/>
+    <test.excludedGroups/>
   </properties>
 
   <dependencies>
