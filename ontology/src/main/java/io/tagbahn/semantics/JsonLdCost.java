@@ -30,6 +30,8 @@ final class JsonLdCost {
     private static final long STEPS_PER_COMPARISON = 2;
     private static final long STEPS_PER_COPY = 1;
 
+    private static final String CONTEXT = "\"@context\"";
+
     private static final String TOO_WIDE = "in JSON-LD one property or list has many thousands of values;"
             + " convert the file with Jena's 'riot --output=turtle FILE'";
 
@@ -43,7 +45,9 @@ final class JsonLdCost {
 
     /** Spends the work of converting a document to triples. Errors in the document are left to that conversion. */
     static void spend(String text, Iri base, JsonLdOptions options, ParseMeter meter) {
-        options.setTimeout(EXPANSION_LEAST.plusNanos(EXPANSION_NANOS_PER_CHAR * text.length()));
+        if (text.indexOf(CONTEXT) != text.lastIndexOf(CONTEXT)) {
+            options.setTimeout(EXPANSION_LEAST.plusNanos(EXPANSION_NANOS_PER_CHAR * text.length()));
+        }
         JsonArray expanded;
         try {
             options.setBase(URI.create(base.value()));

@@ -24,6 +24,10 @@ final class MeteredText extends StringReader {
     /** The digits, and the other characters of their escape sequences in Turtle and XML. */
     private static final String NUMERALS = "0123456789.\\uU&#x;";
 
+    private static final String BASE = "xml:base";
+    private static final long BASE_BYTES = 80_000;
+    private static final long CACHED_IRI_BYTES = 1_000;
+
     private static final Pattern NAMESPACE = Pattern.compile("xmlns[^\\s=]{0,1000}+\\s*+=\\s*+(\"[^\"<]*+|'[^'<]*+)");
 
     private final ParseMeter meter;
@@ -32,6 +36,8 @@ final class MeteredText extends StringReader {
     private final long namespaceBytes;
 
     private long pendingBytes;
+    private int baseMatched;
+    private int bases;
     private long digits;
     private long word;
     private long longestWord;
@@ -68,6 +74,9 @@ final class MeteredText extends StringReader {
             digitPairs += 2 * digits;
             pendingBytes += c == '<' ? ELEMENT_BYTES + namespaceBytes : c == ':' ? namespaceBytes : 0;
             pendingBytes += ParseMeter.BUFFER_BYTES_PER_CHAR;
+            if (namespaceBytes > 0) {
+                chargeBases(c);
+            }
             word = c <= ' ' || c == '"' ? 0 : word + 1;
             longestWord = Math.max(longestWord, word);
         }
@@ -75,5 +84,17 @@ final class MeteredText extends StringReader {
         // JSON-LD is read whole before its first triple, and has been charged whole.
         meter.require((isJson ? 0 : pendingBytes) + WORD_BYTES_PER_CHAR * longestWord);
         return count;
+    }
+
+    /** The RDF/XML parser keeps a cache of resolved IRIs for every base, until the end of the document. */
+    private void chargeBases(char c) {
+        baseMatched = c == BASE.charAt(baseMatched) ? baseMatched + 1 : 0;
+        if (baseMatched == BASE.length()) {
+            baseMatched = 0;
+            bases++;
+            meter.charge(BASE_BYTES);
+        } else if (c == '=' && bases > 1) {
+            meter.charge(CACHED_IRI_BYTES);
+        }
     }
 }

@@ -173,12 +173,20 @@ public final class OntologyRepository {
                             OntologyHead.removed(iri.value(), 0), Optional.of(upload.ontology()))
                     .values();
             Closure closure = compile(after, memory);
-            // The next change compiles a closure while this one is in use. Removing an ontology must remain possible.
-            long growth = closureBytes(after) - closureBytes(before.ontologies().values());
-            memory.requireForLater(Math.max(0, growth));
+            keepRoomForNextClosure(after, before.ontologies().values(), memory);
             return new OntologyDraft(
                     upload.ontology(), upload.document().array(), upload.format(), before.closure(), closure);
         });
+    }
+
+    /**
+     * Removing an ontology compiles a closure while the active one is in use, and must remain possible.
+     *
+     * @param replaced the ontologies of a closure that will be garbage by then; it frees about half of its estimate or more
+     */
+    private static void keepRoomForNextClosure(
+            Collection<Ontology> ontologies, Collection<Ontology> replaced, HeapBudget memory) {
+        memory.requireForLater(Math.max(0, closureBytes(ontologies) - closureBytes(replaced) / 2));
     }
 
     private record Upload(Ontology ontology, RdfFormat format, ByteBuffer document) {}
@@ -324,8 +332,10 @@ public final class OntologyRepository {
     public CompletionStage<Ontology> withTriples(OntologyHead head) {
         return submit(() -> {
             HeapBudget memory = HeapBudget.forCopy();
-            return parser.parse(
+            Ontology ontology = parser.parse(
                     new Iri(head.iri()), RdfFormat.ofMediaType(head.mediaType()), stored(head, memory), memory);
+            keepRoomForNextClosure(active.ontologies().values(), List.of(), memory);
+            return ontology;
         });
     }
 

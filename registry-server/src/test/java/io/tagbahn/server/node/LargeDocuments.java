@@ -175,6 +175,12 @@ final class LargeDocuments {
                 () -> fill("<!DOCTYPE r:RDF [", i -> "<!ENTITY e" + i + " ''>", "]>" + XML + "<s:Class/></r:RDF>"));
         all.put("xml literal", () -> fill(literal, i -> "<n:a/>", "</s:comment></s:Class></r:RDF>"));
         all.put("xml bases", () -> fill(XML, i -> "<s:Class xml:base='b" + i + "/' r:ID='c'/>", "</r:RDF>"));
+        all.put(
+                "xml long base",
+                () -> fill(
+                        XML.replace(">", " xml:base='" + LONG_NS + "'>"),
+                        i -> "<s:Class r:ID='c" + i + "'/>" + " ".repeat(900),
+                        "</r:RDF>"));
         all.put("xml ids", () -> fill(XML, i -> "<s:C" + i + " r:ID='c" + i + "'/>", "</r:RDF>"));
     }
 

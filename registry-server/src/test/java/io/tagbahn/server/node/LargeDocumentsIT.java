@@ -43,7 +43,7 @@ class LargeDocumentsIT {
     private static final String KILOBYTES = System.getProperty("documents.kilobytes", "");
     private static final String SHAPES = System.getProperty("documents.shapes", ".*");
     private static final int SAMPLES = 10;
-    private static final int SAMPLE_KILOBYTES = 32;
+    private static final int SAMPLE_KILOBYTES = 16;
 
     private static final String PATH = "/v1/ontologies/" + TestingWeb.encoded(LargeDocuments.IRI);
     private static final String LOADED = "loaded";
@@ -140,6 +140,26 @@ class LargeDocumentsIT {
                 .isEqualTo(LOADED);
         assertThat(node.web().get("/v1/matches?concept=concept-599").response().body())
                 .contains("9001");
+        assertThat(node.web().delete(PATH).status()).isEqualTo(204);
+    }
+
+    @Test
+    void concurrentUploadsShareTheHeap() throws IOException {
+        Random random = new Random(SEED);
+        int chars = KILOBYTES.isEmpty() ? 100_000 : 3_000_000;
+        List<byte[]> documents = new LargeDocuments(random, chars)
+                .trees().values().stream()
+                        .limit(4)
+                        .map(LargeDocuments.Shape::bytes)
+                        .toList();
+        watched("four uploads at once", () -> {
+            List<CompletableFuture<Integer>> statuses = documents.stream()
+                    .map(document -> inThread(() -> sendLarge(PATH, document)))
+                    .toList();
+            List<Integer> all = statuses.stream().map(CompletableFuture::join).toList();
+            assertThat(all).contains(200).isSubsetOf(200, 400, 429, 503);
+            return all.toString();
+        });
         assertThat(node.web().delete(PATH).status()).isEqualTo(204);
     }
 

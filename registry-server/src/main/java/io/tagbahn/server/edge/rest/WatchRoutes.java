@@ -15,6 +15,7 @@ import io.tagbahn.server.edge.http.Events;
 import io.tagbahn.server.edge.http.HttpCall;
 import io.tagbahn.server.edge.http.HttpReply;
 import io.tagbahn.server.edge.http.Route;
+import io.tagbahn.server.ontology.Sha256;
 import io.tagbahn.server.service.WatchService;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -157,15 +158,15 @@ final class WatchRoutes {
     }
 
     /** The grouping key of a stream: everything except the token that determines its next event. */
-    private record StreamKey(String path, Map<String, List<String>> parameters, ByteBuffer body, CallContext context) {}
+    private record StreamKey(String path, Map<String, List<String>> parameters, String bodyHash, CallContext context) {}
 
     private static CompletionStage<HttpReply> stream(HttpCall call, Events.Source source) {
         Map<String, List<String>> parameters = new HashMap<>(call.request().parameters());
         parameters.remove("token"); // only the starting position
         ByteBuffer sent = call.request().body();
-        ByteBuffer body =
-                ByteBuffer.allocate(sent.remaining()).put(sent.duplicate()).flip();
-        StreamKey key = new StreamKey(call.request().path(), parameters, body, streamContext(call));
+        byte[] body = new byte[sent.remaining()];
+        sent.duplicate().get(body);
+        StreamKey key = new StreamKey(call.request().path(), parameters, Sha256.of(body), streamContext(call));
         return CompletableFuture.completedFuture(new HttpReply.Stream(new Events(key, source)));
     }
 
