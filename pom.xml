@@ -97,8 +97,9 @@
     <skipITs>${skipTests}</skipITs>
     <javadoc.doclint>all,-missing</javadoc.doclint>
 
+    <test.heap>1g</test.heap>
     <!-- Tests end before the C2 compiler would pay off. Nodes that they start as processes still use it. -->
-    <test.jvmArgs>-Xmx1g -XX:TieredStopAtLevel=1 -Dio.netty.leakDetection.level=paranoid -XX:+EnableDynamicAgentLoading</test.jvmArgs>
+    <test.jvmArgs>-Xmx${test.heap} -XX:TieredStopAtLevel=1 -Dio.netty.leakDetection.level=paranoid -XX:+EnableDynamicAgentLoading</test.jvmArgs>
   </properties>
 
   <dependencyManagement>

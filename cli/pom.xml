@@ -17,6 +17,8 @@
   <properties>
     <module.name>io.tagbahn.cli</module.name>
     <maven.build.timestamp.format>yyyy-MM-dd'T'HH:mm:ss.SSSX</maven.build.timestamp.format>
+    <!-- In a smaller heap, a node lowers some of the defaults that ReleasedSettingsTest compares. -->
+    <test.heap>2g</test.heap>
   </properties>
 
   <dependencies>
