@@ -112,6 +112,12 @@ final class StartupCheck {
     }
 
     private boolean isFatal(String name) {
+        if (name.equals(VoterFile.NAME)) {
+            // With too few voters, a node takes itself for a majority. One that is being moved discards them anyway.
+            return isMissing(name)
+                    ? size(MemberFiles.PEERS) > 0
+                    : !(isMissing(MemberFiles.CLUSTER_ID) && isMissing(MemberFiles.PEERS));
+        }
         if (isMissing(name)) {
             // Deleting the node's id or its member files is how an operator moves or renames a node.
             return holdsData(name) && size(MemberFiles.PEERS) <= 0;
@@ -139,8 +145,7 @@ final class StartupCheck {
         }
         List<String> present = names.stream().filter(name -> !isMissing(name)).toList();
         if (present.isEmpty()) {
-            sentences.add("Put back what is missing, or delete " + manifest.file()
-                    + " to start without it and then restore a snapshot");
+            sentences.add("Put back what is missing, or delete " + manifest.file() + " to start without it");
         } else {
             sentences.add(
                     names.equals(List.of(DataDirectory.NODE_ID))
@@ -149,6 +154,10 @@ final class StartupCheck {
                                     + " the other nodes, or you can restore a snapshot");
             sentences.add("To accept the files as they are, as after a rollback, delete " + manifest.file());
             allowRemoval(present, entries);
+        }
+        if (names.contains(VoterFile.NAME)) {
+            sentences.add(
+                    "Either way, start this node only while other nodes are running, so that it learns the voters");
         }
         String message = String.join(". ", sentences);
         return new UncheckedIOException(message, new IOException(message));

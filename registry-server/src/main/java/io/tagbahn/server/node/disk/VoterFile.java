@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
  * run in order on a thread of their own.
  */
 public final class VoterFile implements VoterStore, AutoCloseable {
-    private static final String NAME = "voters";
+    static final String NAME = "voters";
 
     private static final Pattern LINE = Pattern.compile("([1-9][0-9]{0,17}) (\\S+)(?: (\\S+))?\n");
 

@@ -51,6 +51,23 @@ class VoterFileTest {
     }
 
     @Test
+    void olderOrMissingVotersAreRefused() throws IOException {
+        Files.writeString(folder.resolve("peers"), "10.0.0.2:21301\n");
+        Path voters = folder.resolve("voters");
+        reopen(file -> file.save(new VoterSet(1, List.of("node-1"), Optional.empty())));
+        byte[] older = Files.readAllBytes(voters);
+        reopen(file -> file.save(VOTERS));
+
+        Files.delete(voters);
+        assertThatThrownBy(this::load).hasMessageContainingAll(voters + " is missing", "other nodes are running");
+        Files.write(voters, older);
+        assertThatThrownBy(this::load).hasMessageContainingAll(voters.toString(), "older copy", "move the file away");
+
+        Files.delete(voters);
+        assertThat(load()).isEqualTo(VoterSet.UNKNOWN);
+    }
+
+    @Test
     void nodeThatIsMovedToAnotherClusterLeavesItsVotersBehind() throws IOException {
         Path peers = Files.writeString(folder.resolve("peers"), "10.0.0.2:21301\n");
         reopen(file -> file.save(VOTERS));
