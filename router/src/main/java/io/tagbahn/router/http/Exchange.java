@@ -98,7 +98,7 @@ final class Exchange implements RelayedCall<Attempt>, RequestBody.Observer {
 
     void start() {
         request.response().exceptionHandler(error -> clientGone()).closeHandler(closed -> {
-            if (!request.response().ended()) {
+            if (!isResponseEnded()) {
                 clientGone();
             }
         });
@@ -306,7 +306,7 @@ final class Exchange implements RelayedCall<Attempt>, RequestBody.Observer {
 
     @Override
     public void flushed() {
-        if (request.response().ended()) {
+        if (isResponseEnded()) {
             finish(status, false);
         }
     }
@@ -405,12 +405,12 @@ final class Exchange implements RelayedCall<Attempt>, RequestBody.Observer {
             return;
         }
         HttpServerResponse to = request.response();
-        finish(to.ended() ? status : refusal.status(), false);
+        finish(isResponseEnded() ? status : refusal.status(), false);
         if (!to.headWritten()) {
             to.headersEndHandler(null).headers().clear();
             announceClose();
             afterResponse(refusal.send(to.setStatusCode(200), RequestHead.isGrpc(request)));
-        } else if (head().grpc() && !to.ended()) {
+        } else if (head().grpc() && !isResponseEnded()) {
             refusal.describeForGrpc(to.trailers());
             to.end();
         } else {
@@ -486,6 +486,10 @@ final class Exchange implements RelayedCall<Attempt>, RequestBody.Observer {
         }
         guard.end();
         call.end(STATUS_LABELS[finalStatus], finalStatus >= 500);
+    }
+
+    private boolean isResponseEnded() {
+        return response != null && response.isEnded();
     }
 
     RequestHead head() {

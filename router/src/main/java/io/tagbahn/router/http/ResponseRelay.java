@@ -26,6 +26,8 @@ final class ResponseRelay {
     /** Held back so that a small response leaves in one write. */
     private @Nullable Buffer lastChunk;
 
+    private boolean ended;
+
     ResponseRelay(
             Exchange exchange, ProxyLoop loop, Attempt attempt, HttpClientResponse from, HttpServerRequest request) {
         this.exchange = exchange;
@@ -107,6 +109,7 @@ final class ResponseRelay {
     }
 
     private void end() {
+        ended = true;
         attempt.markResponseEnded();
         MultiMap trailers = from.trailers();
         if (!trailers.isEmpty()) {
@@ -126,6 +129,10 @@ final class ResponseRelay {
     /** Only the end of the connection can tell an HTTP/1.0 client where a body of unknown length ends. */
     private boolean isCloseDelimited() {
         return remaining < 0 && request.version() == HttpVersion.HTTP_1_0;
+    }
+
+    boolean isEnded() {
+        return ended;
     }
 
     void stop() {
