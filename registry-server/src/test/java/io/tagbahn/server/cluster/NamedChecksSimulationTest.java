@@ -16,11 +16,15 @@ import io.tagbahn.server.cluster.read.RecordMirror;
 import io.tagbahn.server.health.CheckKey;
 import io.tagbahn.server.health.probe.Prober;
 import io.tagbahn.server.protocol.Change;
+import io.tagbahn.server.protocol.CheckResult;
 import io.tagbahn.server.protocol.CheckStatus;
+import io.tagbahn.server.protocol.HealthVerdict;
 import io.tagbahn.server.protocol.NamedCheck;
 import io.tagbahn.server.protocol.NamedChecks;
+import io.tagbahn.server.protocol.PersistentCopy;
 import io.tagbahn.server.protocol.RegisterCommand;
 import io.tagbahn.server.sim.SwimCluster;
+import io.tagbahn.server.store.PersistentRegistrations;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -175,6 +179,27 @@ final class NamedChecksSimulationTest {
                 .isTrue();
         cluster.run(TTL.plus(DEREGISTER_AFTER).multipliedBy(2));
         assertThat(survivor.store.instanceCount()).isEqualTo(INSTANCES);
+    }
+
+    /** Earlier releases wrote every check to disk as passing, whatever its result. */
+    @Test
+    void aCheckWhoseResultWasNotSavedIsCriticalButHasAWholeTtlToReport() {
+        NamedCheck check = new NamedCheck(
+                "ttl", "", "", new NamedCheck.Ttl(TTL), CheckStatus.CRITICAL, Optional.of(DEREGISTER_AFTER));
+        Instance instance = new NamedChecks(List.of(check))
+                .declaredBy(Instance.of(new ServiceName("s"), HostPort.parse("10.0.0.1:80")));
+        Change.RecordCopy saved = PersistentRegistrations.record(instance, List.of("s"), 1)
+                .withVerdict(HealthVerdict.of(List.of(new CheckResult("ttl", CheckStatus.PASSING, "", 0)), 1));
+        cluster.logs.put("n0", new HashMap<>(Map.of(instance.id(), PersistentCopy.of(saved))));
+        cluster.prober = (node, probed) -> Prober.off().probe(probed);
+        cluster.startAll(1);
+        mirrors.put("n0", new Mirror(cluster.node("n0")));
+
+        cluster.run(DEREGISTER_AFTER.plus(TTL).minusSeconds(1));
+        assertEveryMirrorHas(0, 1);
+
+        cluster.run(Duration.ofSeconds(4));
+        assertEveryMirrorHas(0, 0);
     }
 
     @Test
