@@ -17,6 +17,7 @@ import io.tagbahn.server.cluster.read.EntryPage;
 import io.tagbahn.server.cluster.read.HedgeDelay;
 import io.tagbahn.server.cluster.read.HedgedLookup;
 import io.tagbahn.server.cluster.read.HotKeys;
+import io.tagbahn.server.cluster.read.LogFollower;
 import io.tagbahn.server.cluster.read.LookupResult;
 import io.tagbahn.server.cluster.read.RecordList;
 import io.tagbahn.server.cluster.read.RecordMirror;
@@ -310,7 +311,7 @@ public final class Cluster implements AutoCloseable {
     }
 
     /** Returns a feed of one log from the whole cluster. It is idle until it is requested. */
-    public ChangeFeed feed(ChangeLogs.Log log, ChangeFeed.Listener listener) {
+    public ChangeFeed feed(ChangeLogs.Log log, LogFollower.Listener listener) {
         return new ChangeFeed(log, ownership, peers, config.peerTimeout(), timer, ticker, listener);
     }
 

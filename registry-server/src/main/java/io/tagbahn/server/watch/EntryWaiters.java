@@ -6,6 +6,7 @@ import io.tagbahn.concurrent.ThrottledTask;
 import io.tagbahn.server.changes.ChangeLogs;
 import io.tagbahn.server.cluster.Cluster;
 import io.tagbahn.server.cluster.read.ChangeFeed;
+import io.tagbahn.server.cluster.read.LogFollower;
 import io.tagbahn.server.protocol.LoggedChange;
 import java.time.Duration;
 import java.util.LinkedHashSet;
@@ -42,7 +43,7 @@ final class EntryWaiters {
     EntryWaiters(Cluster cluster, WatchThread thread, Duration interval, LongSupplier ticker) {
         this.thread = thread;
         ThrottledTask wake = new ThrottledTask(thread::later, ticker, interval, this::wake);
-        this.feed = cluster.feed(ChangeLogs.Log.ENTRIES, new ChangeFeed.Listener() {
+        this.feed = cluster.feed(ChangeLogs.Log.ENTRIES, new LogFollower.Listener() {
             @Override
             public void changed(List<LoggedChange> changes) {
                 if (changes.stream().anyMatch(change -> change.kind() != LoggedChange.Kind.TOUCHED)) {

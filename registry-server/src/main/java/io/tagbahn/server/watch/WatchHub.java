@@ -11,6 +11,7 @@ import io.tagbahn.model.Signal;
 import io.tagbahn.server.changes.ChangeLogs;
 import io.tagbahn.server.cluster.Cluster;
 import io.tagbahn.server.cluster.read.ChangeFeed;
+import io.tagbahn.server.cluster.read.LogFollower;
 import io.tagbahn.server.cluster.read.ReadGap;
 import io.tagbahn.server.inference.ClusterInference;
 import io.tagbahn.server.inference.ClusterQueries;
@@ -128,7 +129,7 @@ public final class WatchHub implements AutoCloseable {
         this.ticker = ticker;
         this.thread = new WatchThread(timer, endTimer);
         this.entryWaiters = new EntryWaiters(cluster, thread, COALESCE, ticker);
-        this.feed = cluster.feed(ChangeLogs.Log.TOUCHES, new ChangeFeed.Listener() {
+        this.feed = cluster.feed(ChangeLogs.Log.TOUCHES, new LogFollower.Listener() {
             @Override
             public void changed(List<LoggedChange> changes) {
                 if (pending.add(changes)) {

@@ -4,10 +4,12 @@ package io.tagbahn.server.cluster.read;
 import io.tagbahn.concurrent.Scheduler;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.NotReady;
+import io.tagbahn.server.changes.ChangeLogs;
 import io.tagbahn.server.cluster.ownership.Ownership;
 import io.tagbahn.server.cluster.replica.Replicas;
 import io.tagbahn.server.cluster.view.ClusterView;
 import io.tagbahn.server.protocol.Change;
+import io.tagbahn.server.protocol.LoggedChange;
 import io.tagbahn.server.protocol.ScanCursor;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -55,7 +57,7 @@ public final class RecordMirror implements AutoCloseable {
     private final Scheduler thread;
     private final LongSupplier ticker;
     private final Listener listener;
-    private final RecordLogs logs;
+    private final LogFollower logs;
 
     private final Map<InstanceId, Change.RecordCopy> records = new HashMap<>();
 
@@ -84,6 +86,20 @@ public final class RecordMirror implements AutoCloseable {
     private volatile long currentNanos;
     private long settledNanos;
     private volatile boolean closed;
+
+    private final class LogListener implements LogFollower.Listener {
+        @Override
+        public void changed(List<LoggedChange> changes) {
+            changes.forEach(change -> markDirty(new InstanceId(change.entry())));
+            step();
+        }
+
+        @Override
+        public void missed() {
+            scanWanted = true;
+            step();
+        }
+    }
 
     /** A listing in progress. */
     private static final class Scan {
@@ -117,7 +133,8 @@ public final class RecordMirror implements AutoCloseable {
         this.thread = thread;
         this.ticker = ticker;
         this.listener = listener;
-        this.logs = new RecordLogs(ownership, peers, peerTimeout, thread, ticker, this::changed, this::missed);
+        this.logs = new LogFollower(
+                ChangeLogs.Log.RECORDS, ownership, peers, peerTimeout, thread, ticker, thread, new LogListener());
         this.scanAtNanos = ticker.getAsLong();
         this.settledNanos = scanAtNanos;
     }
@@ -177,7 +194,7 @@ public final class RecordMirror implements AutoCloseable {
         }
         thread.after(TICK, this::tick);
         ClusterView view = ownership.view();
-        logs.follow(view);
+        logs.follow(view.reachable().keySet());
         if (layout != view.layout()) {
             layout = view.layout();
             scanWanted = true;
@@ -195,9 +212,9 @@ public final class RecordMirror implements AutoCloseable {
         dirty.putIfAbsent(id, ++sequence);
     }
 
-    private void missed() {
-        scanWanted = true;
-        step();
+    /** Returns true if the log of at least one home of every instance is being followed. */
+    private boolean followsEveryInstance() {
+        return logs.unresponsive() < ownership.view().homesWanted();
     }
 
     /** Starts the next read. Batches and pages take turns, so that neither starves the other. */
@@ -308,11 +325,7 @@ public final class RecordMirror implements AutoCloseable {
                 .mapToLong(Long::longValue)
                 .min()
                 .orElse(Long.MAX_VALUE);
-        if (scan == null
-                && !scanWanted
-                && scannedUpTo < firstUnread
-                && unknown.isEmpty()
-                && logs.isComplete(ownership.view())) {
+        if (scan == null && !scanWanted && scannedUpTo < firstUnread && unknown.isEmpty() && followsEveryInstance()) {
             currentNanos = nowNanos;
             complete = true;
         } else if (nowNanos - currentNanos > STALE_MAX.toNanos()) {

@@ -1,0 +1,154 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.server.cluster.read;
+
+import io.tagbahn.concurrent.Futures;
+import io.tagbahn.concurrent.Scheduler;
+import io.tagbahn.server.changes.ChangeLogs;
+import io.tagbahn.server.cluster.ownership.Ownership;
+import io.tagbahn.server.cluster.replica.Replicas;
+import io.tagbahn.server.protocol.LogPosition;
+import io.tagbahn.server.protocol.LoggedChange;
+import io.tagbahn.server.protocol.LoggedChanges;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.Executor;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/** Long-polls one change log on each of a set of nodes. Only one thread at a time may call {@link #follow}. */
+public final class LogFollower {
+
+    /** Receives the changes. Must not block. */
+    public interface Listener {
+
+        void changed(List<LoggedChange> changes);
+
+        /** Signals a gap: anything may have changed. */
+        void missed();
+    }
+
+    private static final Duration WAIT = Duration.ofSeconds(20);
+    private static final Duration RETRY = Duration.ofMillis(250);
+    private static final int CHANGES_MAX = 10_000;
+
+    private final ChangeLogs.Log log;
+    private final Ownership ownership;
+    private final Replicas peers;
+    private final Duration peerTimeout;
+    private final Scheduler timer;
+    private final LongSupplier ticker;
+    private final Executor delivery;
+    private final Listener listener;
+    private final Map<String, Source> sources = new ConcurrentSkipListMap<>();
+
+    /** @param delivery handles the responses and calls the listener */
+    LogFollower(
+            ChangeLogs.Log log,
+            Ownership ownership,
+            Replicas peers,
+            Duration peerTimeout,
+            Scheduler timer,
+            LongSupplier ticker,
+            Executor delivery,
+            Listener listener) {
+        this.log = log;
+        this.ownership = ownership;
+        this.peers = peers;
+        this.peerTimeout = peerTimeout;
+        this.timer = timer;
+        this.ticker = ticker;
+        this.delivery = delivery;
+        this.listener = listener;
+    }
+
+    /** Starts following these nodes, and stops following all others. */
+    void follow(Set<String> nodes) {
+        sources.keySet().retainAll(nodes);
+        for (String node : nodes) {
+            if (!sources.containsKey(node)) {
+                Source source = new Source(node);
+                sources.put(node, source);
+                timer.after(Duration.ZERO, source::poll);
+            }
+        }
+    }
+
+    Set<String> followed() {
+        return Set.copyOf(sources.keySet());
+    }
+
+    /** Counts the followed nodes that have not responded yet, or whose last poll failed. */
+    long unresponsive() {
+        return sources.values().stream().filter(source -> !source.responsive).count();
+    }
+
+    /** Reads every log without waiting. When the stage completes, the changes made so far have been passed on. */
+    CompletionStage<Void> drain() {
+        return Futures.all(sources.values().stream()
+                .filter(source -> source.responsive)
+                .map(source -> source.read(Duration.ZERO).thenAcceptAsync(this::deliver, delivery))
+                .toList());
+    }
+
+    private void deliver(LoggedChanges page) {
+        if (page.reset()) {
+            listener.missed();
+        } else if (!page.changes().isEmpty()) {
+            listener.changed(page.changes());
+        }
+    }
+
+    /** One node's log. It has at most one poll in flight. */
+    private final class Source {
+        private final String node;
+        private volatile ChangeLogs.Log polledLog = log;
+        private volatile Optional<LogPosition> position = Optional.empty();
+        private volatile boolean responsive;
+
+        Source(String node) {
+            this.node = node;
+        }
+
+        CompletionStage<LoggedChanges> read(Duration wait) {
+            long deadlineNanos = ticker.getAsLong() + wait.plus(peerTimeout).toNanos();
+            return peers.get(node, ownership.view())
+                    .filter(replica -> !replica.isStalled())
+                    .map(replica -> replica.changes(polledLog, position, CHANGES_MAX, wait, deadlineNanos))
+                    .orElseGet(() -> CompletableFuture.failedFuture(ReadGap.NO_RESPONSE.error()));
+        }
+
+        void poll() {
+            if (sources.get(node) == this) {
+                // After a failure, an immediate response shows that the node is back.
+                read(responsive ? WAIT : Duration.ZERO).whenCompleteAsync((page, error) -> polled(page), delivery);
+            }
+        }
+
+        private void polled(@Nullable LoggedChanges page) {
+            if (page == null) {
+                responsive = false;
+            } else if (polledLog == ChangeLogs.Log.ENTRIES
+                    && page.node().layout().isEmpty()) {
+                // Earlier releases complete a long poll early only for TOUCHES, which also has these changes.
+                polledLog = ChangeLogs.Log.TOUCHES;
+                position = Optional.empty();
+            } else if (sources.get(node) == this) {
+                boolean first = position.isEmpty();
+                position = Optional.of(page.next());
+                responsive = true;
+                if (first) {
+                    listener.missed();
+                } else {
+                    deliver(page);
+                }
+            }
+            timer.after(page == null ? RETRY : Duration.ZERO, this::poll);
+        }
+    }
+}
