@@ -6,7 +6,7 @@ import io.tagbahn.concurrent.Scheduler;
 import io.tagbahn.model.MemberState;
 import io.tagbahn.model.NotReady;
 import io.tagbahn.server.cluster.ClusterConfig;
-import io.tagbahn.server.cluster.replica.OlderNodes;
+import io.tagbahn.server.cluster.replica.FeatureSupport;
 import io.tagbahn.server.cluster.replica.PeerLookup;
 import io.tagbahn.server.cluster.replica.Replica;
 import io.tagbahn.server.cluster.view.ClusterMember;
@@ -50,10 +50,16 @@ public final class Voters {
 
     private static final Logger log = LoggerFactory.getLogger(Voters.class);
 
+    /** What another node runs. It is unknown until the two have exchanged their voters, or found that they cannot. */
+    private enum Release {
+        UNKNOWN,
+        EARLIER,
+        CURRENT
+    }
+
     /** What this node knows about another one that is reachable. */
     private static final class Contact {
-        private boolean confirmed;
-        private boolean ofEarlierRelease;
+        private Release release = Release.UNKNOWN;
         private boolean candidate;
         private boolean exchanging;
         /** What it need not be told again, and its incarnation when it was told. */
@@ -131,7 +137,7 @@ public final class Voters {
     synchronized void viewChanged(ClusterView next) {
         for (ClusterMember member : next.all()) {
             Contact contact = contacts.get(member.id());
-            if (contact != null && contact.ofEarlierRelease && member.state() == MemberState.LEFT) {
+            if (contact != null && contact.release == Release.EARLIER && member.state() == MemberState.LEFT) {
                 leftUnresigned.add(member.id());
             }
         }
@@ -150,7 +156,7 @@ public final class Voters {
         if (!view.reachable().containsKey(sender) || sender.equals(self)) {
             throw new NotReady("node " + sender + " is not a member yet", Optional.empty());
         }
-        contact(sender).confirmed = true;
+        contact(sender).release = Release.CURRENT;
         adopt(offered.voters());
         // To have caught up with the voters of another cluster means nothing here.
         contact(sender).candidate = offered.candidate()
@@ -284,7 +290,8 @@ public final class Voters {
     }
 
     private void warnOfMinority() {
-        boolean minority = !quorum.isReachable() && contacts.values().stream().allMatch(contact -> contact.confirmed);
+        boolean minority = !quorum.isReachable()
+                && contacts.values().stream().allMatch(contact -> contact.release != Release.UNKNOWN);
         if (minority && !warned) {
             log.warn("{} are reachable, which is not a majority{}", quorum.tooFew(quorum.confirmed()), quorum.advice());
         }
@@ -295,7 +302,7 @@ public final class Voters {
         Set<String> confirmed = new HashSet<>(Set.of(self));
         Set<String> caughtUp = new HashSet<>();
         contacts.forEach((node, contact) -> {
-            if (contact.confirmed) {
+            if (contact.release != Release.UNKNOWN) {
                 confirmed.add(node);
             }
             if (contact.candidate) {
@@ -330,7 +337,7 @@ public final class Voters {
     private boolean isCandidate(String node) {
         return node.equals(self)
                 ? requirements.stream().allMatch(BooleanSupplier::getAsBoolean)
-                : contact(node).candidate || contact(node).ofEarlierRelease;
+                : contact(node).candidate || contact(node).release == Release.EARLIER;
     }
 
     private boolean hasStage(String node, NodeStage stage) {
@@ -357,24 +364,23 @@ public final class Voters {
             return;
         }
         contact.exchanging = true;
-        offer(member.id(), offered).whenComplete((theirs, error) -> {
-            boolean older = error != null && OlderNodes.lacksMethod(error);
-            timer.after(error == null || older ? Duration.ZERO : TICK, () -> {
-                synchronized (this) {
-                    contact.exchanging = false;
-                    if (error == null || older) {
-                        contact.confirmed = true;
-                        contact.ofEarlierRelease = older;
-                        contact.candidate &= !older;
-                        contact.incarnation = member.incarnation();
-                        VoterSet known = older ? offered.voters() : theirs;
-                        contact.known = new VoterOffer(known, offered.candidate());
-                        adopt(known);
-                    }
-                    update();
+        CompletionStage<Optional<VoterSet>> response = FeatureSupport.orElse(
+                offer(member.id(), offered).thenApply(Optional::of),
+                () -> CompletableFuture.completedFuture(Optional.empty()));
+        response.whenComplete((theirs, error) -> timer.after(error == null ? Duration.ZERO : TICK, () -> {
+            synchronized (this) {
+                contact.exchanging = false;
+                if (error == null) {
+                    contact.release = theirs.isPresent() ? Release.CURRENT : Release.EARLIER;
+                    contact.candidate &= theirs.isPresent();
+                    contact.incarnation = member.incarnation();
+                    VoterSet known = theirs.orElse(offered.voters());
+                    contact.known = new VoterOffer(known, offered.candidate());
+                    adopt(known);
                 }
-            });
-        });
+                update();
+            }
+        }));
     }
 
     private CompletionStage<VoterSet> offer(String node, VoterOffer offered) {

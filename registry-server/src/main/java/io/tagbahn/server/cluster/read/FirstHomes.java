@@ -4,7 +4,6 @@ package io.tagbahn.server.cluster.read;
 import io.tagbahn.concurrent.Futures;
 import io.tagbahn.model.DegradedReason;
 import io.tagbahn.model.InstanceId;
-import io.tagbahn.model.RegistryFault;
 import io.tagbahn.server.cluster.ownership.Ownership;
 import io.tagbahn.server.cluster.replica.Replica;
 import io.tagbahn.server.cluster.replica.Replicas;
@@ -20,7 +19,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
 import java.util.function.Function;
-import java.util.function.Supplier;
 
 /**
  * Reads every record once: all reachable nodes are asked, and each answers for the records whose first home among them it is. If a node
@@ -115,13 +113,5 @@ final class FirstHomes {
                     ? ask(request, failed)
                     : CompletableFuture.completedFuture(new Responses<>(view, responses, failed.size()));
         });
-    }
-
-    /** Falls back to another call if a node does not know the first, because it runs an earlier release. */
-    static <A> CompletionStage<A> orIfUnknown(CompletionStage<A> call, Supplier<CompletionStage<A>> fallback) {
-        return call.exceptionallyCompose(
-                error -> Futures.cause(error) instanceof RegistryFault fault && fault.isUnknownMethod()
-                        ? fallback.get()
-                        : CompletableFuture.failedFuture(error));
     }
 }

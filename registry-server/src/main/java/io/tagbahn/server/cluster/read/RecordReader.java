@@ -7,6 +7,7 @@ import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InstanceSelector;
 import io.tagbahn.model.NotReady;
 import io.tagbahn.server.cluster.ownership.Ownership;
+import io.tagbahn.server.cluster.replica.FeatureSupport;
 import io.tagbahn.server.cluster.replica.Replicas;
 import io.tagbahn.server.cluster.view.ClusterView;
 import io.tagbahn.server.protocol.Change;
@@ -71,7 +72,7 @@ public final class RecordReader {
         }
         ScanCursor from = soFar.next().get();
         return new FirstHomes(ownership, peers)
-                .askFewest((replica, among) -> FirstHomes.orIfUnknown(
+                .askFewest((replica, among) -> FeatureSupport.orElse(
                         replica.selectRegistrations(selector, from, among, wanted, deadlineNanos),
                         () -> replica.registrations(from, among, RecordPage.RECORDS_MAX, deadlineNanos)))
                 .thenCompose(responses -> {

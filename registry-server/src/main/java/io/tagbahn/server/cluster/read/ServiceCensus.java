@@ -4,6 +4,7 @@ package io.tagbahn.server.cluster.read;
 import io.tagbahn.model.DegradedReason;
 import io.tagbahn.model.InstanceCounts;
 import io.tagbahn.server.cluster.ownership.Ownership;
+import io.tagbahn.server.cluster.replica.FeatureSupport;
 import io.tagbahn.server.cluster.replica.Replica;
 import io.tagbahn.server.cluster.replica.Replicas;
 import io.tagbahn.server.protocol.Change;
@@ -34,7 +35,7 @@ public final class ServiceCensus {
 
     /** Counts all instances. The records of a node that cannot count, because it runs an earlier release, are counted here. */
     public CompletionStage<Result> countAll() {
-        return homes.askFewest((replica, among) -> FirstHomes.orIfUnknown(
+        return homes.askFewest((replica, among) -> FeatureSupport.orElse(
                         countThere(replica, among, 0, new HashMap<>()),
                         () -> countHere(replica, among, record -> true, ScanCursor.START, new HashMap<>())))
                 .thenApply(ServiceCensus::sum);

@@ -6,7 +6,7 @@ import io.tagbahn.concurrent.Scheduler;
 import io.tagbahn.model.NotReady;
 import io.tagbahn.server.cluster.ownership.Ownership;
 import io.tagbahn.server.cluster.ownership.Voters;
-import io.tagbahn.server.cluster.replica.OlderNodes;
+import io.tagbahn.server.cluster.replica.FeatureSupport;
 import io.tagbahn.server.cluster.view.ClusterMember;
 import io.tagbahn.server.cluster.view.ClusterView;
 import io.tagbahn.server.cluster.view.NodeStage;
@@ -201,9 +201,7 @@ public final class CatchUp implements AutoCloseable {
 
     /** A node of an earlier release that lacks the call has nothing to pull. */
     private static CompletionStage<Void> tolerant(CompletionStage<Void> pulled) {
-        return pulled.exceptionallyCompose(error -> OlderNodes.lacksMethod(error)
-                ? CompletableFuture.completedFuture(null)
-                : CompletableFuture.failedFuture(error));
+        return FeatureSupport.orElse(pulled, () -> CompletableFuture.completedFuture(null));
     }
 
     /**

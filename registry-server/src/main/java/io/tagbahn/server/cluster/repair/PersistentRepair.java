@@ -5,8 +5,8 @@ import io.tagbahn.concurrent.Scheduler;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.NotReady;
 import io.tagbahn.server.cluster.ownership.Ownership;
+import io.tagbahn.server.cluster.replica.FeatureSupport;
 import io.tagbahn.server.cluster.replica.LocalStore;
-import io.tagbahn.server.cluster.replica.OlderNodes;
 import io.tagbahn.server.cluster.replica.Replica;
 import io.tagbahn.server.cluster.replica.Replicas;
 import io.tagbahn.server.protocol.DigestScope;
@@ -113,13 +113,11 @@ public final class PersistentRepair {
 
     /** Returns the buckets whose digests differ, in order. Earlier releases compare no verdicts, or nothing at all. */
     private CompletionStage<List<Integer>> differences(Replica node) {
-        return differences(node, DigestScope.WITH_VERDICTS)
-                .exceptionallyCompose(error -> OlderNodes.lacksMethod(error)
-                        ? differences(node, DigestScope.REGISTRATIONS)
-                        : CompletableFuture.failedFuture(error))
-                .exceptionallyCompose(error -> OlderNodes.lacksMethod(error)
-                        ? CompletableFuture.completedFuture(List.of())
-                        : CompletableFuture.failedFuture(error));
+        return FeatureSupport.orElse(
+                differences(node, DigestScope.WITH_VERDICTS),
+                () -> FeatureSupport.orElse(
+                        differences(node, DigestScope.REGISTRATIONS),
+                        () -> CompletableFuture.completedFuture(List.of())));
     }
 
     private CompletionStage<List<Integer>> differences(Replica node, DigestScope scope) {

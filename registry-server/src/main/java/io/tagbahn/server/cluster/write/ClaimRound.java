@@ -1,10 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.cluster.write;
 
-import io.tagbahn.concurrent.Futures;
 import io.tagbahn.model.NotReady;
 import io.tagbahn.model.StaleGeneration;
-import io.tagbahn.server.cluster.replica.OlderNodes;
+import io.tagbahn.server.cluster.replica.FeatureSupport;
 import io.tagbahn.server.cluster.replica.Replica;
 import io.tagbahn.server.cluster.view.ClusterView;
 import io.tagbahn.server.cluster.view.Quorum;
@@ -17,7 +16,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Reserves a generation on a majority of the nodes before a read-modify-write change.
@@ -56,20 +54,20 @@ final class ClaimRound {
 
     private CompletionStage<Void> ask(List<Replica> nodes) {
         long untilNanos = context.readDeadline(deadlineNanos);
-        return Futures.all(nodes.stream()
-                .map(node -> node.persistent()
-                        .claim(claim, untilNanos)
-                        .whenComplete((granted, error) -> count(node, granted, error)))
-                .toList());
+        return FeatureSupport.ask(nodes, node -> node.persistent().claim(claim, untilNanos))
+                .thenAccept(this::count);
     }
 
     /** A node of an earlier release cannot vote. It counts as a grant, so that changes work during an upgrade. */
-    private void count(Replica node, @Nullable Boolean granted, @Nullable Throwable error) {
-        if (granted != null && !granted) {
-            refusals.incrementAndGet();
-        } else if (error == null || OlderNodes.lacksMethod(error)) {
-            grants.add(node.id());
-        }
+    private void count(FeatureSupport<Boolean> votes) {
+        grants.addAll(votes.lacking());
+        votes.responses().forEach((node, granted) -> {
+            if (granted) {
+                grants.add(node);
+            } else {
+                refusals.incrementAndGet();
+            }
+        });
     }
 
     private void checkMajority() {

@@ -5,7 +5,7 @@ import io.tagbahn.concurrent.Futures;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InstanceStatus;
 import io.tagbahn.model.NotReady;
-import io.tagbahn.server.cluster.replica.OlderNodes;
+import io.tagbahn.server.cluster.replica.FeatureSupport;
 import io.tagbahn.server.cluster.replica.Replica;
 import io.tagbahn.server.cluster.view.ClusterView;
 import io.tagbahn.server.cluster.view.Quorum;
@@ -92,25 +92,21 @@ final class OverrideWrite {
         long untilNanos = context.readDeadline(deadlineNanos);
         Collection<String> homes = view.homes(id);
         List<CompletionStage<?>> calls = new ArrayList<>();
-        for (Replica node : context.replicas(view)) {
-            if (node.isStalled()) {
-                continue;
-            }
-            calls.add(node.override(id, untilNanos).whenComplete((override, error) -> onRead(node, override, error)));
-            if (homes.contains(node.id())) {
+        List<Replica> nodes = context.replicas(view);
+        calls.add(
+                FeatureSupport.ask(nodes, node -> node.override(id, untilNanos)).thenAccept(this::onRead));
+        for (Replica node : nodes) {
+            if (homes.contains(node.id()) && !node.isStalled()) {
                 calls.add(node.copiesOf(node.id(), List.of(id), untilNanos).thenAccept(page -> onHome(page.changes())));
             }
         }
         return Futures.all(calls);
     }
 
-    private synchronized void onRead(Replica node, StatusOverride override, @Nullable Throwable error) {
-        if (error == null) {
-            responsive.add(node.id());
-            learn(override);
-        } else if (OlderNodes.lacksMethod(error)) {
-            older.add(node.id());
-        }
+    private synchronized void onRead(FeatureSupport<StatusOverride> support) {
+        responsive.addAll(support.responses().keySet());
+        older.addAll(support.lacking());
+        support.responses().values().forEach(this::learn);
     }
 
     private synchronized void onHome(List<Change> changes) {

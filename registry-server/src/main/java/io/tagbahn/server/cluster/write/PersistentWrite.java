@@ -7,8 +7,7 @@ import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.LeaseRef;
 import io.tagbahn.model.NotReady;
 import io.tagbahn.model.StaleGeneration;
-import io.tagbahn.server.cluster.replica.OlderNodes;
-import io.tagbahn.server.cluster.replica.Replica;
+import io.tagbahn.server.cluster.replica.FeatureSupport;
 import io.tagbahn.server.cluster.view.ClusterView;
 import io.tagbahn.server.cluster.view.Quorum;
 import io.tagbahn.server.protocol.Change;
@@ -25,7 +24,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
@@ -51,7 +49,6 @@ final class PersistentWrite {
 
     // The result of the read. Guarded by this.
     private final Set<String> responsive = new HashSet<>();
-    private final Set<String> older = new TreeSet<>();
     private Change.@Nullable RecordCopy replaced;
     private KnownGenerations known = KnownGenerations.NONE;
 
@@ -70,6 +67,7 @@ final class PersistentWrite {
                     return store.clock().millis(now);
                 })
                 .thenCompose(millis -> readGenerations()
+                        .thenAccept(support -> support.require("persistent registrations"))
                         .thenCompose(done -> readReplaced())
                         .thenApply(done -> record(command, millis)))
                 .thenCompose(record -> write("the registration", PersistentCopy.of(record))
@@ -110,23 +108,17 @@ final class PersistentWrite {
         return write("the result of the check", PersistentCopy.of(record));
     }
 
-    private CompletionStage<Void> readGenerations() {
+    private CompletionStage<FeatureSupport<KnownGenerations>> readGenerations() {
         long untilNanos = context.readDeadline(deadlineNanos);
-        return Futures.all(context.replicas(view).stream()
-                .filter(node -> !node.isStalled())
-                .map(node -> node.persistent()
-                        .generations(id, untilNanos)
-                        .whenComplete((generations, error) -> onRead(node, generations, error)))
-                .toList());
+        return FeatureSupport.ask(
+                        context.replicas(view), node -> node.persistent().generations(id, untilNanos))
+                .thenApply(this::onRead);
     }
 
-    private synchronized void onRead(Replica node, KnownGenerations generations, @Nullable Throwable error) {
-        if (error == null) {
-            responsive.add(node.id());
-            known = known.union(generations);
-        } else if (OlderNodes.lacksMethod(error)) {
-            older.add(node.id());
-        }
+    private synchronized FeatureSupport<KnownGenerations> onRead(FeatureSupport<KnownGenerations> support) {
+        responsive.addAll(support.responses().keySet());
+        known = support.responses().values().stream().reduce(known, KnownGenerations::union);
+        return support;
     }
 
     /** Reads the record that is being replaced from its homes, because its health verdict carries over. */
@@ -166,12 +158,6 @@ final class PersistentWrite {
     }
 
     private synchronized Change.RecordCopy record(RegisterCommand command, long millis) {
-        if (!older.isEmpty()) {
-            throw new NotReady(
-                    "persistent registrations need all nodes to be upgraded; an earlier release runs on "
-                            + String.join(", ", older),
-                    Optional.empty());
-        }
         checkMajority();
         long generation = command.generation().orElse(Math.max(millis, known.newest() + 1));
         if (generation <= known.newest()) {
