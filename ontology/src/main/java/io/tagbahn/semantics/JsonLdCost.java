@@ -27,7 +27,7 @@ final class JsonLdCost {
     private static final Duration EXPANSION_LEAST = Duration.ofSeconds(10);
 
     private static final long EXPANSION_NANOS_PER_CHAR = 1_000;
-    private static final long STEPS_PER_COMPARISON = 2;
+    private static final long STEPS_PER_COMPARISON = 5;
     private static final long STEPS_PER_COPY = 1;
 
     private static final String CONTEXT = "\"@context\"";

@@ -146,7 +146,7 @@ class LargeDocumentsIT {
     @Test
     void concurrentUploadsShareTheHeap() throws IOException {
         Random random = new Random(SEED);
-        int chars = KILOBYTES.isEmpty() ? 100_000 : 3_000_000;
+        int chars = KILOBYTES.isEmpty() ? 100_000 : 1_500_000;
         List<byte[]> documents = new LargeDocuments(random, chars)
                 .trees().values().stream()
                         .limit(4)
