@@ -135,10 +135,10 @@ class LargeDocumentsIT {
 
     @Test
     void conceptsThatShareManyServicesAreLoaded() throws IOException {
-        byte[] taxonomy = LargeDocuments.sharedServices(600, 250).getBytes(UTF_8);
-        assertThat(watched("150,000 placements", () -> put(node, taxonomy, false)))
+        byte[] taxonomy = LargeDocuments.sharedServices(1_100, 250).getBytes(UTF_8);
+        assertThat(watched("275,000 placements", () -> put(node, taxonomy, false)))
                 .isEqualTo(LOADED);
-        assertThat(node.web().get("/v1/matches?concept=concept-599").response().body())
+        assertThat(node.web().get("/v1/matches?concept=concept-1099").response().body())
                 .contains("9001");
         assertThat(node.web().delete(PATH).status()).isEqualTo(204);
     }
