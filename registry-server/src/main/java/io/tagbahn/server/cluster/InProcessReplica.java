@@ -5,6 +5,7 @@ import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InstanceSelector;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.LeaseRef;
+import io.tagbahn.model.NotReady;
 import io.tagbahn.server.changes.ChangeLogs;
 import io.tagbahn.server.cluster.ownership.Coverage;
 import io.tagbahn.server.cluster.ownership.Ownership;
@@ -135,6 +136,19 @@ final class InProcessReplica implements Replica {
     public CompletionStage<ApplyResponse> apply(List<Change> changes, long deadlineNanos) {
         return local.merge(changes, deadlineNanos)
                 .thenApply(outcomes -> new ApplyResponse(ownership.status(), outcomes));
+    }
+
+    /**
+     * Refuses postings from a member that this node takes for dead, as just after a partition. This node has taken over
+     * some of that member's entries, which the postings lack and would remove. The sender keeps them as hints.
+     */
+    @Override
+    public CompletionStage<ApplyResponse> applyFrom(String sender, List<Change> changes, long deadlineNanos) {
+        if (ownership.view().isDead(sender) && changes.stream().anyMatch(Change.PostedCopy.class::isInstance)) {
+            return CompletableFuture.failedFuture(
+                    new NotReady("node " + id + " takes " + sender + " for dead", Optional.empty()));
+        }
+        return apply(changes, deadlineNanos);
     }
 
     @Override

@@ -158,6 +158,10 @@ public final class Hints {
         return taken;
     }
 
+    public synchronized boolean hasAny(String node) {
+        return byNode.containsKey(node);
+    }
+
     /** Drops the hints of all nodes except these. */
     public synchronized void keepOnly(Set<String> nodes) {
         byNode.keySet().retainAll(nodes);

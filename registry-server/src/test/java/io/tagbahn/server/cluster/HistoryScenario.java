@@ -229,7 +229,7 @@ final class HistoryScenario {
         after(length.plusSeconds(1), () -> {});
     }
 
-    private void partition() {
+    void partition() {
         List<String> side = new ArrayList<>();
         for (SimulatedNode node : cluster.running()) {
             if (random.nextBoolean()) {

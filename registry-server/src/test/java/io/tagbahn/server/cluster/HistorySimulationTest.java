@@ -21,12 +21,18 @@ class HistorySimulationTest {
     private static final int SEEDS = 8;
     private static final long HINT_FOR_RESTARTED_NODE = 446;
     private static final long RESTART_MISSED_BY_GOSSIP = 1909;
+    private static final long HINT_FOR_ANOTHER_RING = 368;
+    private static final long READ_REPAIR_FROM_ANOTHER_RING = 1174;
 
     static LongStream seeds() {
         long first = Long.getLong("cluster.seed", 0);
         return LongStream.concat(
                 LongStream.rangeClosed(first + 1, first + Long.getLong("cluster.seeds", SEEDS)),
-                LongStream.of(HINT_FOR_RESTARTED_NODE, RESTART_MISSED_BY_GOSSIP));
+                LongStream.of(
+                        HINT_FOR_RESTARTED_NODE,
+                        RESTART_MISSED_BY_GOSSIP,
+                        HINT_FOR_ANOTHER_RING,
+                        READ_REPAIR_FROM_ANOTHER_RING));
     }
 
     @ParameterizedTest(name = "seed {0}")
@@ -47,6 +53,18 @@ class HistorySimulationTest {
         assertThat(report.violations()).isEmpty();
         assertThat(report.mustHold()).isPositive();
         assertThat(report.mustLack()).isPositive();
+    }
+
+    /** In this seed, a write reaches a node that still takes its sender for dead. */
+    @Test
+    void writesJustAfterAPartitionCauseNoViolation() {
+        HistoryScenario scenario = new HistoryScenario(250, 3);
+        scenario.start();
+        scenario.cluster.run(Duration.ofMillis(250));
+
+        scenario.partition();
+
+        assertThat(scenario.finish().violations()).isEmpty();
     }
 
     /** The last node to join sends no writes to the owners on earlier rings, who become owners again after the kill. */

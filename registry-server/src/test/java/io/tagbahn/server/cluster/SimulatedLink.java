@@ -168,14 +168,18 @@ final class SimulatedLink implements RemoteReplica {
                         if (node == receiver) {
                             node.cluster
                                     .self()
-                                    .apply(changes, cluster.nowNanos() + SimulatedCluster.CALL_TIMEOUT.toNanos());
+                                    .applyFrom(
+                                            from.id,
+                                            changes,
+                                            cluster.nowNanos() + SimulatedCluster.CALL_TIMEOUT.toNanos());
                         }
                     }));
         }
         CompletableFuture<ApplyResponse> applied = new CompletableFuture<>();
         cluster.at(
                 cluster.lateAt.getOrDefault(to, Duration.ZERO),
-                () -> from.process.run(() -> call(deadlineNanos, node -> node.apply(changes, deadlineNanos))
+                () -> from.process.run(() -> call(
+                                deadlineNanos, node -> node.applyFrom(from.id, changes, deadlineNanos))
                         .whenComplete((value, error) -> {
                             if (error == null) {
                                 applied.complete(value);

@@ -74,21 +74,30 @@ public final class HintedHandoff {
         ClusterView view = ownership.view();
         hints.keepOnly(view.reachable().keySet());
         for (String node : view.reachable().keySet()) {
-            peers.get(node, view).ifPresent(this::sendHints);
+            peers.get(node, view)
+                    .filter(peer -> peer.isStalled() || hints.hasAny(node))
+                    .ifPresent(this::greet);
         }
         if (!closed) {
             timer.after(INTERVAL, this::sendHints);
         }
     }
 
+    /**
+     * Pings a node, which ends its stall, and sends its hints if it uses the same ring. After a partition it may still use a
+     * smaller ring, on which it owns more entries than a hint names. The hint would then remove the others.
+     */
+    private void greet(Replica peer) {
+        peer.hello(ticker.getAsLong() + config.peerTimeout().toNanos()).thenAccept(status -> {
+            if (status.ring() == ownership.view().hash()) {
+                sendHints(peer);
+            }
+        });
+    }
+
     private void sendHints(Replica peer) {
         long nowNanos = ticker.getAsLong();
         long untilNanos = nowNanos + config.peerTimeout().toNanos();
-        if (peer.isStalled()) {
-            // Ping it. A response ends the stall, and the hints are then sent at once.
-            peer.hello(untilNanos).thenAccept(there -> sendHints(peer));
-            return;
-        }
         List<Change> changes = hints.take(peer.id(), CopyTransfer.CHANGES_MAX, config.copyBytesMax(), nowNanos);
         if (changes.isEmpty()) {
             return;

@@ -58,6 +58,11 @@ public interface Replica {
     /** Merges replicated changes, each independently. */
     CompletionStage<ApplyResponse> apply(List<Change> changes, long deadlineNanos);
 
+    /** Serves {@link #apply} for another node. */
+    default CompletionStage<ApplyResponse> applyFrom(String sender, List<Change> changes, long deadlineNanos) {
+        return apply(changes, deadlineNanos);
+    }
+
     CompletionStage<RenewResponse> renew(List<LeaseRef> leases, long deadlineNanos);
 
     /** Returns the remaining time of leases that are about to expire on another home. */

@@ -221,6 +221,11 @@ public final class ClusterView {
         return all.stream().anyMatch(member -> member.id().equals(node));
     }
 
+    public boolean isDead(String node) {
+        return !reachable().containsKey(node)
+                && all.stream().anyMatch(member -> member.id().equals(node) && member.state() == MemberState.DEAD);
+    }
+
     /** Returns all known members, including dead and departed ones. */
     public List<ClusterMember> all() {
         return all;

@@ -421,9 +421,16 @@ public final class WriteCoordinator {
                         repair.to(),
                         repair.ids(),
                         untilNanos,
-                        copies -> to.get().apply(copies.changes(), untilNanos));
+                        copies -> to.get().apply(withoutPostings(copies.changes()), untilNanos));
             }
         }
+    }
+
+    /** A source that sends postings instead of a record uses another ring, by which they would lack some of the home's. */
+    private static List<Change> withoutPostings(List<Change> changes) {
+        return changes.stream()
+                .filter(change -> !(change instanceof Change.PostedCopy))
+                .toList();
     }
 
     /**

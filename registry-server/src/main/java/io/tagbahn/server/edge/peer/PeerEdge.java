@@ -118,7 +118,8 @@ public final class PeerEdge {
                 Peer.apply_result::new,
                 Peer.apply_result::setSuccess,
                 (local, arguments, deadline) -> local.replica()
-                        .apply(WireChange.fromWire(arguments.getChanges()), deadline)
+                        .applyFrom(
+                                arguments.getCaller().getNode(), WireChange.fromWire(arguments.getChanges()), deadline)
                         .thenApply(WirePeer::toWire));
         method(
                 "renew",
