@@ -302,7 +302,7 @@ public final class Cluster implements AutoCloseable {
     /** Returns those of the instances that were deregistered or are not {@code UP}. See {@link WithdrawnInstances}. */
     public CompletionStage<List<InstanceId>> withdrawn(
             List<InstanceId> ids, Predicate<Change.RecordCopy> visible, long deadlineNanos) {
-        return new WithdrawnInstances(view(), peers).among(ids, self(), visible, deadlineNanos);
+        return WithdrawnInstances.among(ids, visible, view(), peers, deadlineNanos);
     }
 
     /** Returns a reader of the additions and removals of entries in the whole cluster. */

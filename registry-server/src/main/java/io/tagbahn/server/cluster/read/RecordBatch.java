@@ -24,11 +24,16 @@ import org.jspecify.annotations.Nullable;
  * The newest records of several instances, read from all their homes with one message per node.
  *
  * @param absent the instances that are certainly not registered
+ * @param deregistered those of the absent instances that have a tombstone
  * @param unread the instances that did not fit into a response
  * @param unknown the instances that no home could vouch for
  */
 record RecordBatch(
-        List<Change.RecordCopy> present, List<InstanceId> absent, List<InstanceId> unread, List<InstanceId> unknown) {
+        List<Change.RecordCopy> present,
+        List<InstanceId> absent,
+        List<InstanceId> deregistered,
+        List<InstanceId> unread,
+        List<InstanceId> unknown) {
 
     /** Reads the instances. Never fails. */
     static CompletionStage<RecordBatch> read(
@@ -79,15 +84,19 @@ record RecordBatch(
     }
 
     private static RecordBatch of(Map<InstanceId, Evidence> evidence) {
-        RecordBatch batch = new RecordBatch(new ArrayList<>(), new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
+        RecordBatch batch = new RecordBatch(
+                new ArrayList<>(), new ArrayList<>(), new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
         evidence.forEach((id, known) -> {
             Change.RecordCopy record = known.record;
             if (known.unread) {
                 batch.unread.add(id);
             } else if (record != null && record.generation() > known.goneUpTo) {
                 batch.present.add(record);
+            } else if (known.goneUpTo > 0) {
+                batch.absent.add(id);
+                batch.deregistered.add(id);
             } else {
-                (known.vouched || known.goneUpTo > 0 ? batch.absent : batch.unknown).add(id);
+                (known.vouched ? batch.absent : batch.unknown).add(id);
             }
         });
         return batch;

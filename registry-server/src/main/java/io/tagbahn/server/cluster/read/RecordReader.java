@@ -141,7 +141,7 @@ public final class RecordReader {
                 : end.after().isPresent() && record.id().compareTo(end.after().get()) <= 0;
     }
 
-    static Change.RecordCopy newer(Change.RecordCopy one, Change.RecordCopy other) {
+    private static Change.RecordCopy newer(Change.RecordCopy one, Change.RecordCopy other) {
         if (one.generation() != other.generation()) {
             return one.generation() > other.generation() ? one : other;
         }
