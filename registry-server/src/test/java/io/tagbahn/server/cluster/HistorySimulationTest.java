@@ -23,6 +23,7 @@ class HistorySimulationTest {
     private static final long RESTART_MISSED_BY_GOSSIP = 1909;
     private static final long HINT_FOR_ANOTHER_RING = 368;
     private static final long READ_REPAIR_FROM_ANOTHER_RING = 1174;
+    private static final long EXPIRY_ON_A_FORMER_HOME = 529;
 
     static LongStream seeds() {
         long first = Long.getLong("cluster.seed", 0);
@@ -32,7 +33,8 @@ class HistorySimulationTest {
                         HINT_FOR_RESTARTED_NODE,
                         RESTART_MISSED_BY_GOSSIP,
                         HINT_FOR_ANOTHER_RING,
-                        READ_REPAIR_FROM_ANOTHER_RING));
+                        READ_REPAIR_FROM_ANOTHER_RING,
+                        EXPIRY_ON_A_FORMER_HOME));
     }
 
     @ParameterizedTest(name = "seed {0}")

@@ -74,6 +74,9 @@ public final class LeaseExpiry {
             }
         }
         long untilNanos = ticker.getAsLong() + RegistrationStore.GRACE_PERIOD.toNanos();
+        if (!ownership.isBootstrapped()) {
+            awaitSilentHomes(view, byHome, untilNanos);
+        }
         byHome.forEach((home, leases) -> peers.get(home, view)
                 .filter(peer -> !peer.isStalled())
                 .ifPresent(peer -> peer.leases(leases, untilNanos)
@@ -81,6 +84,21 @@ public final class LeaseExpiry {
                             prolong(store, leases, left, now);
                             return left;
                         }))));
+    }
+
+    /**
+     * Postpones the expiry of leases until their silent homes respond or are declared dead. A node that is taking over may
+     * hold a record from an earlier ring, for which it has received no heartbeats since.
+     */
+    private void awaitSilentHomes(ClusterView view, Map<String, List<LeaseRef>> byHome, long untilNanos) {
+        byHome.forEach((home, leases) -> {
+            if (peers.get(home, view).filter(Replica::isStalled).isPresent()) {
+                local.write(untilNanos, (store, now) -> {
+                    leases.forEach(lease -> store.prolong(lease, peerTimeout.toMillis(), now));
+                    return leases;
+                });
+            }
+        });
     }
 
     private static void prolong(RegistrationStore store, List<LeaseRef> leases, LeaseTtlResponse left, Now now) {
