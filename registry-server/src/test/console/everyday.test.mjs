@@ -185,6 +185,6 @@ test('the planner reads and writes the file of tagbahn plan, and gives the same 
   await picture('planner-result');
 
   const stack = await readFile(await download('stack.yaml'), 'utf8');
-  assert.match(stack, /LOGIN_URL[^]*shop\/\$\$mail/);
+  assert.match(stack, /LOGIN_URL[^]*image: "shop\/\$mail"/);
   assert.deepEqual(await tagbahn('plan', await download('topology.yaml')), { code: 0, out: stack });
 });
