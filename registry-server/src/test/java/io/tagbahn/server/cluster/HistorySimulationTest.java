@@ -24,6 +24,7 @@ class HistorySimulationTest {
     private static final long HINT_FOR_ANOTHER_RING = 368;
     private static final long READ_REPAIR_FROM_ANOTHER_RING = 1174;
     private static final long EXPIRY_ON_A_FORMER_HOME = 529;
+    private static final long STALL_OUTLASTS_A_RESTART = 1945;
 
     static LongStream seeds() {
         long first = Long.getLong("cluster.seed", 0);
@@ -34,7 +35,8 @@ class HistorySimulationTest {
                         RESTART_MISSED_BY_GOSSIP,
                         HINT_FOR_ANOTHER_RING,
                         READ_REPAIR_FROM_ANOTHER_RING,
-                        EXPIRY_ON_A_FORMER_HOME));
+                        EXPIRY_ON_A_FORMER_HOME,
+                        STALL_OUTLASTS_A_RESTART));
     }
 
     @ParameterizedTest(name = "seed {0}")

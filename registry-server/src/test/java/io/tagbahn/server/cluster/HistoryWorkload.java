@@ -55,7 +55,7 @@ final class HistoryWorkload {
     private final History history;
     private final SplittableRandom random;
     private final List<Slot> slots = new ArrayList<>();
-    private final Map<SimulatedNode, WatchHub> hubs = new HashMap<>();
+    private final Map<SimulatedNode, WatchHub> hubs = new LinkedHashMap<>();
     private final List<Watcher> watchers = new ArrayList<>();
     private int nextId;
     private boolean writing = true;

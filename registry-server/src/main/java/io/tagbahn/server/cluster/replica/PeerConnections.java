@@ -62,6 +62,9 @@ public final class PeerConnections<C extends RemoteReplica> implements AutoClose
             }
             return gone;
         });
+        // A connection may have been opened while its node was joining. The next restart must still show as a change.
+        byId.replaceAll((id, connected) ->
+                new Connected<>(members.getOrDefault(id, connected.member()), connected.connection()));
     }
 
     @Override
