@@ -31,6 +31,7 @@ import io.tagbahn.server.protocol.LoggedChanges;
 import io.tagbahn.server.protocol.LookupResponse;
 import io.tagbahn.server.protocol.OverrideCopy;
 import io.tagbahn.server.protocol.OverridePage;
+import io.tagbahn.server.protocol.PersistentCopy;
 import io.tagbahn.server.protocol.RenewResponse;
 import io.tagbahn.server.protocol.ReplicaStatus;
 import io.tagbahn.server.protocol.ScanCursor;
@@ -109,6 +110,14 @@ final class InProcessReplica implements Replica {
             });
         } else if (request instanceof WriteRequest.Deregistration deregistration) {
             return local.write(request.id(), 0, deadlineNanos, (store, now) -> {
+                if (store.persistent()
+                        .find(request.id())
+                        .filter(PersistentCopy::isLive)
+                        .isPresent()) {
+                    // The coordinator has missed the registration. Only a majority may delete it, so nothing changes
+                    // yet.
+                    return new WriteResponse(ownership.status(), 0, true, Optional.empty(), List.of(), true);
+                }
                 DeregisterResult done = store.deregister(deregistration.lease(), now);
                 return new WriteResponse(
                         ownership.status(),

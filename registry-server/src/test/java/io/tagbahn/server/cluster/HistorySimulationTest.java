@@ -25,6 +25,7 @@ class HistorySimulationTest {
     private static final long READ_REPAIR_FROM_ANOTHER_RING = 1174;
     private static final long EXPIRY_ON_A_FORMER_HOME = 529;
     private static final long STALL_OUTLASTS_A_RESTART = 1945;
+    private static final long DELETION_THROUGH_A_STALE_NODE = 47;
 
     static LongStream seeds() {
         long first = Long.getLong("cluster.seed", 0);
@@ -36,7 +37,8 @@ class HistorySimulationTest {
                         HINT_FOR_ANOTHER_RING,
                         READ_REPAIR_FROM_ANOTHER_RING,
                         EXPIRY_ON_A_FORMER_HOME,
-                        STALL_OUTLASTS_A_RESTART));
+                        STALL_OUTLASTS_A_RESTART,
+                        DELETION_THROUGH_A_STALE_NODE));
     }
 
     @ParameterizedTest(name = "seed {0}")
