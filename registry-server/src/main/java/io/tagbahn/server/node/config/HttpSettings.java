@@ -33,19 +33,19 @@ public final class HttpSettings {
             "64MiB",
             1_024,
             1 << 30,
-            "Size of a request body (413). Unless changed, at most 1/8 of the heap.");
+            "Size of a request body (413). Unless set, at most 1/8 of the heap.");
 
     public static final Setting<Long> INBOUND_BYTES = Setting.longBytes(
             "http.inbound-bytes",
             "256MiB",
             65_536,
-            "Memory for all request bodies. Unless changed, at most 1/6 of the heap, but enough for one body.");
+            "Memory for all request bodies. Unless set, at most 1/6 of the heap, but enough for one body.");
 
     public static final Setting<Long> OUTBOUND_BYTES = Setting.longBytes(
             "http.outbound-bytes",
             "256MiB",
             65_536,
-            "Memory for all unsent responses. Unless changed, at most 1/4 of the heap.");
+            "Memory for all unsent responses. Unless set, at most 1/4 of the heap.");
 
     public static final Setting<Duration> HEAD_TIMEOUT = Setting.duration(
             "http.head-timeout",
@@ -104,7 +104,7 @@ public final class HttpSettings {
                 (int) settings.withinHeap(BODY_BYTES, 8),
                 Math.max(
                         settings.withinHeap(INBOUND_BYTES, 6),
-                        settings.isChanged(INBOUND_BYTES) ? 0 : settings.withinHeap(BODY_BYTES, 8)),
+                        settings.isSet(INBOUND_BYTES) ? 0 : settings.withinHeap(BODY_BYTES, 8)),
                 settings.withinHeap(OUTBOUND_BYTES, 4),
                 settings.get(HEAD_TIMEOUT),
                 settings.get(STALLED_TIMEOUT),

@@ -26,7 +26,7 @@ public final class RpcSettings {
             1_000_000,
             1_000,
             100_000_000,
-            "List and map elements in one request. Unless changed, at most one for every 512 bytes of the heap.");
+            "List and map elements in one request. Unless set, at most one for every 512 bytes of the heap.");
 
     public static final Setting<Integer> DEPTH = Setting.count("rpc.depth", 32, 8, 512, "Nesting depth of a message.");
 
@@ -47,7 +47,7 @@ public final class RpcSettings {
             "rpc.inbound-bytes",
             "256MiB",
             65_536,
-            "Memory for all partly received messages. A connection that exceeds it is closed. Unless changed, at most 1/4 of the heap, but enough for two messages.");
+            "Memory for all partly received messages. A connection that exceeds it is closed. Unless set, at most 1/4 of the heap, but enough for two messages.");
 
     public static final Setting<Integer> OUTBOUND_BYTES = Setting.bytes(
             "rpc.outbound-bytes", "1MiB", 1_024, 1 << 30, "Unsent responses on a connection before reading pauses.");
@@ -101,7 +101,7 @@ public final class RpcSettings {
                 settings.get(CALLS),
                 Math.max(
                         settings.withinHeap(INBOUND_BYTES, 4),
-                        settings.isChanged(INBOUND_BYTES) ? 0 : 2L * settings.get(FRAME_BYTES)),
+                        settings.isSet(INBOUND_BYTES) ? 0 : 2L * settings.get(FRAME_BYTES)),
                 settings.get(OUTBOUND_BYTES),
                 settings.get(FIRST_FRAME_TIMEOUT),
                 settings.get(STALLED_FRAME_TIMEOUT),

@@ -75,17 +75,12 @@ public final class Settings {
     }
 
     /**
-     * Returns the value of a limit on memory. Unless it differs from the default, it is at most the maximum heap divided by
+     * Returns the value of a limit on memory. Unless the operator gave one, it is at most the maximum heap divided by
      * {@code heapDivisor}.
      */
     long withinHeap(Setting<? extends Number> setting, int heapDivisor) {
         long value = get(setting).longValue();
-        return isChanged(setting) ? value : Math.min(value, Runtime.getRuntime().maxMemory() / heapDivisor);
-    }
-
-    /** Returns whether the value differs from the default. Spelling out a default changes nothing. */
-    boolean isChanged(Setting<?> setting) {
-        return !get(setting).equals(new Settings(Map.of()).get(setting));
+        return isSet(setting) ? value : Math.min(value, Runtime.getRuntime().maxMemory() / heapDivisor);
     }
 
     /** Returns whether the operator gave a non-empty value. */
