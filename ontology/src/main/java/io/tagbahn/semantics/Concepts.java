@@ -152,9 +152,13 @@ public final class Concepts {
      */
     public List<Iri> candidates(String name) {
         if (name.indexOf(':') >= 0) {
-            return distinct(expansions(name).stream().filter(closure::knows));
+            List<Iri> expanded = expansions(name);
+            return expanded.isEmpty() ? expanded : distinct(expanded.stream().filter(closure::knows));
         }
         List<Entry> named = byFoldedName.getOrDefault(folded(name), List.of());
+        if (named.isEmpty() && !byFoldedSynonym.containsKey(folded(name))) {
+            return List.of(); // the usual case for the tags of a registration
+        }
         if (named.size() == 1 && !named.get(0).isBorrowed()) {
             return List.of(named.get(0).iri()); // the usual case, on the path of every query by short name
         }
@@ -183,7 +187,11 @@ public final class Concepts {
         if (colon < 0 || text.startsWith("//", colon + 1)) {
             return List.of();
         }
-        return namespacesByPrefix.getOrDefault(text.substring(0, colon), Set.of()).stream()
+        Set<String> declared = namespacesByPrefix.get(text.substring(0, colon));
+        if (declared == null) {
+            return List.of();
+        }
+        return declared.stream()
                 .flatMap(namespace -> iri(namespace + text.substring(colon + 1)).stream())
                 .toList();
     }

@@ -7,6 +7,7 @@ import io.tagbahn.model.StoreKeys;
 import io.tagbahn.semantics.Closure;
 import io.tagbahn.server.inference.QueryPlan;
 import io.tagbahn.server.inference.Visibility;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -15,7 +16,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -92,19 +92,19 @@ final class WatchDependencies {
     /** Returns the queries whose results may have changed, given the store keys of the changed entries. */
     Set<WatchTarget> affected(Collection<String> keys) {
         Set<WatchTarget> affected = new HashSet<>();
-        keys.stream()
-                .collect(Collectors.groupingBy(
-                        key -> StoreKeys.namespace(key),
-                        Collectors.mapping(key -> StoreKeys.plain(key), Collectors.toList())))
-                .forEach((namespace, entries) -> {
-                    Lookups lookups = byNamespace.get(namespace);
-                    if (lookups != null) {
-                        lookups.index()
-                                .affected(entries)
-                                .forEach(part ->
-                                        affected.addAll(lookups.dependents().getOrDefault(part, Set.of())));
-                    }
-                });
+        Map<Namespace, List<String>> changed = new HashMap<>();
+        for (String key : keys) {
+            changed.computeIfAbsent(StoreKeys.namespace(key), first -> new ArrayList<>())
+                    .add(StoreKeys.plain(key));
+        }
+        changed.forEach((namespace, entries) -> {
+            Lookups lookups = byNamespace.get(namespace);
+            if (lookups != null) {
+                for (WatchTarget part : lookups.index().affected(entries)) {
+                    affected.addAll(lookups.dependents().getOrDefault(part, Set.of()));
+                }
+            }
+        });
         return affected;
     }
 
