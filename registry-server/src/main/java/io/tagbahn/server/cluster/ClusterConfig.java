@@ -39,6 +39,9 @@ public record ClusterConfig(
     public static final Duration HEDGE_MIN = Duration.ofMillis(10);
     public static final Duration HEDGE_MAX = Duration.ofMillis(200);
 
+    /** The oldest confirmation that a stale read accepts. */
+    public static final Duration STALE_READ_MAX = Duration.ofSeconds(1);
+
     public ClusterConfig {
         if (replicas < 1 || replicas > Placement.REPLICAS_MAX) {
             throw new IllegalArgumentException(

@@ -185,6 +185,12 @@ public final class RegistryMirror implements AutoCloseable {
                         thread);
     }
 
+    /** See {@link RecordMirror#refresh}. */
+    public CompletionStage<Duration> refresh() {
+        RecordMirror started = records;
+        return started == null ? CompletableFuture.failedFuture(RecordMirror.incomplete()) : started.refresh();
+    }
+
     /** Returns true unless registrations may be missing from the copy. */
     public boolean isComplete() {
         RecordMirror started = records;

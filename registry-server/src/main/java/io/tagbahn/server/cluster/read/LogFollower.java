@@ -17,6 +17,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /** Long-polls one change log on each of a set of nodes. Only one thread at a time may call {@link #follow}. */
@@ -72,12 +73,21 @@ public final class LogFollower {
         return sources.values().stream().filter(source -> !source.responsive).count();
     }
 
-    /** Reads every log without waiting. When the stage completes, the changes made so far have been passed on. */
-    CompletionStage<Void> drain() {
-        return Futures.all(sources.values().stream()
-                .filter(source -> source.responsive)
-                .map(source -> source.read(Duration.ZERO).thenAcceptAsync(this::deliver, delivery))
-                .toList());
+    /**
+     * Reads every log without waiting. When the stage completes, the changes made so far have been passed on.
+     *
+     * @return the number of logs that could not be read
+     */
+    CompletionStage<Integer> drain() {
+        List<Source> all = List.copyOf(sources.values());
+        AtomicInteger unread = new AtomicInteger(all.size());
+        return Futures.all(all.stream()
+                        .filter(source -> source.responsive)
+                        .map(source -> source.read(Duration.ZERO)
+                                .thenAcceptAsync(this::deliver, delivery)
+                                .thenRun(unread::decrementAndGet))
+                        .toList())
+                .thenApply(done -> unread.get());
     }
 
     private void deliver(LoggedChanges page) {

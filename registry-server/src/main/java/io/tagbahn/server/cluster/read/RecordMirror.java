@@ -5,6 +5,7 @@ import io.tagbahn.concurrent.Scheduler;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.NotReady;
 import io.tagbahn.server.changes.ChangeLogs;
+import io.tagbahn.server.cluster.ClusterConfig;
 import io.tagbahn.server.cluster.ownership.ClusterContext;
 import io.tagbahn.server.cluster.view.ClusterView;
 import io.tagbahn.server.protocol.Change;
@@ -53,6 +54,7 @@ public final class RecordMirror implements AutoCloseable {
     private final Scheduler thread;
     private final Listener listener;
     private final LogFollower logs;
+    private final MirrorRefresh refresh;
 
     private final Map<InstanceId, Change.RecordCopy> records = new HashMap<>();
 
@@ -106,9 +108,10 @@ public final class RecordMirror implements AutoCloseable {
     private static final class CatchUp {
         private static final long NOT_DRAINED = Long.MAX_VALUE;
 
-        private final CompletableFuture<Void> done = new CompletableFuture<>();
+        private final CompletableFuture<Boolean> done = new CompletableFuture<>();
         private final long deadlineNanos;
         private long upTo = NOT_DRAINED;
+        private boolean coversAll;
 
         CatchUp(long deadlineNanos) {
             this.deadlineNanos = deadlineNanos;
@@ -120,6 +123,7 @@ public final class RecordMirror implements AutoCloseable {
         this.thread = thread;
         this.listener = listener;
         this.logs = new LogFollower(ChangeLogs.Log.RECORDS, context, thread, thread, new LogListener());
+        this.refresh = new MirrorRefresh(context, this::confirm);
         this.scanAtNanos = context.nowNanos();
         this.settledNanos = scanAtNanos;
     }
@@ -144,12 +148,27 @@ public final class RecordMirror implements AutoCloseable {
      * share their messages. Fails with {@link NotReady} if that takes too long.
      */
     public CompletionStage<Void> catchUp() {
+        return confirm().thenAccept(coversAll -> {});
+    }
+
+    /** Catches up, and returns true if the log of at least one home of every instance was read. */
+    private CompletionStage<Boolean> confirm() {
         CatchUp caller = new CatchUp(context.deadlineAfter(CATCH_UP_MAX));
         thread.execute(() -> {
             catchUps.add(caller);
             drain();
         });
         return closed ? CompletableFuture.failedFuture(incomplete()) : caller.done;
+    }
+
+    /**
+     * Prepares a stale read. Unless the copy has caught up within {@link ClusterConfig#STALE_READ_MAX}, waits for that,
+     * but no longer than the same time. Never fails.
+     *
+     * @return zero if the copy is within the bound, or else how far it may be behind
+     */
+    public CompletionStage<Duration> refresh() {
+        return refresh.request();
     }
 
     private void drain() {
@@ -162,10 +181,13 @@ public final class RecordMirror implements AutoCloseable {
         if (!callers.isEmpty()) {
             draining = true;
             logs.drain()
-                    .thenRunAsync(
-                            () -> {
+                    .thenAcceptAsync(
+                            unread -> {
                                 draining = false;
-                                callers.forEach(caller -> caller.upTo = sequence);
+                                for (CatchUp caller : callers) {
+                                    caller.upTo = sequence;
+                                    caller.coversAll = unread < context.view().homesWanted();
+                                }
                                 settle();
                                 drain();
                             },
@@ -321,7 +343,7 @@ public final class RecordMirror implements AutoCloseable {
         }
         for (CatchUp caller : List.copyOf(catchUps)) {
             if (complete && caller.upTo < firstUnread) {
-                caller.done.complete(null);
+                caller.done.complete(caller.coversAll);
             } else if (closed || nowNanos - caller.deadlineNanos >= 0) {
                 caller.done.completeExceptionally(incomplete());
             }

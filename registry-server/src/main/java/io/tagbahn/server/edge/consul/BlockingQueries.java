@@ -92,11 +92,13 @@ final class BlockingQueries implements AutoCloseable {
     /** Identifies the state from which a result was computed. */
     private record Version(List<Namespace> namespaces, long changes) {}
 
+    /** @param lag see {@link RegistryMirror#refresh} */
     private record Request(
             Key key,
             Query query,
             RegistryMirror.Viewer viewer,
             ReadOptions options,
+            Duration lag,
             CompletableFuture<HttpReply> reply) {}
 
     /** @param digest that of the result when the wait began. An index holds only a part of it */
@@ -136,22 +138,31 @@ final class BlockingQueries implements AutoCloseable {
 
     private CompletionStage<HttpReply> answer(HttpCall call, Query query) {
         ReadOptions options = ReadOptions.of(call, query.consistency());
+        return mirror.read(call.context())
+                .thenCompose(viewer -> options.mayBlock() || options.mustCatchUp()
+                        ? submit(request(call, query, viewer, options, Duration.ZERO))
+                        : mirror.refresh().thenCompose(lag -> answerStale(request(call, query, viewer, options, lag))));
+    }
+
+    private static Request request(
+            HttpCall call, Query query, RegistryMirror.Viewer viewer, ReadOptions options, Duration lag) {
         List<List<String>> parameters = new ArrayList<>(SELECTING.size());
         SELECTING.forEach(name -> parameters.add(call.parameters(name)));
-        return mirror.read(call.context()).thenCompose(viewer -> {
-            Key key = new Key(
-                    viewer.namespace(),
-                    call.context().fallback(),
-                    call.request().path(),
-                    query.scope(),
-                    parameters,
-                    viewer.limitedToken());
-            Request request = new Request(key, query, viewer, options, new CompletableFuture<>());
-            Cached cached = (options.mayBlock() || options.mustCatchUp()) ? null : cache.getIfPresent(key);
-            return cached != null && cached.version().equals(version(request))
-                    ? CompletableFuture.completedFuture(response(request, cached, false))
-                    : submit(request);
-        });
+        Key key = new Key(
+                viewer.namespace(),
+                call.context().fallback(),
+                call.request().path(),
+                query.scope(),
+                parameters,
+                viewer.limitedToken());
+        return new Request(key, query, viewer, options, lag, new CompletableFuture<>());
+    }
+
+    private CompletionStage<HttpReply> answerStale(Request request) {
+        Cached cached = cache.getIfPresent(request.key());
+        return cached != null && cached.version().equals(version(request))
+                ? CompletableFuture.completedFuture(response(request, cached, false))
+                : submit(request);
     }
 
     private Version version(Request request) {
@@ -168,7 +179,7 @@ final class BlockingQueries implements AutoCloseable {
                 !changed && sent.matches(result.digest()) ? sent.given() : sent.next(cached.tick(), result.digest());
         Map<String, String> headers = new HashMap<>();
         headers.put("X-Consul-Index", Long.toString(next));
-        request.options().describe(headers);
+        request.options().describe(headers, request.lag());
         result.contentHash().ifPresent(hash -> headers.put("X-Consul-ContentHash", hash));
         // Sent to every limited token, because its absence would reveal that nothing is hidden.
         request.key().limitedToken().ifPresent(token -> headers.put("X-Consul-Results-Filtered-By-ACLs", "true"));

@@ -93,10 +93,14 @@ record ReadOptions(
                 .orElseGet(() -> index.matches(result.digest()));
     }
 
-    /** Adds the response headers that say how the read was served. */
-    void describe(Map<String, String> headers) {
+    /**
+     * Adds the response headers that say how the read was served.
+     *
+     * @param lag how far the result may be behind, if that is more than a stale read allows
+     */
+    void describe(Map<String, String> headers, Duration lag) {
         headers.put("X-Consul-KnownLeader", "true");
-        headers.put("X-Consul-LastContact", "0");
+        headers.put("X-Consul-LastContact", Long.toString(lag.toMillis()));
         headers.put("X-Consul-Effective-Consistency", consistency.text);
         if (cached) {
             headers.put("X-Cache", mustCatchUp() ? "MISS" : "HIT");
