@@ -20,6 +20,11 @@ public interface CacheableRead<T> {
     /** Returns true if the read needs no other node, so that a cache would only slow it down. */
     boolean isLocal(ClusterView view);
 
+    /** Returns true if its {@link Loader} can replace the parts of some nodes and keep the others. */
+    default boolean isDivisible() {
+        return false;
+    }
+
     /** Counts a read that is about to be confirmed, and returns true if another node should supply it instead. */
     default boolean needsNextOwner(HotKeys hotKeys, long nowNanos) {
         return false;

@@ -7,9 +7,12 @@ import io.tagbahn.semantics.Closure;
 import io.tagbahn.server.cluster.Cluster;
 import io.tagbahn.server.cluster.ownership.ClusterContext;
 import io.tagbahn.server.cluster.view.ClusterView;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** The results cached under one view of the cluster and one closure. They are discarded with either. Thread-safe. */
@@ -17,7 +20,7 @@ final class CachedResults {
     /** The memory of a cached result besides what its read reports. */
     private static final int FIXED_BYTES = 512;
 
-    private static final int BYTES_PER_NODE = 16;
+    private static final int BYTES_PER_NODE = 48;
 
     /** A result may take at most this fraction of the cache, so that it does not displace all others. */
     private static final int LARGEST_SHARE = 4;
@@ -25,11 +28,17 @@ final class CachedResults {
     /**
      * A cached result.
      *
-     * @param stamp taken before the read started
-     * @param slots those of its topics
+     * @param topics the hashes of its topics
      */
     @SuppressWarnings("ArrayRecordComponent") // never compared or modified
-    record Entry<T>(T result, long stamp, int[] slots, List<SourceLog> sources, int bytes) {}
+    record Entry<T>(T result, int[] topics, List<Part> parts, int bytes) {}
+
+    /**
+     * What one node has supplied to a result.
+     *
+     * @param stamp taken before the node was asked
+     */
+    record Part(SourceLog source, long stamp) {}
 
     private final ClusterContext context;
     private final ClusterView view;
@@ -69,50 +78,63 @@ final class CachedResults {
         return stamps.now();
     }
 
-    /** Caches a result if it can be confirmed later, and starts to follow the logs that are missing for that. */
-    <T> void put(CacheableRead<T> read, T result, long stamp) {
+    /**
+     * Caches a result if it can be confirmed later, and starts to follow the logs that are missing for that.
+     *
+     * @param kept the parts that may come from an earlier result, by node
+     * @param stamp that of the other parts
+     */
+    <T> void put(CacheableRead<T> read, T result, Map<String, Part> kept, long stamp) {
         if (!read.isReusable(result, view, closure)) {
             return;
         }
         // Sorted, so that a simulation sends its calls in the same order each time.
-        List<SourceLog> sources =
-                read.nodes(result).stream().sorted().map(confirmations::source).toList();
-        if (!sources.stream().allMatch(source -> source.covers(stamp))) {
+        List<Part> parts = read.nodes(result).stream()
+                .sorted()
+                .map(node -> kept.getOrDefault(node, new Part(confirmations.source(node), stamp)))
+                .toList();
+        if (!parts.stream().allMatch(part -> part.source().covers(part.stamp()))) {
             long nowNanos = context.nowNanos();
-            List<SourceLog> unfollowed = sources.stream()
-                    .filter(source -> source.needsStart(nowNanos))
+            List<Part> unfollowed = parts.stream()
+                    .filter(part -> part.source().needsStart(nowNanos))
                     .toList();
             if (!unfollowed.isEmpty()) {
-                confirmations.request(unfollowed);
+                confirm(unfollowed);
             }
             return;
         }
-        int[] slots = ChangeStamps.slots(read.namespace(), read.topics(result, closure));
+        int[] topics = ChangeStamps.hashes(read.namespace(), read.topics(result, closure));
         long bytes = FIXED_BYTES
                 + read.bytes(result)
-                + (long) Integer.BYTES * slots.length
-                + (long) BYTES_PER_NODE * sources.size();
+                + (long) Integer.BYTES * topics.length
+                + (long) BYTES_PER_NODE * parts.size();
         if (bytes <= bytesMax / LARGEST_SHARE) {
-            entries.put(read, new Entry<>(result, stamp, slots, sources, Math.toIntExact(bytes)));
+            entries.put(read, new Entry<>(result, topics, parts, Math.toIntExact(bytes)));
         }
     }
 
     /**
-     * Returns true unless a change or a gap is known that outdates the entry. Call this after checking its
-     * confirmations, because a confirmation is published after its changes.
+     * Returns the parts whose sources meet a condition, except those that a known change or gap outdates. The condition
+     * is checked first, because a confirmation is published after its changes.
      */
-    boolean isValid(Entry<?> entry) {
-        for (SourceLog source : entry.sources()) {
-            if (!source.covers(entry.stamp())) {
-                return false;
+    List<Part> validParts(Entry<?> entry, Predicate<SourceLog> condition) {
+        List<Part> valid = new ArrayList<>(entry.parts().size());
+        for (Part part : entry.parts()) {
+            SourceLog source = part.source();
+            if (condition.test(source)
+                    && source.covers(part.stamp())
+                    && stamps.isUnchanged(source.node(), entry.topics(), part.stamp())) {
+                valid.add(part);
             }
         }
-        return stamps.isUnchanged(entry.slots(), entry.stamp());
+        return valid;
     }
 
     /** See {@link Confirmations#request}. */
-    CompletionStage<Long> confirm(Entry<?> entry) {
-        return confirmations.request(entry.sources());
+    CompletionStage<Long> confirm(List<Part> parts) {
+        List<SourceLog> sources = new ArrayList<>(parts.size());
+        parts.forEach(part -> sources.add(part.source()));
+        return confirmations.request(sources);
     }
 
     long bytes() {

@@ -27,16 +27,25 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>One round runs at a time. A read joins the next one, because the running round may have asked a node before a write
  * that was acknowledged before the read. A round waits for a slow node for {@link HedgeDelay#shared}.
+ *
+ * <p>The callers that a round has just answered tend to come back. So, as in a database's group commit, the next round
+ * pauses until as many reads wait as did at the end of either of the last two. A caller that is alone therefore does
+ * not wait for others.
  */
 final class Confirmations {
     /** With more changes than this, reading the results again is cheaper than following the log. */
     static final int CHANGES_MAX = 1_000;
+
+    /** The limit on a pause is twice the duration of the last round, but at least this, and at most the hedging delay. */
+    private static final Duration PAUSE_MIN = Duration.ofMillis(1);
 
     private static final class Round {
         private final long number;
         private final Set<SourceLog> sources = new LinkedHashSet<>();
         private final CompletableFuture<Long> ended = new CompletableFuture<>();
         private Scheduler.Scheduled timeout = () -> {};
+        private int reads;
+        private long startNanos;
         private int awaited;
 
         Round(long number) {
@@ -55,6 +64,13 @@ final class Confirmations {
     // Guarded by this, like the fields of the rounds.
     private Round next = new Round(1);
     private @Nullable Round running;
+    private int readsExpected;
+
+    /** The reads that were waiting when the last round ended. */
+    private int readsBefore;
+
+    private long pauseEndNanos;
+    private Scheduler.@Nullable Scheduled pause;
 
     /** @param calls counts the calls that are sent */
     Confirmations(
@@ -79,24 +95,40 @@ final class Confirmations {
     /** Asks these nodes in a round that has not started yet. Completes with its number when it ends; never fails. */
     CompletionStage<Long> request(List<SourceLog> wanted) {
         Round round;
-        boolean isIdle;
         synchronized (this) {
             round = next;
             round.sources.addAll(wanted);
-            isIdle = running == null;
-            if (isIdle) {
-                advance();
-            }
+            round.reads++;
         }
-        if (isIdle) {
-            // A round serves many requests, so it belongs to the trace of none.
-            Span.within(null, () -> send(round));
-        }
+        startIfDue(round, false);
         return round.ended;
     }
 
+    /** Starts a round, unless it is not the next one, another one is running, or it should wait for more reads. */
+    private void startIfDue(Round round, boolean pauseEnded) {
+        synchronized (this) {
+            if (round != next || running != null || round.reads == 0) {
+                return;
+            }
+            long leftNanos = pauseEndNanos - context.nowNanos();
+            if (!pauseEnded && round.reads < readsExpected && leftNanos > 0) {
+                if (pause == null) {
+                    pause = context.timer().after(Duration.ofNanos(leftNanos), () -> startIfDue(round, true));
+                }
+                return;
+            }
+            advance();
+        }
+        // A round serves many requests, so it belongs to the trace of none.
+        Span.within(null, () -> send(round));
+    }
+
     /** Makes the next round the running one. */
-    private Round advance() {
+    private void advance() {
+        if (pause != null) {
+            pause.cancel();
+            pause = null;
+        }
         Round round = next;
         running = round;
         next = new Round(round.number + 1);
@@ -104,7 +136,7 @@ final class Confirmations {
         long nowNanos = context.nowNanos();
         round.sources.forEach(source -> source.asked(nowNanos));
         round.awaited = round.sources.size() + 1; // one more until all calls are sent
-        return round;
+        round.startNanos = nowNanos;
     }
 
     private Round send(Round round) {
@@ -140,7 +172,7 @@ final class Confirmations {
     private void responded(Round round, SourceLog source, @Nullable LoggedChanges page) {
         if (page != null && confirms(page)) {
             if (!page.changes().isEmpty()) {
-                stamps.record(page.changes());
+                stamps.record(source.node(), page.changes());
             }
             synchronized (this) {
                 source.confirmed(page, round.number, stamps);
@@ -175,15 +207,19 @@ final class Confirmations {
             }
             round.timeout.cancel();
             round.sources.forEach(SourceLog::roundEnded);
+            long nowNanos = context.nowNanos();
+            long pauseNanos = Math.min(
+                    2 * (nowNanos - round.startNanos), hedgeDelay.hedge().toNanos());
+            pauseEndNanos = nowNanos + Math.max(PAUSE_MIN.toNanos(), pauseNanos);
+            readsExpected = Math.max(readsBefore, round.reads + next.reads);
+            readsBefore = round.reads + next.reads;
         }
         round.ended.complete(round.number);
         Round following;
         synchronized (this) {
             running = null;
-            following = next.sources.isEmpty() ? null : advance();
+            following = next;
         }
-        if (following != null) {
-            send(following);
-        }
+        startIfDue(following, false);
     }
 }

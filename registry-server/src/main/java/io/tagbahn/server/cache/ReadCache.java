@@ -5,14 +5,18 @@ import io.tagbahn.model.Namespace;
 import io.tagbahn.model.StoreKeys;
 import io.tagbahn.semantics.Closure;
 import io.tagbahn.server.cache.CachedResults.Entry;
+import io.tagbahn.server.cache.CachedResults.Part;
 import io.tagbahn.server.cluster.Cluster;
+import io.tagbahn.server.cluster.ClusterConfig;
 import io.tagbahn.server.cluster.ownership.ClusterContext;
 import io.tagbahn.server.cluster.read.HedgeDelay;
 import io.tagbahn.server.cluster.read.LookupResult;
 import io.tagbahn.server.cluster.view.ClusterView;
 import io.tagbahn.server.trace.Span;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.LongAdder;
@@ -28,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ReadCache {
     /** The oldest confirmation that a {@link ReadMode#STALE} read accepts. */
-    public static final Duration STALE_MAX = Duration.ofSeconds(1);
+    public static final Duration STALE_MAX = ClusterConfig.STALE_READ_MAX;
 
     /** The usual size limit, unless the heap is small. */
     private static final long BYTES_MAX = 32 << 20;
@@ -90,83 +94,91 @@ public final class ReadCache {
         return read(new EntryRead(namespace, keys), mode, deadlineNanos, () -> cluster.find(keys, deadlineNanos));
     }
 
-    /**
-     * Returns the result of a read, from the cache if possible.
-     *
-     * @param owners runs the read without the cache
-     */
-    public <T> CompletionStage<T> read(
-            CacheableRead<T> read, ReadMode mode, long deadlineNanos, Supplier<CompletionStage<T>> owners) {
+    /** Returns the result of a read, from the cache if possible. */
+    public <T> CompletionStage<T> read(CacheableRead<T> read, ReadMode mode, long deadlineNanos, Loader<T> loader) {
         if (mode == ReadMode.UNCACHED || read.isLocal(context.view())) {
-            return owners.get();
+            return loader.load();
         }
         long nowNanos = context.nowNanos();
         CachedResults current = results;
         Entry<T> entry = current == null ? null : current.get(read);
         if (current == null || entry == null) {
             if (doorkeeper.isRepeated(read, nowNanos)) {
-                return fill(read, owners);
+                return load(read, loader);
             }
             misses.increment();
-            return owners.get();
+            return loader.load();
         }
-        if (mode == ReadMode.STALE && isRecent(current, entry, nowNanos)) {
-            return hit(entry);
+        if (mode == ReadMode.STALE && all(entry, source -> source.isConfirmedSince(nowNanos - STALE_MAX.toNanos()))) {
+            if (!all(entry, source -> source.wasAskedSince(nowNanos - REFRESH_NANOS))
+                    && all(entry, source -> source.call() == SourceLog.Call.NONE)) {
+                current.confirm(entry.parts());
+            }
+            return reuse(read, loader, current, entry, source -> true);
         }
-        if (!isValid(current, entry)
-                || !all(entry, source -> source.call() != SourceLog.Call.OVERDUE)
+        List<Part> valid = current.validParts(entry, source -> source.call() != SourceLog.Call.OVERDUE);
+        if (!isUseful(read, current, entry, valid)
                 || read.needsNextOwner(cluster.hotKeys(), nowNanos)
                 || deadlineNanos - nowNanos < neededNanos()) {
-            return fill(read, owners);
+            return load(read, loader);
         }
-        return Span.carried(current.confirm(entry))
-                .thenCompose(round -> all(entry, source -> source.isConfirmedIn(round)) && isValid(current, entry)
-                        ? hit(entry)
-                        : fill(read, owners));
+        return Span.carried(current.confirm(valid))
+                .thenCompose(round -> reuse(read, loader, current, entry, source -> source.isConfirmedIn(round)));
     }
 
-    /** A read may wait for two rounds, and must then have two hedging delays left to ask the owners. */
+    /**
+     * A read may wait for two rounds and the pause between them, and must then have two hedging delays left to ask the
+     * owners.
+     */
     private long neededNanos() {
         HedgeDelay delay = cluster.hedgeDelay();
-        return 2 * (delay.shared().toNanos() + delay.hedge().toNanos());
+        return 2 * delay.shared().toNanos() + 3 * delay.hedge().toNanos();
     }
 
-    private boolean isRecent(CachedResults current, Entry<?> entry, long nowNanos) {
-        if (!all(entry, source -> source.isConfirmedSince(nowNanos - STALE_MAX.toNanos()))
-                || !isValid(current, entry)) {
-            return false;
-        }
-        if (!all(entry, source -> source.wasAskedSince(nowNanos - REFRESH_NANOS))
-                && all(entry, source -> source.call() == SourceLog.Call.NONE)) {
-            current.confirm(entry);
-        }
-        return true;
-    }
-
-    private boolean isValid(CachedResults current, Entry<?> entry) {
-        return current.isValid(entry) && current.isFor(context.view(), closure.get());
+    private boolean isUseful(CacheableRead<?> read, CachedResults current, Entry<?> entry, List<Part> valid) {
+        return (valid.size() == entry.parts().size() || (read.isDivisible() && !valid.isEmpty()))
+                && current.isFor(context.view(), closure.get());
     }
 
     private static boolean all(Entry<?> entry, Predicate<SourceLog> condition) {
-        for (SourceLog source : entry.sources()) {
-            if (!condition.test(source)) {
+        for (Part part : entry.parts()) {
+            if (!condition.test(part.source())) {
                 return false;
             }
         }
         return true;
     }
 
-    private <T> CompletionStage<T> hit(Entry<T> entry) {
-        hits.increment();
-        return CompletableFuture.completedFuture(entry.result());
+    /** Answers a read with the parts that are confirmed and unchanged, and asks the owners for the rest. */
+    private <T> CompletionStage<T> reuse(
+            CacheableRead<T> read,
+            Loader<T> loader,
+            CachedResults current,
+            Entry<T> entry,
+            Predicate<SourceLog> isConfirmed) {
+        List<Part> valid = current.validParts(entry, isConfirmed);
+        if (!isUseful(read, current, entry, valid)) {
+            return load(read, loader);
+        }
+        if (valid.size() == entry.parts().size()) {
+            hits.increment();
+            return CompletableFuture.completedFuture(entry.result());
+        }
+        Map<String, Part> kept = new HashMap<>();
+        valid.forEach(part -> kept.put(part.source().node(), part));
+        return fill(read, current, kept, () -> loader.reload(entry.result(), kept.keySet()));
     }
 
-    private <T> CompletionStage<T> fill(CacheableRead<T> read, Supplier<CompletionStage<T>> owners) {
+    private <T> CompletionStage<T> load(CacheableRead<T> read, Loader<T> loader) {
+        return fill(read, current(), Map.of(), loader);
+    }
+
+    private <T> CompletionStage<T> fill(
+            CacheableRead<T> read, CachedResults current, Map<String, Part> kept, Loader<T> loader) {
         misses.increment();
-        CachedResults current = current();
         long stamp = current.stamp();
-        return owners.get().thenApply(result -> {
-            current.put(read, result, stamp);
+        return loader.load().thenApply(result -> {
+            current.put(read, result, kept, stamp);
             return result;
         });
     }

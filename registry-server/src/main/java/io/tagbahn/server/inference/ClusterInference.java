@@ -219,10 +219,8 @@ public final class ClusterInference {
             return lookUp(namespace, query.withPattern(resolved), exhaustive, deadlineNanos);
         }
         MatchRead read = new MatchRead(namespace, query, exhaustive);
-        return cache.read(
-                read,
-                mode,
-                deadlineNanos,
-                () -> new SemanticLookup(read, engine, cluster.context(), peers, deadlineNanos).find());
+        MatchLoader loader =
+                new MatchLoader(() -> new SemanticLookup(read, engine, cluster.context(), peers, deadlineNanos));
+        return cache.read(read, mode, deadlineNanos, loader).thenApply(SemanticLookup.Gathered::merged);
     }
 }

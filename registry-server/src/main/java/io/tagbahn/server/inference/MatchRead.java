@@ -8,6 +8,9 @@ import io.tagbahn.semantics.MatchQuery;
 import io.tagbahn.server.cache.CacheableRead;
 import io.tagbahn.server.cache.Topics;
 import io.tagbahn.server.cluster.view.ClusterView;
+import io.tagbahn.server.inference.SemanticLookup.Gathered;
+import io.tagbahn.server.protocol.MatchResponse;
+import io.tagbahn.server.store.InstanceView;
 import java.util.Collection;
 import java.util.Set;
 
@@ -16,10 +19,12 @@ import java.util.Set;
  *
  * @param exhaustive see {@link io.tagbahn.server.protocol.MatchRequest#exhaustive}
  */
-record MatchRead(Namespace namespace, MatchQuery query, boolean exhaustive)
-        implements CacheableRead<SemanticLookupResult> {
+record MatchRead(Namespace namespace, MatchQuery query, boolean exhaustive) implements CacheableRead<Gathered> {
     /** The memory of a match besides its strings and instances. */
-    private static final int MATCH_BYTES = 96;
+    private static final int MATCH_BYTES = 160;
+
+    /** The memory of a node's response besides its strings and matches. */
+    private static final int RESPONSE_BYTES = 384;
 
     @Override
     public boolean isLocal(ClusterView view) {
@@ -27,9 +32,15 @@ record MatchRead(Namespace namespace, MatchQuery query, boolean exhaustive)
         return nodes.size() == 1 && nodes.contains(view.self());
     }
 
+    @Override
+    public boolean isDivisible() {
+        return true;
+    }
+
     /** Other nodes may have been complete only for a previous ring, so their logs would not show every change. */
     @Override
-    public boolean isReusable(SemanticLookupResult result, ClusterView view, Closure closure) {
+    public boolean isReusable(Gathered gathered, ClusterView view, Closure closure) {
+        SemanticLookupResult result = gathered.merged();
         return !result.degraded()
                 && result.ontologyVersion().equals(closure.version())
                 && result.by().equals(cover(view));
@@ -40,24 +51,31 @@ record MatchRead(Namespace namespace, MatchQuery query, boolean exhaustive)
     }
 
     @Override
-    public Set<String> nodes(SemanticLookupResult result) {
-        return result.by();
+    public Set<String> nodes(Gathered result) {
+        return result.merged().by();
     }
 
     /** The diagnostics of an empty result name the tags that would match in other modes. */
     @Override
-    public Collection<String> topics(SemanticLookupResult result, Closure closure) {
-        return Topics.of(result.found().isEmpty() ? query.inMode(MatchMode.ANY) : query, closure);
+    public Collection<String> topics(Gathered result, Closure closure) {
+        return Topics.of(result.merged().found().isEmpty() ? query.inMode(MatchMode.ANY) : query, closure);
     }
 
     @Override
-    public long bytes(SemanticLookupResult result) {
-        long bytes = CacheableRead.bytesOf(query.pattern().spelling()) + bytes(result.diagnostics());
-        for (SemanticLookupResult.Found found : result.found()) {
-            bytes += MATCH_BYTES
-                    + CacheableRead.bytesOf(found.match().tag())
-                    + bytes(found.match().explanation())
-                    + CacheableRead.bytesOf(found.peers());
+    public long bytes(Gathered result) {
+        // The merged result shares its strings and instances with the responses.
+        long bytes = CacheableRead.bytesOf(query.pattern().spelling());
+        for (MatchResponse<InstanceView> response : result.byNode().values()) {
+            bytes += RESPONSE_BYTES
+                    + CacheableRead.bytesOf(response.ontologyVersion())
+                    + bytes(response.diagnostics())
+                    + bytes(response.nearMisses());
+            for (MatchResponse.Found<InstanceView> found : response.found()) {
+                bytes += MATCH_BYTES
+                        + CacheableRead.bytesOf(found.match().tag())
+                        + bytes(found.match().explanation())
+                        + CacheableRead.bytesOf(found.peers());
+            }
         }
         return bytes;
     }

@@ -55,6 +55,9 @@ final class SemanticLookup {
     private static final Comparator<SemanticLookupResult.Found> BEST_FIRST =
             Comparator.comparing(SemanticLookupResult.Found::match, Match.BEST_FIRST);
 
+    /** A result, and the responses from which it was merged. */
+    record Gathered(SemanticLookupResult merged, Map<String, MatchResponse<InstanceView>> byNode) {}
+
     private final Namespace namespace;
     private final MatchQuery query;
     private final boolean exhaustive;
@@ -85,18 +88,19 @@ final class SemanticLookup {
         this.retryUntilNanos = nowNanos + Math.min(DIFFERING_MAX.toNanos(), (deadlineNanos - nowNanos) / 2);
     }
 
-    CompletionStage<SemanticLookupResult> find() {
+    /** @param known responses that are still current, by node; these nodes are not asked again */
+    CompletionStage<Gathered> find(Map<String, MatchResponse<InstanceView>> known) {
         String version = engine.closure().version();
-        return ask(version).thenCompose(responses -> {
+        return ask(version, known).thenCompose(responses -> {
             Collection<MatchResponse<InstanceView>> all = responses.byNode().values();
             if (all.stream().allMatch(response -> response.ontologyVersion().equals(version))) {
                 return CompletableFuture.completedFuture(merged(responses, version, false));
             }
             if (ticker.getAsLong() - retryUntilNanos < 0) {
-                CompletableFuture<SemanticLookupResult> later = new CompletableFuture<>();
+                CompletableFuture<Gathered> later = new CompletableFuture<>();
                 timer.after(
                         RETRY,
-                        () -> find().whenComplete((found, error) -> {
+                        () -> find(Map.of()).whenComplete((found, error) -> {
                             if (error == null) {
                                 later.complete(found);
                             } else {
@@ -105,11 +109,12 @@ final class SemanticLookup {
                         }));
                 return later;
             }
-            return ask("").thenApply(mixed -> merged(mixed, version, true));
+            return ask("", Map.of()).thenApply(mixed -> merged(mixed, version, true));
         });
     }
 
-    private CompletionStage<ScatterGather.Responses<MatchResponse<InstanceView>>> ask(String version) {
+    private CompletionStage<ScatterGather.Responses<MatchResponse<InstanceView>>> ask(
+            String version, Map<String, MatchResponse<InstanceView>> known) {
         MatchRequest request = new MatchRequest(namespace, query, version, exhaustive);
         return new ScatterGather<>(
                         ownership.view(),
@@ -117,7 +122,7 @@ final class SemanticLookup {
                         peer -> peer.match(request, deadlineNanos),
                         this::statusOf,
                         error -> error instanceof InvalidArgument || error instanceof Overloaded)
-                .send();
+                .send(known);
     }
 
     /** Counts a node that cannot find all matches as one with incomplete data, so that other owners are asked too. */
@@ -137,7 +142,7 @@ final class SemanticLookup {
                 || TagIndex.empty(closure).withNames(name -> true).hasMatch(query);
     }
 
-    private SemanticLookupResult merged(
+    private Gathered merged(
             ScatterGather.Responses<MatchResponse<InstanceView>> responses, String version, boolean mixed) {
         Map<String, MatchResponse<InstanceView>> counted = responses.counted();
         Collection<MatchResponse<InstanceView>> all = counted.values();
@@ -167,12 +172,13 @@ final class SemanticLookup {
         if (mixed) {
             reported.add("registry nodes currently use different sets of ontologies");
         }
-        return new SemanticLookupResult(
+        SemanticLookupResult merged = new SemanticLookupResult(
                 found,
                 version,
                 mixed ? DegradedReason.INCOMPLETE : responses.degradedReason(),
                 reported,
                 Set.copyOf(counted.keySet()));
+        return new Gathered(merged, counted);
     }
 
     /** Only this node ignores the limit of an exhaustive query. */

@@ -37,6 +37,8 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Repeated reads on one of three nodes that each own a third of the entries. */
 class ReadCacheSimulationTest {
@@ -114,8 +116,12 @@ class ReadCacheSimulationTest {
     }
 
     private SemanticLookupResult match(String concept) {
+        return match(concept, ReadMode.CONFIRMED);
+    }
+
+    private SemanticLookupResult match(String concept, ReadMode mode) {
         return await(reader().inference
-                .in(ReadMode.CONFIRMED)
+                .in(mode)
                 .match(MatchQuery.parse(concept), Selector.NONE, Visibility.ALL, cluster.deadline()));
     }
 
@@ -185,6 +191,44 @@ class ReadCacheSimulationTest {
         assertThat(match(CARD).diagnostics()).anyMatch(hint -> hint.contains(PAYMENT));
     }
 
+    private String iriOwnedBy(String node) {
+        return names().map(each -> "urn:x:" + each)
+                .filter(iri -> ownerOf(Tag.parse(iri).spelling()).equals(node))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    @Test
+    void resultThatBecomesEmptyReportsTheNearMissesOfAllNodes() {
+        String elsewhere = iriOwnedBy(ownerOf(Tag.parse(PAYMENT).spelling()).equals("n1") ? "n2" : "n1");
+        putOntology(reader(), 2, elsewhere);
+        register("a", elsewhere);
+        warm(() -> assertThat(match(elsewhere).found()).hasSize(1));
+        register("b", PAYMENT);
+        register("a");
+
+        assertThat(match(elsewhere).diagnostics()).anyMatch(hint -> hint.contains(PAYMENT));
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"CONFIRMED", "STALE"})
+    void onlyTheNodeWhoseTagsChangedIsAskedAgain(ReadMode mode) {
+        String narrower = iriOwnedBy("n1");
+        putOntology(reader(), 2, narrower);
+        register("a", PAYMENT);
+        warm(this::byConcept);
+        register("b", narrower);
+        cluster.run(ReadCache.STALE_MAX);
+        int changedCalls = cluster.node("n1").matchCalls;
+        int unchangedCalls = cluster.node("n2").matchCalls;
+
+        for (int i = 0; i < 3; i++) {
+            assertThat(match(PAYMENT, mode).found()).hasSize(2);
+        }
+        assertThat(cluster.node("n1").matchCalls).isEqualTo(changedCalls + 1);
+        assertThat(cluster.node("n2").matchCalls).isEqualTo(unchangedCalls);
+    }
+
     @Test
     void changeBeyondTheRetainedLogIsSeen() {
         assertFound("a");
@@ -198,14 +242,43 @@ class ReadCacheSimulationTest {
     void concurrentReadsShareARoundThatStartsAfterThem() {
         assertFound("a");
         ReadCacheStats before = stats();
-        List<CompletionStage<LookupResult>> reads = IntStream.range(0, 50)
-                .mapToObj(i -> find(name, ReadMode.CONFIRMED))
-                .toList();
-        reads.forEach(this::await);
+        burst(50).forEach(this::await);
 
         assertThat(stats().hits() - before.hits()).isEqualTo(50);
         // The first read starts a round at once, which is too early for the others.
         assertThat(stats().confirmations() - before.confirmations()).isEqualTo(2);
+    }
+
+    private List<CompletionStage<LookupResult>> burst(int reads) {
+        return IntStream.range(0, reads)
+                .mapToObj(i -> find(name, ReadMode.CONFIRMED))
+                .toList();
+    }
+
+    @Test
+    void callersThatComeBackShareOneRound() {
+        assertFound("a");
+        burst(20).forEach(this::await);
+        long confirmations = stats().confirmations();
+        for (int i = 0; i < 10; i++) {
+            burst(20).forEach(this::await);
+        }
+
+        // Without the pause, the first read of each burst would have a round of its own.
+        assertThat(stats().confirmations() - confirmations).isBetween(10L, 12L);
+    }
+
+    @Test
+    void callerThatIsLeftAloneSoonStopsWaitingForOthers() {
+        assertFound("a");
+        burst(20).forEach(this::await);
+        long confirmations = stats().confirmations();
+        byName(ReadMode.CONFIRMED);
+        byName(ReadMode.CONFIRMED);
+        CompletionStage<LookupResult> third = find(name, ReadMode.CONFIRMED);
+
+        assertThat(stats().confirmations()).isEqualTo(confirmations + 3);
+        assertThat(await(third).peers().get(0)).hasSize(1);
     }
 
     @Test

@@ -183,6 +183,10 @@ public final class SimulatedCluster {
         final Optional<HealthChecker> health;
         final OntologyReplicator ontologies;
         final LocalMatcher matcher;
+
+        /** The semantic queries that other nodes have sent to this one. */
+        int matchCalls;
+
         final ReadCache cache;
         final TokenReplicator tokens;
         final Tables tables;

@@ -54,7 +54,10 @@ record SimulatedFeatureLink(SimulatedLink link)
 
     @Override
     public CompletionStage<MatchResponse<InstanceView>> match(MatchRequest question, long deadlineNanos) {
-        return link.callNode(deadlineNanos, node -> node.matcher.match(question, deadlineNanos));
+        return link.callNode(deadlineNanos, node -> {
+            node.matchCalls++;
+            return node.matcher.match(question, deadlineNanos);
+        });
     }
 
     @Override

@@ -72,6 +72,14 @@ public final class ScatterGather<P, A> {
         this.isFinal = isFinal;
     }
 
+    /** Like {@link #send()}, but starts with the responses that some nodes have already given. */
+    public CompletionStage<Responses<A>> send(Map<String, A> known) {
+        synchronized (this) {
+            responses.putAll(known);
+        }
+        return send();
+    }
+
     public CompletionStage<Responses<A>> send() {
         Optional<Set<String>> complete;
         Set<String> needed;
