@@ -17,8 +17,8 @@ final class ReadModel {
     /** The assumed load on each node. */
     static final int READS_PER_SECOND = 10_000;
 
-    /** Half of a node's connections wait for the running round, and half for the next. */
-    static final int READS_PER_ROUND = ReadMeter.CONNECTIONS / 2;
+    /** A round pauses until all of a node's connections wait for it. */
+    static final int READS_PER_ROUND = ReadMeter.CONNECTIONS;
 
     private static final int STALE_ROUNDS_PER_SECOND = 2;
 
@@ -70,7 +70,9 @@ final class ReadModel {
         }
         // A supplier logs the changes of its share of the ring, and each registration outdates one result.
         double changes = registrationsPerRead * ENTRIES_PER_REGISTRATION * suppliers * replicas / nodes;
-        return new ReadEstimateRow(nodes, read, uncached, registrationsPerRead * uncached, confirmations, changes);
+        // A concept query asks again only those of its suppliers that own the changed tag.
+        double refill = read.isByConcept() ? suppliers * replicas / nodes : uncached;
+        return new ReadEstimateRow(nodes, read, uncached, registrationsPerRead * refill, confirmations, changes);
     }
 
     private double remoteShare() {

@@ -28,12 +28,20 @@ final class ReadModelTest {
     }
 
     @Test
+    void refillsOfConceptQueriesDoNotGrowWithTheCluster() {
+        double refillsOfAllReplicas = 3.0 * ReadMeter.REGISTRATIONS_PER_SECOND / ReadModel.READS_PER_SECOND;
+
+        assertThat(new ReadModel(50, 3).estimate(RepeatedRead.CONCEPT).refills())
+                .isBetween(0.8 * refillsOfAllReplicas, refillsOfAllReplicas);
+    }
+
+    @Test
     void namesShareFewerConfirmationsInALargerCluster() {
         ReadEstimateRow nine = new ReadModel(9, 3).estimate(RepeatedRead.NAME);
         ReadEstimateRow fifty = new ReadModel(50, 3).estimate(RepeatedRead.NAME);
 
-        assertThat(nine.confirmations() / nine.uncached()).isBetween(0.3, 0.5);
-        assertThat(fifty.confirmations() / fifty.uncached()).isBetween(0.8, 1.0);
+        assertThat(nine.confirmations() / nine.uncached()).isBetween(0.2, 0.25);
+        assertThat(fifty.confirmations() / fifty.uncached()).isBetween(0.7, 0.8);
     }
 
     @Test
