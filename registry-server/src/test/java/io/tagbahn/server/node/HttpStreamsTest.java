@@ -235,7 +235,7 @@ final class HttpStreamsTest {
     @Test
     void aSlowReaderCostsNoMoreThanItsLastEventAndIsClosed() throws IOException {
         String metadata = "x".repeat(60_000);
-        // The first watch of a cold node can time out on a busy machine, and this reader does not reconnect.
+        // A node that has just started may answer with a transient error, and this reader does not reconnect.
         await().atMost(Duration.ofMinutes(1))
                 .until(() -> web.get("/v1/watch?tag=s").status() == 200);
         try (Reader reader = new Reader("/v1/watch?tag=s", "")) {
