@@ -16,6 +16,7 @@ import io.tagbahn.model.RegisterMode;
 import io.tagbahn.model.RegisterRequest;
 import io.tagbahn.model.RegistryException;
 import io.tagbahn.model.ServiceName;
+import io.tagbahn.model.Unreachable;
 import io.tagbahn.server.node.Node;
 import io.tagbahn.server.node.NodeConfig;
 import java.nio.file.Path;
@@ -61,8 +62,12 @@ final class RegistryRestartTest {
                             && failuresNanos.getLast() - failuresNanos.getFirst()
                                     > 1.5 * RecoveryWindow.OUTAGE_MIN.toNanos());
             node = start(port);
+            // The client may still be in the backoff before its next connection attempt.
+            await().atMost(PATIENCE)
+                    .ignoreException(Unreachable.class)
+                    .untilAsserted(() -> register(registry, "back", InstanceStatus.UP));
 
-            Stream.of("back", "back-and-left", "overridden").forEach(id -> register(registry, id, InstanceStatus.UP));
+            Stream.of("back-and-left", "overridden").forEach(id -> register(registry, id, InstanceStatus.UP));
             register(registry, "draining", InstanceStatus.DRAINING);
             Stream.of("left", "back-and-left")
                     .forEach(id ->
