@@ -4,7 +4,7 @@ package io.tagbahn.server.node;
 import io.tagbahn.server.node.config.LimitSettings;
 import io.tagbahn.server.node.config.RpcSettings;
 import io.tagbahn.server.node.config.Settings;
-import io.tagbahn.server.service.ServiceLimits;
+import io.tagbahn.server.service.gateway.ServiceLimits;
 import io.tagbahn.server.store.StoreLimits;
 
 /**

@@ -9,7 +9,7 @@ import io.tagbahn.server.edge.http.HttpStats;
 import io.tagbahn.server.security.ClusterKeys;
 import io.tagbahn.server.security.PacketCipher;
 import io.tagbahn.server.security.PacketCounter;
-import io.tagbahn.server.service.Denials;
+import io.tagbahn.server.service.gateway.Denials;
 import io.tagbahn.server.swim.SwimCounter;
 import java.util.Locale;
 import java.util.Map;

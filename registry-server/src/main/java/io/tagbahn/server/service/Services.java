@@ -1,6 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.service;
 
+import io.tagbahn.server.service.admin.AccessService;
+import io.tagbahn.server.service.admin.BackupService;
+import io.tagbahn.server.service.admin.NamespaceService;
+import io.tagbahn.server.service.gateway.RequestGuard;
+import io.tagbahn.server.service.lookup.DiscoveryService;
+import io.tagbahn.server.service.lookup.QueryService;
+import io.tagbahn.server.service.lookup.RegistrationsService;
+import io.tagbahn.server.service.lookup.WatchService;
+import io.tagbahn.server.service.ontology.OntologyService;
+import io.tagbahn.server.service.registration.RegistryService;
+
 /** The services of one node. Every edge (Thrift, HTTP, DNS, SPARQL) calls the same instances, behind the same guard. */
 public record Services(
         RequestGuard guard,

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The node's operations, independent of protocol. Every request passes {@link RequestGuard} for authorization and its
- * deadline.
+ * The node's operations, independent of protocol, with one subpackage for each feature. Every request passes {@link
+ * io.tagbahn.server.service.gateway.RequestGuard} for authorization and its deadline.
  */
 @NullMarked
 package io.tagbahn.server.service;

@@ -17,7 +17,7 @@ import io.tagbahn.server.node.disk.AuditFile;
 import io.tagbahn.server.node.disk.AuditRouter;
 import io.tagbahn.server.node.disk.DiskWriter;
 import io.tagbahn.server.node.disk.TokenInbox;
-import io.tagbahn.server.service.AuditEntry;
+import io.tagbahn.server.service.gateway.AuditEntry;
 import io.tagbahn.thrift.CallContext;
 import io.tagbahn.thrift.Discovery;
 import io.tagbahn.thrift.InstanceStatus;

@@ -10,7 +10,7 @@ import io.tagbahn.rpc.RpcLimits;
 import io.tagbahn.server.node.config.NumberRange;
 import io.tagbahn.server.node.config.Setting;
 import io.tagbahn.server.node.config.Settings;
-import io.tagbahn.server.service.ServiceLimits;
+import io.tagbahn.server.service.gateway.ServiceLimits;
 import io.tagbahn.server.store.LeaseTerms;
 import io.tagbahn.server.store.StoreLimits;
 import java.io.IOException;

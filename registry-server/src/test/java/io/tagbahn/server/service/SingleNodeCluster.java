@@ -28,7 +28,7 @@ import java.util.SplittableRandom;
 import java.util.function.LongSupplier;
 
 /** A single-node cluster whose scheduler does nothing. */
-final class SingleNodeCluster {
+public final class SingleNodeCluster {
 
     private static final ClusterConfig CONFIG = new ClusterConfig(
             "tests",
@@ -46,11 +46,11 @@ final class SingleNodeCluster {
 
     private SingleNodeCluster() {}
 
-    static InferenceEngine meaning(LongSupplier ticker) {
+    public static InferenceEngine meaning(LongSupplier ticker) {
         return new InferenceEngine(NodeConfig.defaults().ontologies(), OntologyFiles.inMemory(), 1, 1_000_000, ticker);
     }
 
-    static Cluster of(LocalStore replica, LongSupplier ticker, InstantSource clock) {
+    public static Cluster of(LocalStore replica, LongSupplier ticker, InstantSource clock) {
         return new Cluster(
                 "n",
                 CONFIG,
@@ -75,7 +75,7 @@ final class SingleNodeCluster {
                 new SplittableRandom(1));
     }
 
-    static OntologyReplicator ontologies(Cluster cluster, InferenceEngine engine) {
+    public static OntologyReplicator ontologies(Cluster cluster, InferenceEngine engine) {
         return new OntologyReplicator(engine.repository(), cluster.context(), (id, view) -> Optional.empty());
     }
 }

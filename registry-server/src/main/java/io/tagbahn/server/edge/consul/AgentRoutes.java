@@ -6,7 +6,7 @@ import io.tagbahn.server.edge.Operation;
 import io.tagbahn.server.edge.http.HttpCall;
 import io.tagbahn.server.edge.http.Route;
 import io.tagbahn.server.protocol.CheckStatus;
-import io.tagbahn.server.service.RegistryMirror;
+import io.tagbahn.server.service.gateway.RegistryMirror;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

@@ -13,7 +13,7 @@ import io.tagbahn.server.edge.consul.ConsulCatalog.Group;
 import io.tagbahn.server.edge.http.HttpCall;
 import io.tagbahn.server.edge.http.HttpReply;
 import io.tagbahn.server.edge.http.Route;
-import io.tagbahn.server.service.RegistryMirror;
+import io.tagbahn.server.service.gateway.RegistryMirror;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;

@@ -4,7 +4,7 @@ package io.tagbahn.server.edge.consul;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.Namespace;
 import io.tagbahn.server.protocol.NamedChecks;
-import io.tagbahn.server.service.MirroredInstance;
+import io.tagbahn.server.service.gateway.MirroredInstance;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

@@ -10,7 +10,7 @@ import io.tagbahn.model.Namespace;
 import io.tagbahn.model.NotFound;
 import io.tagbahn.model.ServiceName;
 import io.tagbahn.server.edge.ConsulDirectory;
-import io.tagbahn.server.service.RegistryMirror;
+import io.tagbahn.server.service.gateway.RegistryMirror;
 import java.net.Inet4Address;
 import java.util.Collection;
 import java.util.List;

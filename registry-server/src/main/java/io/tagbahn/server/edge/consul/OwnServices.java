@@ -2,8 +2,8 @@
 package io.tagbahn.server.edge.consul;
 
 import io.tagbahn.server.edge.http.HttpCall;
-import io.tagbahn.server.service.RegistryMirror;
-import io.tagbahn.server.service.RegistryMirror.WriteLimits;
+import io.tagbahn.server.service.gateway.RegistryMirror;
+import io.tagbahn.server.service.gateway.RegistryMirror.WriteLimits;
 import java.util.Comparator;
 import java.util.Optional;
 

@@ -2,7 +2,7 @@
 package io.tagbahn.server.edge.consul;
 
 import io.tagbahn.model.Namespace;
-import io.tagbahn.server.service.RegistryMirror;
+import io.tagbahn.server.service.gateway.RegistryMirror;
 import java.util.List;
 import java.util.function.BiFunction;
 import java.util.function.Function;

@@ -3,7 +3,7 @@ package io.tagbahn.server.edge.consul;
 
 import io.tagbahn.model.Locality;
 import io.tagbahn.server.edge.http.HttpCall;
-import io.tagbahn.server.service.RegistryMirror;
+import io.tagbahn.server.service.gateway.RegistryMirror;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Consul's service discovery API, served from the {@link io.tagbahn.server.service.RegistryMirror}.
+ * Consul's service discovery API, served from the {@link io.tagbahn.server.service.gateway.RegistryMirror}.
  *
  * <p>A parameter, header or field that Consul defines is honoured or refused. As in Consul, unknown parameters are
  * ignored, and a duration without a unit counts nanoseconds. A node that cannot vouch for its copy within 30 s answers

@@ -8,7 +8,7 @@ import io.tagbahn.model.Namespace;
 import io.tagbahn.model.RegistryException;
 import io.tagbahn.model.StoreKeys;
 import io.tagbahn.server.namespace.Namespaces;
-import io.tagbahn.server.service.WatchService;
+import io.tagbahn.server.service.lookup.WatchService;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;

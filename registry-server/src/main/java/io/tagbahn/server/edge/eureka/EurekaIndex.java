@@ -4,7 +4,7 @@ package io.tagbahn.server.edge.eureka;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.server.edge.eureka.EurekaInstance.Action;
-import io.tagbahn.server.service.MirroredInstance;
+import io.tagbahn.server.service.gateway.MirroredInstance;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;

@@ -4,7 +4,7 @@ package io.tagbahn.server.edge.eureka;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.Namespace;
 import io.tagbahn.server.namespace.Namespaces;
-import io.tagbahn.server.service.MirroredInstance;
+import io.tagbahn.server.service.gateway.MirroredInstance;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;

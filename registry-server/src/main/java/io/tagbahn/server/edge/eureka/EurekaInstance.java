@@ -3,9 +3,9 @@ package io.tagbahn.server.edge.eureka;
 
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceStatus;
-import io.tagbahn.server.service.MirroredInstance;
-import io.tagbahn.server.service.RegistrationView;
-import io.tagbahn.server.service.RegistryMirror;
+import io.tagbahn.server.service.gateway.MirroredInstance;
+import io.tagbahn.server.service.gateway.RegistrationView;
+import io.tagbahn.server.service.gateway.RegistryMirror;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;

@@ -2,7 +2,7 @@
 package io.tagbahn.server.edge.eureka;
 
 import io.tagbahn.model.NotReady;
-import io.tagbahn.server.service.MirroredInstance;
+import io.tagbahn.server.service.gateway.MirroredInstance;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;

@@ -9,7 +9,7 @@ import io.tagbahn.server.edge.Operation;
 import io.tagbahn.server.edge.http.HttpCall;
 import io.tagbahn.server.edge.http.HttpReply;
 import io.tagbahn.server.edge.http.Route;
-import io.tagbahn.server.service.OntologyService;
+import io.tagbahn.server.service.ontology.OntologyService;
 import java.io.IOException;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;

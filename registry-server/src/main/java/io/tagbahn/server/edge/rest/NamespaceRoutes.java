@@ -10,7 +10,7 @@ import io.tagbahn.server.edge.Operation;
 import io.tagbahn.server.edge.http.HttpCall;
 import io.tagbahn.server.edge.http.HttpReply;
 import io.tagbahn.server.edge.http.Route;
-import io.tagbahn.server.service.NamespaceService;
+import io.tagbahn.server.service.admin.NamespaceService;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;

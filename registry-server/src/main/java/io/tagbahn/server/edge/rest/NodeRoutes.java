@@ -7,7 +7,7 @@ import io.tagbahn.server.edge.http.HttpCall;
 import io.tagbahn.server.edge.http.HttpReply;
 import io.tagbahn.server.edge.http.Json;
 import io.tagbahn.server.edge.http.Route;
-import io.tagbahn.server.service.RegistryService;
+import io.tagbahn.server.service.registration.RegistryService;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;

@@ -10,7 +10,7 @@ import io.tagbahn.server.edge.http.Route;
 import io.tagbahn.server.plan.StackFile;
 import io.tagbahn.server.plan.StackFormat;
 import io.tagbahn.server.plan.Topology;
-import io.tagbahn.server.service.RequestGuard;
+import io.tagbahn.server.service.gateway.RequestGuard;
 import io.tagbahn.text.BadTextFile;
 import io.tagbahn.text.TextFile;
 import java.io.IOException;

@@ -15,7 +15,7 @@ import io.tagbahn.server.edge.Operation;
 import io.tagbahn.server.edge.http.HttpCall;
 import io.tagbahn.server.edge.http.HttpReply;
 import io.tagbahn.server.edge.http.Route;
-import io.tagbahn.server.service.QueryService;
+import io.tagbahn.server.service.lookup.QueryService;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;

@@ -9,7 +9,7 @@ import io.tagbahn.server.edge.Operation;
 import io.tagbahn.server.edge.http.HttpCall;
 import io.tagbahn.server.edge.http.HttpReply;
 import io.tagbahn.server.edge.http.Route;
-import io.tagbahn.server.service.RegistrationsService;
+import io.tagbahn.server.service.lookup.RegistrationsService;
 import java.io.IOException;
 import java.util.List;
 import java.util.Set;

@@ -13,7 +13,7 @@ import io.tagbahn.server.edge.http.HttpCall;
 import io.tagbahn.server.edge.http.HttpReply;
 import io.tagbahn.server.edge.http.Json;
 import io.tagbahn.server.edge.http.Route;
-import io.tagbahn.server.service.AccessService;
+import io.tagbahn.server.service.admin.AccessService;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;

@@ -16,7 +16,7 @@ import io.tagbahn.server.edge.http.HttpCall;
 import io.tagbahn.server.edge.http.HttpReply;
 import io.tagbahn.server.edge.http.Route;
 import io.tagbahn.server.ontology.Sha256;
-import io.tagbahn.server.service.WatchService;
+import io.tagbahn.server.service.lookup.WatchService;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;

@@ -8,7 +8,7 @@ import io.tagbahn.model.NotFound;
 import io.tagbahn.model.OntologyInfo;
 import io.tagbahn.model.RegistryException;
 import io.tagbahn.semantics.Ontology;
-import io.tagbahn.server.service.OntologyService;
+import io.tagbahn.server.service.ontology.OntologyService;
 import java.time.Duration;
 import java.util.Iterator;
 import java.util.LinkedHashMap;

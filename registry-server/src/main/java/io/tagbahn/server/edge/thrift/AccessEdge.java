@@ -3,7 +3,7 @@ package io.tagbahn.server.edge.thrift;
 
 import io.tagbahn.rpc.RpcService;
 import io.tagbahn.server.edge.ThriftMethods;
-import io.tagbahn.server.service.AccessService;
+import io.tagbahn.server.service.admin.AccessService;
 import io.tagbahn.thrift.Discovery;
 import io.tagbahn.wire.WireAccess;
 

@@ -3,7 +3,7 @@ package io.tagbahn.server.edge.thrift;
 
 import io.tagbahn.rpc.RpcService;
 import io.tagbahn.server.edge.ThriftMethods;
-import io.tagbahn.server.service.BackupService;
+import io.tagbahn.server.service.admin.BackupService;
 import io.tagbahn.thrift.Discovery;
 import io.tagbahn.wire.WireBackup;
 import java.util.Optional;

@@ -3,7 +3,7 @@ package io.tagbahn.server.edge.thrift;
 
 import io.tagbahn.rpc.RpcService;
 import io.tagbahn.server.edge.ThriftMethods;
-import io.tagbahn.server.service.NamespaceService;
+import io.tagbahn.server.service.admin.NamespaceService;
 import io.tagbahn.thrift.Discovery;
 import io.tagbahn.wire.WireNamespace;
 

@@ -8,7 +8,7 @@ import io.tagbahn.rpc.RpcCall;
 import io.tagbahn.rpc.RpcService;
 import io.tagbahn.semantics.MatchQuery;
 import io.tagbahn.server.edge.ThriftMethods;
-import io.tagbahn.server.service.WatchService;
+import io.tagbahn.server.service.lookup.WatchService;
 import io.tagbahn.thrift.CatalogQuery;
 import io.tagbahn.thrift.Discovery;
 import io.tagbahn.thrift.SemanticQuery;

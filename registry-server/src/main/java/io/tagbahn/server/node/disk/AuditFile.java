@@ -2,8 +2,8 @@
 package io.tagbahn.server.node.disk;
 
 import io.tagbahn.concurrent.Threads;
-import io.tagbahn.server.service.Audit;
-import io.tagbahn.server.service.AuditEntry;
+import io.tagbahn.server.service.gateway.Audit;
+import io.tagbahn.server.service.gateway.AuditEntry;
 import io.tagbahn.text.DurableFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.node.disk;
 
-import io.tagbahn.server.service.Audit;
-import io.tagbahn.server.service.AuditEntry;
+import io.tagbahn.server.service.gateway.Audit;
+import io.tagbahn.server.service.gateway.AuditEntry;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 

@@ -1,0 +1,138 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.server.service.gateway;
+
+import io.tagbahn.model.CatalogPage;
+import io.tagbahn.model.Namespace;
+import io.tagbahn.model.StoreKeys;
+import io.tagbahn.model.Tag;
+import io.tagbahn.server.cluster.Cluster;
+import io.tagbahn.server.cluster.read.CatalogReader;
+import io.tagbahn.server.cluster.read.ReadGap;
+import io.tagbahn.server.store.Utf8;
+import io.tagbahn.server.watch.WatchHub;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.LongSupplier;
+
+/**
+ * Reads one page of the catalog: a part of the snapshot, or the changes since the last page.
+ *
+ * @param scope the namespace whose entries are read; if empty, the pages hold the store keys of all namespaces
+ */
+public record CatalogPages(
+        Cluster cluster,
+        WatchHub hub,
+        ServiceLimits limits,
+        LongSupplier ticker,
+        Optional<Namespace> scope,
+        long deadlineNanos) {
+
+    private static final int TEXT_BYTES = 8;
+    private static final int CHANGES_PER_PAGE = 10_000;
+
+    /** @param token the token of the previous page; an unknown token restarts the snapshot */
+    public CompletionStage<CatalogPage> next(Optional<String> token, int limit, Duration wait) {
+        Optional<CatalogToken> known = token.flatMap(CatalogToken::parse);
+        if (known.isEmpty()) {
+            return begin(limit);
+        }
+        return known.get().after().isPresent()
+                ? page(known.get().position(), known.get().after(), limit)
+                : changes(known.get().position(), limit, wait);
+    }
+
+    private String entry(String key) {
+        return scope.isPresent() ? StoreKeys.plain(key) : key;
+    }
+
+    private CompletionStage<CatalogPage> begin(int limit) {
+        return cluster.catalog()
+                .position(deadlineNanos)
+                .thenCompose(position -> read(position, Optional.empty(), limit)
+                        .thenApply(page -> toPage(position, page.orElseThrow(ReadGap.RING_CHANGED::error), true)));
+    }
+
+    /** Returns the next page of the snapshot, or restarts it if nodes have joined or left since its first page. */
+    private CompletionStage<CatalogPage> page(CatalogReader.Position position, Optional<String> after, int limit) {
+        return read(position, after, limit)
+                .thenCompose(page -> page.isPresent()
+                        ? CompletableFuture.completedFuture(toPage(position, page.get(), false))
+                        : begin(limit));
+    }
+
+    private CompletionStage<Optional<CatalogReader.Page>> read(
+            CatalogReader.Position position, Optional<String> after, int limit) {
+        return cluster.catalog()
+                .page(
+                        position,
+                        scope.map(only -> StoreKeys.prefix(only, "")).orElse(""),
+                        scope.map(only -> StoreKeys.after(only, after)).orElse(after),
+                        limit,
+                        deadlineNanos)
+                .thenApply(found -> found.map(page -> new CatalogReader.Page(
+                        page.entries().stream().map(this::entry).toList(),
+                        page.last().map(this::entry))));
+    }
+
+    private CatalogPage toPage(CatalogReader.Position position, CatalogReader.Page page, boolean reset) {
+        List<String> added = truncateToFit(page.entries());
+        Optional<String> last =
+                added.size() < page.entries().size() ? Optional.of(added.get(added.size() - 1)) : page.last();
+        return new CatalogPage(added, List.of(), new CatalogToken(position, last).encode(), last.isPresent(), reset);
+    }
+
+    private List<String> truncateToFit(List<String> entries) {
+        long bytes = 0;
+        for (int i = 0; i < entries.size(); i++) {
+            bytes += Utf8.length(entries.get(i));
+            bytes += TEXT_BYTES;
+            if (bytes > limits.answerBytesMax() - 4L * Tag.BYTES_MAX) {
+                return entries.subList(0, Math.max(1, i)); // a single entry always fits
+            }
+        }
+        return entries;
+    }
+
+    private CompletionStage<CatalogPage> changes(CatalogReader.Position position, int limit, Duration wait) {
+        long untilNanos = ticker.getAsLong() + wait.toNanos();
+        int pageSize = Math.min(limit, CHANGES_PER_PAGE);
+        long version = hub.entriesVersion();
+        return cluster.catalog().since(position, pageSize, deadlineNanos).thenCompose(part -> {
+            if (part.isEmpty()) {
+                return begin(limit);
+            }
+            Duration left = Duration.ofNanos(untilNanos - ticker.getAsLong());
+            CatalogPage page = toPage(part.get());
+            if (page.added().isEmpty()
+                    && page.removed().isEmpty()
+                    && !page.more()
+                    && left.compareTo(Duration.ZERO) > 0) {
+                return hub.awaitEntries(version, left)
+                        .thenCompose(woken ->
+                                changes(part.get().next(), limit, woken ? remaining(untilNanos) : Duration.ZERO));
+            }
+            return CompletableFuture.completedFuture(page);
+        });
+    }
+
+    private Duration remaining(long untilNanos) {
+        long left = untilNanos - ticker.getAsLong();
+        return left > 0 ? Duration.ofNanos(left) : Duration.ZERO;
+    }
+
+    private CatalogPage toPage(CatalogReader.Part part) {
+        List<String> added = new ArrayList<>();
+        List<String> removed = new ArrayList<>();
+        part.present().forEach((key, isPresent) -> {
+            if (scope.isEmpty() || StoreKeys.isIn(scope.get(), key)) {
+                (isPresent ? added : removed).add(entry(key));
+            }
+        });
+        return new CatalogPage(
+                added, removed, new CatalogToken(part.next(), Optional.empty()).encode(), part.more(), false);
+    }
+}

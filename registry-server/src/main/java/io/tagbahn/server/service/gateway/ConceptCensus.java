@@ -1,0 +1,146 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.server.service.gateway;
+
+import io.tagbahn.concurrent.Futures;
+import io.tagbahn.model.DegradedReason;
+import io.tagbahn.model.InstanceStatus;
+import io.tagbahn.model.Iri;
+import io.tagbahn.semantics.Concepts;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Counts the available instances of all concepts in one scan of a namespace's registrations. Thread-safe.
+ *
+ * <p>A small namespace is scanned for each request. The counts of a large one are cached and refreshed in the background
+ * (stale-while-revalidate), so that scanning takes at most a fifth of the time, however many consoles are open. If a
+ * scan takes a second, counts are at most ten seconds old.
+ */
+public final class ConceptCensus {
+
+    static final int UNCACHED_INSTANCES_MAX = 2_000;
+
+    private static final int IDLE_PER_SCAN = 4;
+    private static final Duration FRESH_MIN = Duration.ofSeconds(2);
+
+    /** Once counts have been due for this long, a request waits for new ones. */
+    private static final Duration STALE_MAX = Duration.ofSeconds(5);
+
+    /**
+     * @param byConcept omits the concepts without instances
+     * @param scanned the number of registrations, whatever they offer
+     * @param dueNanos when cached counts should be refreshed
+     */
+    public record Counts(
+            Concepts concepts,
+            Map<Iri, Integer> byConcept,
+            DegradedReason degradedReason,
+            int scanned,
+            long dueNanos) {}
+
+    private final RegistrationReader reader;
+    private final LongSupplier ticker;
+
+    // Guarded by this.
+    private @Nullable Counts last;
+    private @Nullable Scan running;
+
+    public ConceptCensus(RegistrationReader reader, LongSupplier ticker) {
+        this.reader = reader;
+        this.ticker = ticker;
+    }
+
+    /** @param executor does the counting, which must not run on the thread that completes a page */
+    public CompletionStage<Counts> counts(Concepts concepts, Executor executor) {
+        Scan scan = new Scan(concepts, executor);
+        CompletionStage<Counts> result = scan.done;
+        synchronized (this) {
+            Counts known = last;
+            if (known == null || known.scanned() > UNCACHED_INSTANCES_MAX) {
+                Scan shared = running != null && running.concepts.equals(concepts) ? running : null;
+                long overdueNanos = known != null && known.concepts().equals(concepts)
+                        ? ticker.getAsLong() - known.dueNanos()
+                        : Long.MAX_VALUE;
+                if (known != null && overdueNanos < STALE_MAX.toNanos()) {
+                    result = CompletableFuture.completedFuture(known);
+                } else if (shared != null) {
+                    result = shared.done;
+                }
+                if (shared != null || overdueNanos < 0) {
+                    return result;
+                }
+                running = scan;
+            }
+        }
+        scan.start();
+        return result;
+    }
+
+    private synchronized void ended(Scan scan, @Nullable Counts counts) {
+        if (scan.equals(running)) {
+            running = null;
+        }
+        if (counts != null) {
+            last = counts;
+        }
+    }
+
+    /** One pass over all pages. Instances that advertise the same terms are counted together. */
+    private final class Scan {
+
+        private final Concepts concepts;
+        private final Executor executor;
+        private final CompletableFuture<Counts> done = new CompletableFuture<>();
+        private final long startedNanos = ticker.getAsLong();
+        private final Map<Set<String>, Integer> byTerms = new HashMap<>();
+        private int scanned;
+
+        Scan(Concepts concepts, Executor executor) {
+            this.concepts = concepts;
+            this.executor = executor;
+        }
+
+        void start() {
+            CompletableFuture.completedStage(startedNanos + RegistrationReader.ALL_PAGES_TIMEOUT.toNanos())
+                    .thenCompose(deadlineNanos -> reader.forEach(this::add, executor, deadlineNanos))
+                    .thenApplyAsync(this::total, executor)
+                    .whenComplete((counts, error) -> {
+                        ended(this, counts);
+                        if (error == null) {
+                            done.complete(counts);
+                        } else {
+                            done.completeExceptionally(Futures.cause(error));
+                        }
+                    });
+        }
+
+        private void add(RegistrationView registration) {
+            scanned++;
+            if (registration.status() == InstanceStatus.UP) {
+                String service = registration.instance().serviceName().value();
+                byTerms.merge(concepts.advertisedTerms(service, registration.tags()), 1, Integer::sum);
+            }
+        }
+
+        private Counts total(DegradedReason reason) {
+            Map<String, Set<Iri>> offeredByTerm = new HashMap<>();
+            Map<Iri, Integer> byConcept = new HashMap<>();
+            byTerms.forEach((terms, instances) -> terms.stream()
+                    .flatMap(term ->
+                            offeredByTerm.computeIfAbsent(term, one -> concepts.offeredThrough(Set.of(one))).stream())
+                    .distinct()
+                    .forEach(concept -> byConcept.merge(concept, instances, Integer::sum)));
+            long nowNanos = ticker.getAsLong();
+            long freshNanos = reason == DegradedReason.INCOMPLETE ? 0 : IDLE_PER_SCAN * (nowNanos - startedNanos);
+            return new Counts(
+                    concepts, byConcept, reason, scanned, nowNanos + Math.max(FRESH_MIN.toNanos(), freshNanos));
+        }
+    }
+}

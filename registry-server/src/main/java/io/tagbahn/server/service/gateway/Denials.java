@@ -1,0 +1,31 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.server.service.gateway;
+
+import io.tagbahn.model.Unauthorized;
+import java.util.EnumMap;
+import java.util.Map;
+import java.util.concurrent.atomic.LongAdder;
+
+/** Counts unauthorized requests by reason. Thread-safe. */
+public final class Denials {
+
+    private final Map<Unauthorized.Reason, LongAdder> counts = new EnumMap<>(Unauthorized.Reason.class);
+
+    Denials() {
+        for (Unauthorized.Reason reason : Unauthorized.Reason.values()) {
+            counts.put(reason, new LongAdder());
+        }
+    }
+
+    void count(Unauthorized.Reason reason) {
+        LongAdder of = counts.get(reason);
+        if (of != null) {
+            of.increment();
+        }
+    }
+
+    public long of(Unauthorized.Reason reason) {
+        LongAdder of = counts.get(reason);
+        return of == null ? 0 : of.sum();
+    }
+}

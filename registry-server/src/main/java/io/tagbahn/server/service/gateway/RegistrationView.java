@@ -1,0 +1,94 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.server.service.gateway;
+
+import io.tagbahn.model.Instance;
+import io.tagbahn.model.InstanceStatus;
+import io.tagbahn.model.StoreKeys;
+import io.tagbahn.server.protocol.Change;
+import io.tagbahn.server.protocol.HealthVerdict;
+import io.tagbahn.server.protocol.NamedChecks;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * A registration as stored on its homes.
+ *
+ * @param instance the instance, with its self-reported status
+ * @param tags sorted, without the service name
+ * @param lease the lease duration; zero if the registration is persistent
+ * @param remaining the remaining lease time when the record was read
+ * @param operatorStatus the status override, if any
+ * @param operatorReason the reason given for the override, if any
+ * @param health the verdict of the health check, if the instance has one
+ */
+public record RegistrationView(
+        Instance instance,
+        List<String> tags,
+        long generation,
+        Duration lease,
+        Duration remaining,
+        Optional<InstanceStatus> operatorStatus,
+        Optional<String> operatorReason,
+        HealthVerdict health) {
+
+    public RegistrationView {
+        tags = List.copyOf(tags);
+    }
+
+    /** Returns a record as its users know it, without store keys. */
+    public static RegistrationView of(Change.RecordCopy record) {
+        Instance instance = StoreKeys.plain(record.instance());
+        String name = instance.serviceName().value();
+        boolean overridden = record.override().status() != InstanceStatus.UP;
+        return new RegistrationView(
+                instance,
+                record.entries().stream()
+                        .map(StoreKeys::plain)
+                        .filter(entry -> !entry.equals(name))
+                        .toList(),
+                record.generation(),
+                record.isPersistent() ? Duration.ZERO : Duration.ofMillis(record.leaseMillis()),
+                record.isPersistent() ? Duration.ZERO : Duration.ofMillis(record.leftMillis()),
+                overridden ? Optional.of(record.override().status()) : Optional.empty(),
+                overridden
+                        ? Optional.of(OverrideReasons.given(record.override().reason(), instance))
+                                .filter(reason -> !reason.isEmpty())
+                        : Optional.empty(),
+                record.verdict());
+    }
+
+    /** Returns a copy that uses the given list of equal tags, so that views can share strings. */
+    public RegistrationView withTags(List<String> equal) {
+        return with(instance, equal);
+    }
+
+    public RegistrationView with(Instance newInstance, List<String> newTags) {
+        return new RegistrationView(
+                newInstance, newTags, generation, lease, remaining, operatorStatus, operatorReason, health);
+    }
+
+    /** Returns true if the registration has no lease and lasts until it is deregistered. */
+    public boolean persistent() {
+        return lease.isZero();
+    }
+
+    /** Returns true if the instance has a health check or named checks. */
+    public boolean isChecked() {
+        return instance.check().isPresent() || NamedChecks.areDeclaredBy(instance);
+    }
+
+    /** Returns why the health check keeps the instance out of service, or empty if it does not. */
+    public Optional<String> failing() {
+        return health.failing() ? Optional.of(health.reason()) : Optional.empty();
+    }
+
+    /**
+     * Returns the effective status: the strictest of the instance's own status, the override and the health verdict.
+     */
+    public InstanceStatus status() {
+        return health.failing()
+                ? InstanceStatus.OUT_OF_SERVICE
+                : operatorStatus.map(instance.status()::stricter).orElse(instance.status());
+    }
+}

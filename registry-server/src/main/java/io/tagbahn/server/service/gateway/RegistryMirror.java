@@ -1,0 +1,281 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.server.service.gateway;
+
+import static java.util.stream.Collectors.groupingBy;
+import static java.util.stream.Collectors.mapping;
+import static java.util.stream.Collectors.toList;
+
+import io.tagbahn.concurrent.Scheduler;
+import io.tagbahn.model.CallContext;
+import io.tagbahn.model.InstanceId;
+import io.tagbahn.model.Namespace;
+import io.tagbahn.model.StoreKeys;
+import io.tagbahn.semantics.Closure;
+import io.tagbahn.server.access.Permissions;
+import io.tagbahn.server.access.Principal;
+import io.tagbahn.server.cluster.Cluster;
+import io.tagbahn.server.cluster.read.RecordMirror;
+import io.tagbahn.server.protocol.Change;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A followed copy of all registrations, whatever their status, with the concepts that each offers. It serves the APIs of
+ * other registries, whose clients expect unhealthy instances and whole catalogs. Thread-safe.
+ *
+ * <p>An API builds its own index from {@link #follow}, and calls {@link #read} before it answers from that index.
+ */
+public final class RegistryMirror implements AutoCloseable {
+
+    /** Receives changes on the mirror's thread. */
+    public interface Listener {
+        /** @param updated after a change of the ontologies, all instances of the namespace */
+        void changed(Namespace namespace, List<MirroredInstance> updated, List<InstanceId> removed);
+    }
+
+    private static final Duration ONTOLOGY_CHECK = Duration.ofMillis(100);
+
+    private final RequestGuard guard;
+    private final Supplier<Closure> closures;
+    private final Scheduler thread;
+    private final List<Listener> listeners = new CopyOnWriteArrayList<>();
+
+    /** By store key. Confined to the thread. */
+    private final Map<InstanceId, RegistrationView> registrations = new HashMap<>();
+
+    private volatile @Nullable RecordMirror records;
+    private volatile BooleanSupplier ontologiesLoaded = () -> false;
+
+    /** The closure from which the listeners' concepts derive. Null until the ontologies are loaded. */
+    private volatile @Nullable Closure applied;
+
+    /** @param thread runs the mirror and its listeners */
+    public RegistryMirror(RequestGuard guard, Supplier<Closure> closures, Scheduler thread) {
+        this.guard = guard;
+        this.closures = closures;
+        this.thread = thread;
+    }
+
+    /** Adds a listener. Call before {@link #start}. */
+    public void follow(Listener listener) {
+        listeners.add(listener);
+    }
+
+    /** Starts following, once the node has joined its cluster. */
+    public void start(Cluster cluster, BooleanSupplier loaded) {
+        ontologiesLoaded = loaded;
+        thread.execute(this::followOntologies);
+        RecordMirror started = cluster.mirror(thread, this::changed);
+        records = started;
+        started.start();
+    }
+
+    private void followOntologies() {
+        thread.after(ONTOLOGY_CHECK, this::followOntologies);
+        applyOntologies();
+    }
+
+    private void applyOntologies() {
+        if (applied == null && !ontologiesLoaded.getAsBoolean()) {
+            return;
+        }
+        Closure closure = closures.get();
+        if (!closure.equals(applied)) {
+            publish(closure, registrations.values(), List.of());
+            applied = closure;
+        }
+    }
+
+    private void changed(List<Change.RecordCopy> updated, List<InstanceId> removed) {
+        List<RegistrationView> views = new ArrayList<>(updated.size());
+        for (Change.RecordCopy record : updated) {
+            RegistrationView view = RegistrationView.of(record);
+            views.add(view);
+            registrations.put(record.id(), view);
+        }
+        removed.forEach(registrations::remove);
+        Closure closure = applied;
+        if (closure != null) {
+            publish(closure, views, removed);
+        }
+    }
+
+    private void publish(Closure closure, Collection<RegistrationView> views, List<InstanceId> removed) {
+        Map<Namespace, List<MirroredInstance>> updated = views.stream()
+                .collect(groupingBy(
+                        view -> view.instance().namespace(), mapping(view -> withConcepts(view, closure), toList())));
+        Map<Namespace, List<InstanceId>> gone =
+                removed.stream().collect(groupingBy(StoreKeys::namespace, mapping(StoreKeys::plain, toList())));
+        Stream.concat(updated.keySet().stream(), gone.keySet().stream())
+                .distinct()
+                .forEach(namespace -> listeners.forEach(listener -> listener.changed(
+                        namespace,
+                        updated.getOrDefault(namespace, List.of()),
+                        gone.getOrDefault(namespace, List.of()))));
+    }
+
+    private static MirroredInstance withConcepts(RegistrationView view, Closure closure) {
+        return new MirroredInstance(
+                view,
+                closure.concepts()
+                        .shortNamesOffered(view.instance().serviceName().value(), view.tags()));
+    }
+
+    /**
+     * Authorizes a read, and waits briefly if the copy is not complete.
+     *
+     * @return fails with {@link io.tagbahn.model.Unauthorized} or {@link io.tagbahn.model.NotReady}
+     */
+    public CompletionStage<Viewer> read(CallContext context) {
+        return guard.admitted(
+                context, Permissions.READ, RequestGuard.READ_DEADLINE_DEFAULT, (deadlineNanos, caller) -> {
+                    Viewer viewer = new Viewer(caller, context.fallback());
+                    return isComplete() && closures.get().equals(applied)
+                            ? CompletableFuture.completedFuture(viewer)
+                            : catchUp().thenApply(done -> viewer);
+                });
+    }
+
+    /**
+     * Returns a test of whether a stored registration is within the limits for a token's writes, or empty if the token has
+     * no limits. An API uses it to choose among registrations; each write is still authorized when it is made.
+     *
+     * @throws io.tagbahn.model.Unauthorized if the token is invalid or has no rule for the namespace
+     */
+    public Optional<WriteLimits> writeLimits(CallContext context) {
+        Principal caller = guard.caller(context, Permissions.ANY_RULE);
+        return caller.isUnlimited()
+                ? Optional.empty()
+                : Optional.of(new WriteLimits(
+                        caller.id(), view -> Permissions.mayModify(caller, view.instance(), view.tags(), closures)));
+    }
+
+    /** @param token the id of the token that has these limits */
+    public record WriteLimits(String token, Predicate<RegistrationView> covers) {}
+
+    /**
+     * Completes once the listeners have received every write that was acknowledged before this call, at any node.
+     *
+     * @return fails with {@link io.tagbahn.model.NotReady} if the copy does not become complete within a few seconds
+     */
+    public CompletionStage<Void> catchUp() {
+        RecordMirror started = records;
+        if (started == null) {
+            return CompletableFuture.failedFuture(RecordMirror.incomplete());
+        }
+        return started.catchUp()
+                .thenRunAsync(
+                        () -> {
+                            applyOntologies();
+                            checkComplete();
+                        },
+                        thread);
+    }
+
+    /** See {@link RecordMirror#refresh}. */
+    public CompletionStage<Duration> refresh() {
+        RecordMirror started = records;
+        return started == null ? CompletableFuture.failedFuture(RecordMirror.incomplete()) : started.refresh();
+    }
+
+    /** Returns true unless registrations may be missing from the copy. */
+    public boolean isComplete() {
+        RecordMirror started = records;
+        return started != null && started.isComplete() && applied != null;
+    }
+
+    /** @throws io.tagbahn.model.NotReady if registrations may be missing from the copy */
+    public void checkComplete() {
+        if (!isComplete()) {
+            throw RecordMirror.incomplete();
+        }
+    }
+
+    @Override
+    public void close() {
+        RecordMirror started = records;
+        if (started != null) {
+            started.close();
+        }
+    }
+
+    /** An authorized reader. It sees what a listing of registrations would show to its token. */
+    public final class Viewer {
+
+        private final Principal caller;
+
+        private final boolean fallsBack;
+
+        private Viewer(Principal caller, boolean fallsBack) {
+            this.caller = caller;
+            this.fallsBack = fallsBack;
+        }
+
+        /** Returns the namespace of the request. */
+        public Namespace namespace() {
+            return caller.namespace();
+        }
+
+        /**
+         * Returns the namespaces that may answer a lookup now: that of the request, and then its fallback list.
+         */
+        public List<Namespace> lookupOrder() {
+            List<Namespace> fallback = fallsBack ? guard.namespaces().fallback(namespace()) : List.of();
+            return fallback.isEmpty()
+                    ? List.of(namespace())
+                    : Stream.concat(Stream.of(namespace()), fallback.stream()).toList();
+        }
+
+        /**
+         * Returns the candidate that answers a lookup: the first that has an available instance, or else the first.
+         *
+         * @param candidates one for each namespace of the {@link #lookupOrder}
+         */
+        public static <T> T answering(List<T> candidates, Predicate<T> hasAvailable) {
+            return candidates.size() == 1
+                    ? candidates.get(0)
+                    : candidates.stream().filter(hasAvailable).findFirst().orElse(candidates.get(0));
+        }
+
+        /** Returns the id of the token if it is limited. All other readers see the same. */
+        public Optional<String> limitedToken() {
+            return caller.isUnlimited() ? Optional.empty() : Optional.of(caller.id());
+        }
+
+        /**
+         * Returns an instance with the tags that the token may see and the concepts that follow from them, or empty if the
+         * token may not see the instance.
+         *
+         * @param ownPrefix starts the metadata keys of the calling API, which must filter their values by the returned tags
+         */
+        public Optional<MirroredInstance> visible(MirroredInstance instance, String ownPrefix) {
+            RegistrationView whole = instance.registration();
+            return guard.visibility(caller)
+                    .visible(whole, key -> key.startsWith(ownPrefix))
+                    .map(view -> view.tags().size() == whole.tags().size()
+                            ? new MirroredInstance(view, instance.concepts())
+                            : withConcepts(view, closures.get()));
+        }
+
+        /**
+         * @throws io.tagbahn.model.Unauthorized if the token was revoked or has expired during a long poll
+         * @throws io.tagbahn.model.NotFound if the namespace was deleted during it
+         */
+        public void recheck() {
+            guard.recheck(caller);
+        }
+    }
+}

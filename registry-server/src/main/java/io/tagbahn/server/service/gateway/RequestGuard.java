@@ -1,0 +1,396 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.server.service.gateway;
+
+import io.tagbahn.concurrent.Futures;
+import io.tagbahn.model.CallContext;
+import io.tagbahn.model.Namespace;
+import io.tagbahn.model.NotReady;
+import io.tagbahn.model.Overloaded;
+import io.tagbahn.model.RegistryException;
+import io.tagbahn.model.Scope;
+import io.tagbahn.model.Signal;
+import io.tagbahn.model.TagPattern;
+import io.tagbahn.model.Unauthorized;
+import io.tagbahn.semantics.Closure;
+import io.tagbahn.server.access.Access;
+import io.tagbahn.server.access.AccessMode;
+import io.tagbahn.server.access.Permission;
+import io.tagbahn.server.access.Permissions;
+import io.tagbahn.server.access.Principal;
+import io.tagbahn.server.inference.Fallback;
+import io.tagbahn.server.inference.Visibility;
+import io.tagbahn.server.namespace.Namespaces;
+import io.tagbahn.server.protocol.Change;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+
+/**
+ * The checks that every request passes first: the node's phase, authentication, the namespace, authorization and the deadline. Also
+ * writes the audit log. Thread-safe.
+ *
+ * <p>Authorization happens here for all protocols. An edge only forwards the token's text.
+ */
+public final class RequestGuard {
+
+    public static final Duration READ_DEADLINE_DEFAULT = Duration.ofSeconds(1);
+    public static final Duration WRITE_DEADLINE_DEFAULT = Duration.ofSeconds(10);
+    /** The default timeout of requests that may scan all registrations or entries. */
+    public static final Duration SCAN_DEADLINE_DEFAULT = Duration.ofSeconds(10);
+
+    public static final Duration NOT_READY_RETRY = Duration.ofSeconds(1);
+
+    private final Access access;
+    private final Supplier<Closure> closure;
+    private final String node;
+    private final LongSupplier ticker;
+    private final Namespaces namespaces = new Namespaces();
+    private final Denials denials = new Denials();
+    private volatile Phase phase = Phase.STARTING;
+    private volatile Audit audit = Audit.NONE;
+
+    /**
+     * @param access authenticates tokens
+     * @param closure the current closure, for tokens limited to a concept
+     * @param node this node's id
+     */
+    public RequestGuard(Access access, Supplier<Closure> closure, String node, LongSupplier ticker) {
+        this.access = access;
+        this.closure = closure;
+        this.node = node;
+        this.ticker = ticker;
+    }
+
+    /** The writes to an instance that need different scopes. A renewal counts as a registration. */
+    public enum Write {
+        REGISTER,
+        DEREGISTER,
+        SET_STATUS
+    }
+
+    public interface Call<T> {
+        CompletionStage<T> start(long deadlineNanos);
+    }
+
+    /** A request that needs the authenticated caller. */
+    public interface AuthenticatedCall<T> {
+        CompletionStage<T> start(long deadlineNanos, Principal caller);
+    }
+
+    public void phase(Phase newPhase) {
+        phase = newPhase;
+    }
+
+    public boolean isReady() {
+        return phase == Phase.READY;
+    }
+
+    public void audit(Audit newAudit) {
+        audit = newAudit;
+    }
+
+    /** Returns the namespaces that requests may use. */
+    public Namespaces namespaces() {
+        return namespaces;
+    }
+
+    /**
+     * Returns the namespace of a request, for an edge that keeps state per namespace. The request is authorized later.
+     *
+     * @throws Unauthorized if the token is invalid
+     */
+    public Namespace namespace(CallContext context) {
+        return context.namespace().orElseGet(() -> caller(context).namespace());
+    }
+
+    /** Returns the counters of unauthorized requests. */
+    public Denials denials() {
+        return denials;
+    }
+
+    // ------------------------------------------------------------ starting requests
+
+    public <T> CompletionStage<T> read(CallContext context, Permission permission, Call<T> call) {
+        return admitted(context, permission, READ_DEADLINE_DEFAULT, call);
+    }
+
+    public <T> CompletionStage<T> read(CallContext context, Permission permission, AuthenticatedCall<T> call) {
+        return admitted(context, permission, READ_DEADLINE_DEFAULT, call);
+    }
+
+    public <T> CompletionStage<T> write(CallContext context, Permission permission, AuthenticatedCall<T> call) {
+        return admitted(context, permission, WRITE_DEADLINE_DEFAULT, call);
+    }
+
+    public <T> CompletionStage<T> admitted(
+            CallContext context, Permission permission, Duration defaultTimeout, Call<T> call) {
+        return admitted(context, permission, defaultTimeout, (deadlineNanos, caller) -> call.start(deadlineNanos));
+    }
+
+    /**
+     * Checks the phase, the permission and the deadline, then starts the request.
+     *
+     * @param defaultTimeout the timeout to use if the request has no deadline
+     */
+    public <T> CompletionStage<T> admitted(
+            CallContext context, Permission permission, Duration defaultTimeout, AuthenticatedCall<T> call) {
+        try {
+            checkPhase();
+            // Authorize before checking the deadline, so that an expired deadline cannot hide a denial from the audit
+            // log.
+            Principal caller = caller(context, permission);
+            if (context.deadline().isPresent() && context.deadline().get().compareTo(Duration.ZERO) <= 0) {
+                throw deadlineExceeded();
+            }
+            return call.start(ticker.getAsLong() + nanos(context.deadline().orElse(defaultTimeout)), caller);
+        } catch (RegistryException e) {
+            return CompletableFuture.failedFuture(e);
+        }
+    }
+
+    private void checkPhase() {
+        switch (phase) {
+            case READY -> {}
+            case STARTING -> throw new NotReady("node is starting", Optional.of(NOT_READY_RETRY));
+            case STOPPING -> throw new NotReady("node is stopping; retry on another node", Optional.empty());
+        }
+    }
+
+    /** @throws Overloaded if the deadline has passed; call this only before the request has changed anything */
+    public void checkDeadline(long deadlineNanos) {
+        if (deadlineNanos - ticker.getAsLong() <= 0) {
+            throw deadlineExceeded();
+        }
+    }
+
+    /** Returns the deadline of a read that precedes a write. A home that hangs must not use up the write's time. */
+    public long preliminaryDeadline(long deadlineNanos) {
+        long nowNanos = ticker.getAsLong();
+        return nowNanos + Math.min(READ_DEADLINE_DEFAULT.toNanos(), (deadlineNanos - nowNanos) / 2);
+    }
+
+    private static Overloaded deadlineExceeded() {
+        return new Overloaded("deadline exceeded; the request was not executed", Signal.STOP, Optional.empty());
+    }
+
+    /** Caps the timeout at one day, so that a huge deadline cannot overflow. */
+    private static long nanos(Duration remaining) {
+        return remaining.compareTo(Duration.ofDays(1)) > 0 ? Duration.ofDays(1).toNanos() : remaining.toNanos();
+    }
+
+    // ------------------------------------------------------------ authorization
+
+    /** @throws Unauthorized if the token is invalid */
+    public Principal caller(CallContext context) {
+        Principal caller = access.caller(context.token());
+        return context.namespace().isPresent() ? caller.in(context.namespace().get()) : caller;
+    }
+
+    /**
+     * Returns the caller with only the rules that grant the permission.
+     *
+     * @throws Unauthorized if there are none
+     */
+    public Principal caller(CallContext context, Permission permission) {
+        return counted(() -> {
+            Principal caller = permission.check(caller(context), closure);
+            // Checked last, so that a caller learns nothing about the namespaces that it may not use.
+            namespaces.checkExists(
+                    caller.namespace(), namespace -> caller.in(namespace).has(Scope.READ));
+            return caller;
+        });
+    }
+
+    /**
+     * Checks that the caller has the read scope. Works in every phase.
+     *
+     * @throws Unauthorized if it does not
+     */
+    public void checkReadScope(CallContext context) {
+        caller(context, Permissions.READ);
+    }
+
+    /**
+     * Checks that the caller may read metrics. Works in every phase.
+     *
+     * @return whether it may also read the metrics of each namespace
+     * @throws Unauthorized if it may not
+     */
+    public boolean checkReadMetrics(CallContext context) {
+        return counted(() -> Permissions.READ_METRICS.check(caller(context), closure))
+                .readsAllNamespaces();
+    }
+
+    /**
+     * Checks that the caller is authenticated, so that no memory is spent on an anonymous request.
+     *
+     * @throws Unauthorized if a token is required and is missing or invalid
+     */
+    public void authenticate(CallContext context) {
+        caller(context, Permissions.ANY_TOKEN);
+    }
+
+    /**
+     * Authorizes a write to a stored registration ahead of time, so that a request with several writes makes none if it
+     * may not make all. Each write is still authorized when it is made.
+     *
+     * @throws Unauthorized if the write would be denied
+     */
+    public void checkWrite(CallContext context, Write write, RegistrationView stored) {
+        caller(context, scopeOf(write).and(Permissions.modify(stored.instance(), stored.tags())));
+    }
+
+    /** Like {@link #checkWrite(CallContext, Write, RegistrationView)}, for a service's instance that is not registered. */
+    public void checkWrite(CallContext context, Write write, String service) {
+        caller(context, scopeOf(write).and(Permissions.modifyService(service)));
+    }
+
+    private static Permission scopeOf(Write write) {
+        return switch (write) {
+            case REGISTER -> Permissions.REGISTER;
+            case DEREGISTER -> Permissions.DEREGISTER;
+            case SET_STATUS -> Permissions.OPERATE;
+        };
+    }
+
+    /**
+     * Returns the quota account of a caller. Anyone can claim a caller's name, so each token has accounts of its own, and so
+     * do the requests without a valid token.
+     */
+    public String quotaAccount(CallContext context, String caller) {
+        return access.mode() == AccessMode.OPEN ? caller : access.holder(context.token()) + " " + caller;
+    }
+
+    /** Authenticates again after a long poll, because the token or the namespace may have been deleted in the meantime. */
+    public void recheck(Principal caller) {
+        counted(() -> {
+            access.recheck(caller);
+            namespaces.checkExists(caller.namespace(), namespace -> false);
+            return caller;
+        });
+    }
+
+    /** Checks a further permission that depends on data read during the request. */
+    public void check(Principal caller, Permission permission) {
+        counted(() -> permission.check(caller, closure));
+    }
+
+    /** Returns whether the caller's list of persistent registrations includes a stored record of its namespace. */
+    public boolean mayExport(Principal caller, Change.RecordCopy stored) {
+        Change.RecordCopy record = stored.plain();
+        return Permissions.mayExport(caller, record.instance(), record.entries(), closure);
+    }
+
+    /** Returns what the caller may see. */
+    public TokenVisibility visibility(Principal caller) {
+        return new TokenVisibility(caller, closure);
+    }
+
+    /** @throws io.tagbahn.model.InvalidArgument if the pattern is a short name that is unknown or ambiguous */
+    public void checkResolves(TagPattern pattern) {
+        resolve(pattern);
+    }
+
+    /** Returns the patterns that a pattern stands for, or throws like {@link #checkResolves}. */
+    public List<TagPattern> resolve(TagPattern pattern) {
+        return closure.get().concepts().resolve(pattern);
+    }
+
+    /** Returns what the caller may see in a lookup, which includes the fallback unless the request turns it off. */
+    public Visibility lookupVisibility(Principal caller, CallContext context) {
+        List<Namespace> fallback = context.fallback() ? namespaces.fallback(caller.namespace()) : List.of();
+        return fallback.isEmpty()
+                ? visibility(caller)
+                : Fallback.of(
+                        visibility(caller),
+                        fallback.stream()
+                                .<Visibility>map(namespace -> visibility(caller.inFallback(namespace)))
+                                .toList());
+    }
+
+    /** Runs a check and counts it if it denies the caller. */
+    private Principal counted(Supplier<Principal> check) {
+        try {
+            return check.get();
+        } catch (Unauthorized e) {
+            denials.count(e.reason());
+            throw e;
+        }
+    }
+
+    /** Returns the time of the clock used for deadlines. */
+    public long nanoTime() {
+        return ticker.getAsLong();
+    }
+
+    /** Returns the time of the clock used for token expiry. */
+    public long epochMillis() {
+        return access.epochMillis();
+    }
+
+    // ------------------------------------------------------------ audit
+
+    /** Writes the outcome of an operator action to the audit log when it completes. */
+    public <T> CompletionStage<T> audited(
+            String operation, Map<String, String> details, CallContext context, CompletionStage<T> done) {
+        return audited(operation, details, context, done, result -> AuditEntry.DONE);
+    }
+
+    /** @param outcome names the outcome of a request that did not fail */
+    public <T> CompletionStage<T> audited(
+            String operation,
+            Map<String, String> details,
+            CallContext context,
+            CompletionStage<T> done,
+            Function<T, String> outcome) {
+        return done.whenComplete((result, error) -> audit.record(new AuditEntry(
+                Instant.ofEpochMilli(access.epochMillis()),
+                node,
+                operation,
+                access.holder(context.token()),
+                context.caller(),
+                context.from(),
+                withNamespace(details, context),
+                error == null
+                        ? outcome.apply(result)
+                        : Futures.cause(error).getClass().getSimpleName(),
+                Optional.ofNullable(error)
+                        .map(failure -> String.valueOf(Futures.cause(failure).getMessage())))));
+    }
+
+    private Map<String, String> withNamespace(Map<String, String> details, CallContext context) {
+        Namespace namespace = auditedNamespace(context);
+        if (namespace.isDefault()) {
+            return details;
+        }
+        Map<String, String> all = new LinkedHashMap<>(details);
+        all.putIfAbsent("namespace", namespace.name());
+        return all;
+    }
+
+    /** Returns the namespace of a request, even if its token is invalid. */
+    public Namespace auditedNamespace(CallContext context) {
+        try {
+            return namespace(context);
+        } catch (Unauthorized | NotReady e) {
+            return Namespace.DEFAULT;
+        }
+    }
+
+    /** Returns true if the request has a valid token with the operate scope. */
+    public boolean isOperator(CallContext context) {
+        try {
+            return caller(context).isOperator();
+        } catch (Unauthorized | NotReady e) {
+            return false; // the request itself fails for the same reason
+        }
+    }
+}

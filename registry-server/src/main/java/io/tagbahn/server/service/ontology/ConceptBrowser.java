@@ -1,0 +1,203 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.server.service.ontology;
+
+import com.github.benmanes.caffeine.cache.Caffeine;
+import com.github.benmanes.caffeine.cache.LoadingCache;
+import io.tagbahn.model.ConceptInfo;
+import io.tagbahn.model.ConceptPage;
+import io.tagbahn.model.ConceptQuery;
+import io.tagbahn.model.DegradedReason;
+import io.tagbahn.model.InstanceSelector;
+import io.tagbahn.model.InvalidArgument;
+import io.tagbahn.model.Iri;
+import io.tagbahn.model.Namespace;
+import io.tagbahn.model.Overloaded;
+import io.tagbahn.model.Signal;
+import io.tagbahn.semantics.Closure;
+import io.tagbahn.semantics.Concepts;
+import io.tagbahn.server.access.Permissions;
+import io.tagbahn.server.access.Principal;
+import io.tagbahn.server.cluster.Cluster;
+import io.tagbahn.server.service.gateway.ConceptCensus;
+import io.tagbahn.server.service.gateway.RegistrationReader;
+import io.tagbahn.server.service.gateway.ServiceLimits;
+import io.tagbahn.server.store.Utf8;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Semaphore;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/** Searches and browses the concepts of the ontologies, with the number of instances that offer each. */
+final class ConceptBrowser {
+
+    /** Leaves most of the queue that searches share with changes to the ontologies free for those. */
+    static final int REQUESTS_MAX = 32;
+
+    /** An upper bound on the encoding of one string or concept, without its text. */
+    private static final int OVERHEAD_BYTES = 32;
+
+    /** How long the counts of a namespace are kept after their last use. */
+    private static final Duration CENSUS_IDLE_MAX = Duration.ofMinutes(5);
+
+    /** How well a concept matches the search text, best first. */
+    private enum Relevance {
+        WHOLE_NAME,
+        START_OF_NAME,
+        PART_OF_NAME,
+        LABEL_OR_SYNONYM,
+        NONE
+    }
+
+    private record Hit(Iri iri, String shortName, Relevance relevance, OptionalInt instances) {}
+
+    private static final Comparator<Hit> BEST_FIRST = Comparator.comparing(Hit::relevance)
+            .thenComparingInt(hit -> -hit.instances().orElse(0))
+            .thenComparing(Hit::shortName, String.CASE_INSENSITIVE_ORDER);
+
+    private final ServiceLimits limits;
+    private final LoadingCache<Namespace, ConceptCensus> censuses;
+    private final Semaphore requests = new Semaphore(REQUESTS_MAX);
+
+    ConceptBrowser(Supplier<Cluster> cluster, ServiceLimits limits, LongSupplier ticker) {
+        this.limits = limits;
+        this.censuses = Caffeine.newBuilder()
+                .executor(Runnable::run)
+                .ticker(ticker::getAsLong)
+                .expireAfterAccess(CENSUS_IDLE_MAX)
+                .build(namespace ->
+                        new ConceptCensus(RegistrationReader.of(cluster, namespace, InstanceSelector.ALL), ticker));
+    }
+
+    /** @param executor runs the search and the counting */
+    CompletionStage<ConceptPage> find(ConceptQuery query, Closure closure, Principal caller, Executor executor) {
+        Concepts concepts = closure.concepts();
+        List<Iri> among = among(closure, query);
+        if (!requests.tryAcquire()) {
+            throw new Overloaded(
+                    "too many concurrent concept searches on this node (limit " + REQUESTS_MAX + ")",
+                    Signal.TRY_ELSEWHERE,
+                    Optional.empty());
+        }
+        CompletionStage<Optional<ConceptCensus.Counts>> counted = (query.counts() || query.offered())
+                        && !among.isEmpty()
+                ? censuses.get(caller.namespace()).counts(concepts, executor).thenApply(Optional::of)
+                : CompletableFuture.completedFuture(Optional.empty());
+        return counted.thenCompose(counts -> CompletableFuture.supplyAsync(
+                        () -> {
+                            Function<Iri, OptionalInt> instances = iri -> counts.isPresent()
+                                            && Permissions.mayCount(caller, iri, closure)
+                                    ? OptionalInt.of(counts.get().byConcept().getOrDefault(iri, 0))
+                                    : OptionalInt.empty();
+                            List<Hit> hits = hits(concepts, among, query, instances);
+                            return new ConceptPage(
+                                    described(concepts, hits, query.limit()),
+                                    hits.size(),
+                                    counts.map(ConceptCensus.Counts::degradedReason)
+                                            .orElse(DegradedReason.NONE));
+                        },
+                        executor))
+                .whenComplete((page, error) -> requests.release());
+    }
+
+    private static List<Iri> among(Closure closure, ConceptQuery query) {
+        List<Iri> all = query.parent()
+                .map(parent -> closure.concepts().children(resolved(closure, "parent", parent)))
+                .orElseGet(closure.concepts()::all);
+        Optional<Iri> only = query.concept().map(concept -> resolved(closure, "concept", concept));
+        return only.isEmpty()
+                ? all
+                : only.filter(iri -> query.parent().isEmpty() || all.contains(iri)).stream()
+                        .toList();
+    }
+
+    private static Iri resolved(Closure closure, String field, String text) {
+        try {
+            return closure.concepts().require(text);
+        } catch (InvalidArgument e) {
+            throw e.at(field);
+        }
+    }
+
+    private static List<Hit> hits(
+            Concepts concepts, List<Iri> among, ConceptQuery query, Function<Iri, OptionalInt> instances) {
+        String text = query.search().strip().toLowerCase(Locale.ROOT);
+        List<Hit> hits = new ArrayList<>();
+        for (Iri iri : among) {
+            Relevance relevance = text.isEmpty() ? Relevance.WHOLE_NAME : relevance(concepts, iri, text);
+            if (relevance != Relevance.NONE
+                    && (!query.roots() || concepts.parents(iri).isEmpty())) {
+                hits.add(new Hit(iri, Concepts.shortName(iri), relevance, instances.apply(iri)));
+            }
+        }
+        hits.removeIf(hit -> query.offered() && hit.instances().orElse(0) == 0);
+        hits.sort(BEST_FIRST);
+        return hits;
+    }
+
+    private static Relevance relevance(Concepts concepts, Iri iri, String text) {
+        // Text with a colon is the start of a prefixed name or of an IRI, as typed into a search field.
+        Stream<String> names = text.indexOf(':') < 0
+                ? Stream.of(Concepts.shortName(iri))
+                : Stream.concat(concepts.prefixedName(iri).stream(), Stream.of(iri.value()));
+        for (String name : names.map(each -> each.toLowerCase(Locale.ROOT)).toList()) {
+            if (name.startsWith(text)) {
+                return name.equals(text) ? Relevance.WHOLE_NAME : Relevance.START_OF_NAME;
+            } else if (name.contains(text)) {
+                return Relevance.PART_OF_NAME;
+            }
+        }
+        return concepts.searchTexts(iri).stream()
+                        .anyMatch(other -> other.toLowerCase(Locale.ROOT).contains(text))
+                ? Relevance.LABEL_OR_SYNONYM
+                : Relevance.NONE;
+    }
+
+    private List<ConceptInfo> described(Concepts concepts, List<Hit> hits, int limit) {
+        List<ConceptInfo> page = new ArrayList<>();
+        long bytes = 0;
+        for (Hit hit : hits.subList(0, Math.min(limit, hits.size()))) {
+            List<Iri> children = concepts.children(hit.iri());
+            ConceptInfo info = new ConceptInfo(
+                    hit.iri(),
+                    concepts.nameOf(hit.iri()),
+                    concepts.label(hit.iri()),
+                    concepts.synonyms(hit.iri()),
+                    first(concepts.parents(hit.iri())),
+                    first(children),
+                    children.size(),
+                    hit.instances());
+            bytes += bytes(info);
+            if (bytes > limits.answerBytesMax()) {
+                break;
+            }
+            page.add(info);
+        }
+        return page;
+    }
+
+    private static List<Iri> first(List<Iri> relatives) {
+        return relatives.subList(0, Math.min(relatives.size(), ConceptInfo.RELATIVES_MAX));
+    }
+
+    private static long bytes(ConceptInfo info) {
+        return Stream.of(
+                        List.of(info.iri(), info.name(), info.label()),
+                        info.synonyms(),
+                        info.parents(),
+                        info.children())
+                .flatMap(List::stream)
+                .mapToLong(text -> (long) Utf8.length(text.toString()) + OVERHEAD_BYTES)
+                .sum();
+    }
+}

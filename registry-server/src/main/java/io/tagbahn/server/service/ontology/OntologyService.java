@@ -1,0 +1,441 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.server.service.ontology;
+
+import io.tagbahn.model.CallContext;
+import io.tagbahn.model.ConceptInfo;
+import io.tagbahn.model.ConceptPage;
+import io.tagbahn.model.ConceptQuery;
+import io.tagbahn.model.DegradedReason;
+import io.tagbahn.model.InvalidArgument;
+import io.tagbahn.model.Iri;
+import io.tagbahn.model.NotFound;
+import io.tagbahn.model.NotReady;
+import io.tagbahn.model.OntologyDocument;
+import io.tagbahn.model.OntologyEffect;
+import io.tagbahn.model.OntologyInfo;
+import io.tagbahn.model.OntologyReceipt;
+import io.tagbahn.model.Overloaded;
+import io.tagbahn.model.Scope;
+import io.tagbahn.model.Signal;
+import io.tagbahn.model.StaleGeneration;
+import io.tagbahn.semantics.Ontology;
+import io.tagbahn.semantics.SourceFormat;
+import io.tagbahn.semantics.TaxonomySource;
+import io.tagbahn.server.access.Permission;
+import io.tagbahn.server.access.Permissions;
+import io.tagbahn.server.access.Principal;
+import io.tagbahn.server.cluster.Cluster;
+import io.tagbahn.server.ontology.OntologyDraft;
+import io.tagbahn.server.ontology.OntologyRepository;
+import io.tagbahn.server.ontology.OntologySet;
+import io.tagbahn.server.ontology.cluster.OntologyReplicator;
+import io.tagbahn.server.protocol.OntologyHead;
+import io.tagbahn.server.service.gateway.AuditEntry;
+import io.tagbahn.server.service.gateway.RequestGuard;
+import io.tagbahn.server.service.gateway.ServiceLimits;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
+
+/** Adds, replaces, removes and reads ontologies. */
+public final class OntologyService {
+
+    static final Duration PUT_DEADLINE_DEFAULT = Duration.ofSeconds(60);
+
+    private static final Duration NOT_READY_RETRY = Duration.ofSeconds(1);
+
+    /**
+     * The maximum number of concurrent uploads. Each holds a decompressed document and its compiled closure in memory.
+     */
+    static final int DRAFTS_MAX = 2;
+
+    private static final Duration DRAFTS_RETRY = Duration.ofMillis(500);
+
+    /** The maximum number of warnings in a receipt. */
+    static final int WARNINGS_MAX = 100;
+
+    private final RequestGuard guard;
+    private final Supplier<Cluster> cluster;
+    private final Supplier<OntologyReplicator> replicator;
+    private final ServiceLimits limits;
+    private final ConceptBrowser browser;
+    private final Semaphore drafts = new Semaphore(DRAFTS_MAX);
+    /** The version of the latest change in progress, by ontology. */
+    private final Map<Iri, Long> changing = new ConcurrentHashMap<>();
+
+    public OntologyService(
+            RequestGuard guard,
+            Supplier<Cluster> cluster,
+            Supplier<OntologyReplicator> replicator,
+            ServiceLimits limits) {
+        this.guard = guard;
+        this.cluster = cluster;
+        this.replicator = replicator;
+        this.limits = limits;
+        this.browser = new ConceptBrowser(cluster, limits, guard::nanoTime);
+    }
+
+    private OntologyRepository repository() {
+        if (!replicator.get().isReady()) {
+            throw new NotReady("node is still loading its ontologies", Optional.of(NOT_READY_RETRY));
+        }
+        return replicator.get().repository();
+    }
+
+    /**
+     * Adds or replaces the ontology with the given IRI on all reachable nodes.
+     *
+     * @return fails with {@link InvalidArgument}, including the line and column if they are known
+     */
+    public CompletionStage<OntologyReceipt> put(OntologyPut put, CallContext context) {
+        return put(put, Condition.NONE, context);
+    }
+
+    /** A condition on the stored ontology. It is checked atomically with this node's other changes. */
+    @FunctionalInterface
+    public interface Condition {
+
+        Condition NONE = contentHash -> true;
+
+        /** @param contentHash of the stored document; empty if there is none */
+        boolean holds(Optional<String> contentHash);
+    }
+
+    private void check(Iri iri, Condition condition) {
+        Optional<OntologyHead> head = repository().active().head(iri.value());
+        Optional<String> hash = head.filter(known -> !known.isRemoved()).map(OntologyHead::contentHash);
+        if (!condition.holds(hash)) {
+            throw new StaleGeneration(
+                    "ontology " + iri.value()
+                            + hash.map(text -> " has the content hash " + text).orElse(" does not exist"),
+                    head.map(OntologyHead::version).orElse(0L));
+        }
+    }
+
+    /** Returns the last check of a change, which the repository runs in the same task that applies it. */
+    private Runnable admission(Iri iri, Condition condition, long deadlineNanos) {
+        return () -> {
+            guard.checkDeadline(deadlineNanos);
+            check(iri, condition);
+        };
+    }
+
+    /** Like {@link #put(OntologyPut, CallContext)}, but fails with {@link StaleGeneration} if the condition is false. */
+    public CompletionStage<OntologyReceipt> put(OntologyPut put, Condition condition, CallContext context) {
+        Map<String, String> details = new ConcurrentHashMap<>(Map.of(
+                "ontology",
+                put.iri().value(),
+                "bytes",
+                String.valueOf(put.document().remaining())));
+        CompletionStage<OntologyReceipt> done = guard.admitted(
+                context, Permissions.CHANGE_ONTOLOGIES, PUT_DEADLINE_DEFAULT, (deadlineNanos, caller) -> {
+                    Compression.check(put.contentEncoding());
+                    SourceFormat.ofMediaType(put.mediaType()); // rejects an unknown type before it takes a permit
+                    check(put.iri(), condition); // also here, to save parsing the document
+                    if (!drafts.tryAcquire()) {
+                        throw new Overloaded(
+                                "too many concurrent ontology uploads on this node (limit " + DRAFTS_MAX
+                                        + "); retry later",
+                                Signal.RETRY_AFTER,
+                                Optional.of(DRAFTS_RETRY));
+                    }
+                    long version = nextVersion(put.iri());
+                    return withCleanup(() -> put(put, condition, caller, version, details, deadlineNanos), () -> {
+                        changing.remove(put.iri(), version);
+                        drafts.release();
+                    });
+                });
+        return put.dryRun() ? done : guard.audited("putOntology", details, context, done);
+    }
+
+    /** Starts a change and runs the cleanup after it completes, fails or throws. */
+    private static <T> CompletionStage<T> withCleanup(Supplier<CompletionStage<T>> change, Runnable cleanup) {
+        CompletionStage<T> done;
+        try {
+            done = change.get();
+        } catch (RuntimeException | Error e) {
+            cleanup.run();
+            throw e;
+        }
+        return done.whenComplete((result, error) -> cleanup.run());
+    }
+
+    private CompletionStage<OntologyReceipt> put(
+            OntologyPut put,
+            Condition condition,
+            Principal caller,
+            long version,
+            Map<String, String> details,
+            long deadlineNanos) {
+        OntologyRepository repository = repository();
+        int bytesMax = repository.config().document().bytesMax();
+        return repository
+                .draft(put.iri(), put.mediaType(), memory -> {
+                    guard.checkDeadline(deadlineNanos);
+                    return Compression.decompress(put.document(), put.contentEncoding(), bytesMax, memory);
+                })
+                .thenCompose(draft -> new OntologyReview(cluster.get(), repository, draft, guard, caller, deadlineNanos)
+                        .review(put.dryRun())
+                        .thenCompose(review -> put.dryRun()
+                                ? dryRun(draft, review)
+                                : apply(version, condition, draft, review, details, deadlineNanos)));
+    }
+
+    private CompletionStage<OntologyReceipt> dryRun(OntologyDraft draft, OntologyReview.Review review) {
+        long version = repository()
+                .active()
+                .head(draft.ontology().iri().value())
+                .map(OntologyHead::version)
+                .orElse(0L);
+        return CompletableFuture.completedFuture(
+                receipt(draft.ontology(), version, review.warnings(), Optional.of(review.effect())));
+    }
+
+    private CompletionStage<OntologyReceipt> apply(
+            long version,
+            Condition condition,
+            OntologyDraft draft,
+            OntologyReview.Review review,
+            Map<String, String> details,
+            long deadlineNanos) {
+        OntologyHead head = new OntologyHead(
+                draft.ontology().iri().value(),
+                version,
+                draft.ontology().contentHash(),
+                draft.format().mediaType(),
+                draft.document().length);
+        Runnable admission = admission(draft.ontology().iri(), condition, deadlineNanos);
+        return replicator
+                .get()
+                .replicate(head, draft.document(), Optional.of(draft), admission, deadlineNanos)
+                .thenApply(result -> {
+                    AuditEntry.addNodes(details, result);
+                    result.requireDurable();
+                    List<String> warnings = new ArrayList<>();
+                    if (!repository().active().head(head.iri()).equals(Optional.of(head))) {
+                        details.put("superseded", "true");
+                        warnings.add("not in effect: superseded by a later change");
+                    }
+                    if (!result.missing().isEmpty()) {
+                        warnings.add("not yet in effect on " + String.join(", ", result.missing())
+                                + " (unreachable, or the update failed); replication will be retried");
+                    }
+                    result.unsavedWarning().ifPresent(warnings::add);
+                    // The review's warnings come last, because a long list is cut off.
+                    warnings.addAll(review.warnings());
+                    return receipt(draft.ontology(), head.version(), warnings, Optional.empty());
+                });
+    }
+
+    /**
+     * Assigns a version when a change is admitted, so that the later of two changes wins however long each takes. The
+     * version exceeds the one known here and is at least the hybrid clock, which orders concurrent changes on different
+     * nodes.
+     */
+    private long nextVersion(Iri iri) {
+        long known = repository()
+                .active()
+                .head(iri.value())
+                .map(OntologyHead::version)
+                .orElse(0L);
+        return changing.merge(
+                iri,
+                Math.max(known + 1, cluster.get().hybridClock().millis()),
+                (last, least) -> Math.max(last + 1, least));
+    }
+
+    private static OntologyReceipt receipt(
+            Ontology ontology, long version, List<String> warnings, Optional<OntologyEffect> effect) {
+        List<String> reported = warnings;
+        if (warnings.size() > WARNINGS_MAX) {
+            reported = new ArrayList<>(warnings.subList(0, WARNINGS_MAX));
+            reported.add("and " + (warnings.size() - WARNINGS_MAX) + " more warnings");
+        }
+        return new OntologyReceipt(info(ontology, version), reported, effect);
+    }
+
+    private static OntologyInfo info(Ontology ontology, long version) {
+        return new OntologyInfo(
+                ontology.iri(),
+                ontology.contentHash(),
+                version,
+                ontology.triples(),
+                ontology.concepts(),
+                ontology.properties());
+    }
+
+    private static OntologyInfo info(OntologySet set, OntologyHead head) {
+        return info(Objects.requireNonNull(set.ontologies().get(head.iri()), head.iri()), head.version());
+    }
+
+    /**
+     * Removes an ontology from all reachable nodes.
+     *
+     * @return fails with {@link NotFound}
+     */
+    public CompletionStage<Void> remove(Iri iri, CallContext context) {
+        return remove(iri, Condition.NONE, context);
+    }
+
+    /** Like {@link #remove(Iri, CallContext)}, but fails with {@link StaleGeneration} if the condition is false. */
+    public CompletionStage<Void> remove(Iri iri, Condition condition, CallContext context) {
+        Map<String, String> details = new ConcurrentHashMap<>(Map.of("ontology", iri.value()));
+        CompletionStage<Void> done =
+                guard.admitted(context, Permissions.CHANGE_ONTOLOGIES, PUT_DEADLINE_DEFAULT, deadlineNanos -> {
+                    // A removal that is not on disk yet may be repeated.
+                    if (repository().isSaved(iri.value())) {
+                        head(iri);
+                    }
+                    long version = nextVersion(iri);
+                    return withCleanup(
+                            () -> replicator
+                                    .get()
+                                    .replicate(
+                                            OntologyHead.removed(iri.value(), version),
+                                            new byte[0],
+                                            Optional.empty(),
+                                            admission(iri, condition, deadlineNanos),
+                                            deadlineNanos)
+                                    .thenAccept(result -> {
+                                        AuditEntry.addNodes(details, result);
+                                        result.requireDurable();
+                                    }),
+                            () -> changing.remove(iri, version));
+                });
+        return guard.audited("removeOntology", details, context, done);
+    }
+
+    private OntologyHead head(Iri iri) {
+        return repository()
+                .active()
+                .head(iri.value())
+                .filter(head -> !head.isRemoved())
+                .orElseThrow(() -> new NotFound("ontology not found: " + iri.value()));
+    }
+
+    /** A document and its content encoding. */
+    public record EncodedDocument(OntologyDocument document, Optional<String> contentEncoding) {}
+
+    /**
+     * Returns an ontology's document as it is stored.
+     *
+     * @param gzip true if the caller accepts gzip
+     * @return fails with {@link NotFound}, or with {@link Overloaded} if the document exceeds the response size limit
+     */
+    public CompletionStage<EncodedDocument> get(Iri iri, boolean gzip, CallContext context) {
+        return get(iri, stored -> stored, gzip, context);
+    }
+
+    /** Like {@link #get}, but returns a taxonomy's YAML, and fails with {@link NotFound} if the document has none. */
+    public CompletionStage<EncodedDocument> getYaml(Iri iri, boolean gzip, CallContext context) {
+        return get(iri, TaxonomySource::require, gzip, context);
+    }
+
+    private CompletionStage<EncodedDocument> get(
+            Iri iri, UnaryOperator<OntologyDocument> form, boolean gzip, CallContext context) {
+        return guard.admitted(context, Permissions.READ_ONTOLOGIES, PUT_DEADLINE_DEFAULT, deadlineNanos -> {
+            OntologyHead head = head(iri);
+            OntologyInfo info = info(repository().active(), head);
+            return repository().document(head).thenApply(stored -> {
+                OntologyDocument document = form.apply(new OntologyDocument(info, stored, head.mediaType()));
+                byte[] sent = gzip ? Compression.compress(document.document()) : document.document();
+                if (sent.length > limits.answerBytesMax()) {
+                    throw new Overloaded(
+                            "document of " + sent.length + " bytes exceeds the response limit of "
+                                    + limits.answerBytesMax() + " bytes"
+                                    + (gzip ? "" : "; request it with gzip encoding"),
+                            Signal.STOP,
+                            Optional.empty());
+                }
+                return new EncodedDocument(
+                        new OntologyDocument(info, sent, document.mediaType()),
+                        gzip ? Optional.of(Compression.GZIP) : Optional.empty());
+            });
+        });
+    }
+
+    /**
+     * Returns an ontology with all of its triples.
+     *
+     * @return fails with {@link NotFound}, or with {@link Overloaded} if the heap has no room for them
+     */
+    public CompletionStage<Ontology> withTriples(Iri iri, CallContext context) {
+        return guard.admitted(
+                context,
+                Permissions.READ_ONTOLOGIES,
+                PUT_DEADLINE_DEFAULT,
+                deadlineNanos -> repository().withTriples(head(iri)));
+    }
+
+    /**
+     * Returns the concepts that a query selects. A limited token gets only the counts of the concepts that it may query.
+     * The page ends early at the size limit of a response. A token that may register but not read can
+     * {@linkplain ConceptQuery#named resolve a name}, and learns only the IRI.
+     *
+     * @return fails with {@link InvalidArgument} if the query names a concept that is unknown or ambiguous
+     */
+    public CompletionStage<ConceptPage> concepts(ConceptQuery query, CallContext context) {
+        boolean onlyResolves = query.concept().map(ConceptQuery::named).equals(Optional.of(query));
+        Permission permission = onlyResolves ? Permissions.RESOLVE_CONCEPTS : Permissions.READ;
+        return guard.admitted(context, permission, PUT_DEADLINE_DEFAULT, (deadlineNanos, caller) -> {
+            OntologyRepository repository = repository();
+            if (onlyResolves && !caller.has(Scope.READ)) {
+                String name = query.concept().orElseThrow();
+                ConceptInfo bare = new ConceptInfo(
+                        resolved("concept", name),
+                        name,
+                        Optional.empty(),
+                        List.of(),
+                        List.of(),
+                        List.of(),
+                        0,
+                        OptionalInt.empty());
+                return CompletableFuture.completedFuture(new ConceptPage(List.of(bare), 1, DegradedReason.NONE));
+            }
+            return browser.find(query, repository.active().closure(), caller, repository::execute);
+        });
+    }
+
+    /**
+     * Resolves the concepts of a registration.
+     *
+     * @return fails with {@link InvalidArgument} if a short or prefixed name is unknown or ambiguous
+     */
+    public CompletionStage<List<Iri>> resolve(List<String> concepts, CallContext context) {
+        return guard.read(
+                context,
+                Permissions.RESOLVE_CONCEPTS,
+                deadlineNanos -> CompletableFuture.completedFuture(IntStream.range(0, concepts.size())
+                        .mapToObj(i -> resolved("concepts[" + i + "]", concepts.get(i)))
+                        .toList()));
+    }
+
+    private Iri resolved(String field, String concept) {
+        try {
+            return ConceptQuery.fullIri(concept)
+                    .orElseGet(() -> repository().active().closure().concepts().require(concept));
+        } catch (InvalidArgument e) {
+            throw e.at(field);
+        }
+    }
+
+    /** Lists all ontologies, sorted by IRI. */
+    public CompletionStage<List<OntologyInfo>> list(CallContext context) {
+        return guard.read(context, Permissions.READ_ONTOLOGIES, deadlineNanos -> {
+            OntologySet set = repository().active();
+            return CompletableFuture.completedFuture(
+                    set.present().stream().map(head -> info(set, head)).toList());
+        });
+    }
+}
