@@ -56,7 +56,6 @@ import static io.tagbahn.architecture.Packages.THRIFT_EDGE;
 import static io.tagbahn.architecture.Packages.WIRE;
 import static io.tagbahn.architecture.Packages.YAML;
 
-import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.lang.CompositeArchRule;
@@ -71,8 +70,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /** Dependencies point one way: node, edges, services, features, cluster, cores, model. */
-@AnalyzeClasses(packages = "io.tagbahn", importOptions = ShippedClasses.class)
-final class DependencyDirectionTest {
+final class DependencyDirectionRules {
 
     /** The client's classes that map its own types to the generated ones. */
     private static final String CLIENT_WIRE = "io\\.tagbahn\\.client\\.Thrift\\w+(\\$.*)?";

@@ -26,7 +26,6 @@ import static io.tagbahn.architecture.Packages.WIRE;
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaAccess;
 import com.tngtech.archunit.core.domain.JavaClass;
-import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import java.time.Clock;
@@ -40,8 +39,7 @@ import java.util.UUID;
 import java.util.concurrent.ThreadLocalRandom;
 
 /** Cores do no I/O and start no threads. Time and randomness are injected. */
-@AnalyzeClasses(packages = "io.tagbahn", importOptions = ShippedClasses.class)
-final class CoresTest {
+final class CoresRules {
 
     private static final Map<String, Set<String>> AMBIENT = Map.of(
             System.class.getName(), Set.of("nanoTime", "currentTimeMillis", "getenv", "getProperty"),

@@ -6,13 +6,11 @@ import static io.tagbahn.architecture.Packages.BENCH;
 import static io.tagbahn.architecture.Packages.CLI;
 import static io.tagbahn.architecture.Packages.SERVER;
 
-import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 
 /** The router is an application of the client, and its core knows no protocol. */
-@AnalyzeClasses(packages = "io.tagbahn", importOptions = ShippedClasses.class)
-final class RouterDependenciesTest {
+final class RouterDependenciesRules {
 
     private static final String CORE = "io.tagbahn.router";
     private static final String ALL = CORE + "..";

@@ -10,15 +10,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaPackage;
-import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
 
 /** Class names are specific nouns, every package is null-marked, and libraries log instead of printing. */
-@AnalyzeClasses(packages = "io.tagbahn", importOptions = ShippedClasses.class)
-final class NamesTest {
+final class NamesRules {
 
     @ArchTest
     static final ArchRule namesSayWhatThingsAre = noClasses()

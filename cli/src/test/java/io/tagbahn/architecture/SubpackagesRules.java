@@ -7,15 +7,13 @@ import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPac
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.Architectures.layeredArchitecture;
 
-import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import io.tagbahn.server.node.InvalidConfig;
 import io.tagbahn.server.node.ListenAddress;
 
 /** The subpackages of the command line and of the node depend one way. */
-@AnalyzeClasses(packages = "io.tagbahn", importOptions = ShippedClasses.class)
-final class SubpackagesTest {
+final class SubpackagesRules {
 
     @ArchTest
     static final ArchRule commandLineIsLayered = layeredArchitecture()
@@ -59,5 +57,5 @@ final class SubpackagesTest {
             .dependOnClassesThat(resideInAPackage("io.tagbahn.server.node")
                     .and(not(belongToAnyOf(InvalidConfig.class, ListenAddress.class))));
 
-    private SubpackagesTest() {}
+    private SubpackagesRules() {}
 }
