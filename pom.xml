@@ -36,6 +36,7 @@
 
   <modules>
     <module>bom</module>
+    <module>test-support</module>
     <module>ontology</module>
     <module>thrift</module>
     <module>bench/history</module>
@@ -147,6 +148,11 @@
       <dependency>
         <groupId>io.tagbahn</groupId>
         <artifactId>tagbahn-history</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.tagbahn</groupId>
+        <artifactId>tagbahn-test-support</artifactId>
         <version>${project.version}</version>
       </dependency>
 

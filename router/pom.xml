@@ -87,5 +87,10 @@
       <artifactId>tagbahn-registry-server</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>io.tagbahn</groupId>
+      <artifactId>tagbahn-test-support</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 </project>

@@ -6,13 +6,13 @@ import com.tngtech.archunit.core.importer.Location;
 import java.util.regex.Pattern;
 
 /**
- * Selects the classes of the distribution. Tests are left out, and so are {@code bench/lab} and {@code bench/micro}, which
+ * Selects the classes of the distribution. Tests and their support are left out, and so are {@code bench/lab} and {@code bench/micro}, which
  * are on the class path when the whole project is compiled as one.
  */
 final class ShippedClasses implements ImportOption {
 
     private static final Pattern DEVELOPER_TOOLS =
-            Pattern.compile(".*/io/tagbahn/(lab/.*|bench/micro/.*|.*Micro(\\$.*)?\\.class)");
+            Pattern.compile(".*/io/tagbahn/(testsupport/.*|lab/.*|bench/micro/.*|.*Micro(\\$.*)?\\.class)");
 
     @Override
     public boolean includes(Location location) {
