@@ -194,7 +194,7 @@ public final class Cluster implements AutoCloseable {
 
     /** Returns true once this node has the data it owns and serves reads. */
     public boolean isReady() {
-        return view().isAlone() || ownership.isReady();
+        return ownership.isReady() || (view().isAlone() && ownership.isBootstrapped());
     }
 
     /** Returns true if this is the only node and its local store can answer every query completely. */

@@ -50,6 +50,7 @@ import io.tagbahn.server.watch.WatchHub;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
@@ -84,6 +85,9 @@ record ClusterStartup(
                     + "be unauthenticated. Set cluster.keys-dir ('tagbahn keys init' creates the keys), or set "
                     + "cluster.plain=true if only trusted hosts can reach that port";
 
+    /** How long the start of a single node waits until the node can serve its stored data. */
+    private static final long START_SECONDS_MAX = 30;
+
     /** Maximum calls pending for one other node. */
     private static final int PEER_CALLS_MAX = 4_096;
 
@@ -113,6 +117,11 @@ record ClusterStartup(
                 sources.clock(),
                 sources.random()));
         startWithFeatures(cluster, connections, store, engine);
+        // If this takes longer, the node starts anyway, and reports that it is not ready.
+        cluster.ownership()
+                .started()
+                .completeOnTimeout(null, START_SECONDS_MAX, TimeUnit.SECONDS)
+                .join();
     }
 
     /** Builds the features on the cluster, publishes all parts at once, and starts them. */

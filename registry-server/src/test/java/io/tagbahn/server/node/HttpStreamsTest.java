@@ -235,9 +235,6 @@ final class HttpStreamsTest {
     @Test
     void aSlowReaderCostsNoMoreThanItsLastEventAndIsClosed() throws IOException {
         String metadata = "x".repeat(60_000);
-        // A node that has just started may answer with a transient error, and this reader does not reconnect.
-        await().atMost(Duration.ofMinutes(1))
-                .until(() -> web.get("/v1/watch?tag=s").status() == 200);
         try (Reader reader = new Reader("/v1/watch?tag=s", "")) {
             await().atMost(Duration.ofMinutes(1))
                     .until(() -> node.counters().join().getOrDefault("http.streams-open", -1L) == 1L);

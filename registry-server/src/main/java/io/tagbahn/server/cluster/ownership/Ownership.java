@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
@@ -56,6 +57,7 @@ public final class Ownership {
     private final Coverage nothing;
     private final Voters voters;
     private final DroppedCopies droppedCopies = new DroppedCopies(ClusterView.HOMES);
+    private final CompletableFuture<Void> started = new CompletableFuture<>();
     private Runnable partitionHealedListener = () -> {};
     private BiConsumer<ClusterView, ClusterView> viewListener = (before, after) -> {};
     private volatile BooleanSupplier caughtUp = () -> true;
@@ -116,6 +118,11 @@ public final class Ownership {
         membership.onChange(driver::membersChanged);
         membership.onDeclaredDead(() -> driver.post(new OwnershipEvent.DeclaredDead()));
         driver.step(new OwnershipEvent.MembersChanged(membership.members()));
+    }
+
+    /** Completes once this node has its data or knows other nodes. Until then, no node can give it a complete result. */
+    public CompletableFuture<Void> started() {
+        return started;
     }
 
     /** Gives up all coverage before it returns, so that reads go to other owners while this node stops. */
@@ -301,6 +308,9 @@ public final class Ownership {
             state = machine.state();
             if (view() != before) {
                 viewChanged(before, view());
+            }
+            if (isBootstrapped() || !view().isAlone()) {
+                started.complete(null);
             }
             effects.forEach(this::carryOut);
             if (tick != null) {
