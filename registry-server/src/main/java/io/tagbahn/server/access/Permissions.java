@@ -67,6 +67,9 @@ public final class Permissions {
     /** Permits a read that is filtered by the token's limits, or to which they do not apply. */
     public static final Permission READ = scoped(READING);
 
+    /** Permits following the catalog of entries. */
+    public static final Permission READ_CATALOG = readAll("the catalog");
+
     /** Permits listing the persistent registrations for which {@link #mayExport} is true. */
     public static final Permission EXPORT = (caller, closure) ->
             (exportsOnlyItsOwn(caller) ? READ : readAll("the list of persistent registrations")).check(caller, closure);

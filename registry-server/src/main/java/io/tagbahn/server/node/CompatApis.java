@@ -56,10 +56,7 @@ final class CompatApis {
                                 config.watches().readersMax(),
                                 config.watches().targetsMax()),
                         services,
-                        new CheckService(
-                                services.guard(),
-                                joined::cluster,
-                                () -> joined.parts().health()),
+                        new CheckService(services.guard()),
                         shared,
                         advertised,
                         thread("consul-queries"),

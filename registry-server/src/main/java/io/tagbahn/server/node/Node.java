@@ -43,6 +43,7 @@ import io.tagbahn.server.security.ClusterKeys;
 import io.tagbahn.server.service.Services;
 import io.tagbahn.server.service.admin.NamespaceService;
 import io.tagbahn.server.service.gateway.Audit;
+import io.tagbahn.server.service.gateway.NodeData;
 import io.tagbahn.server.service.gateway.Phase;
 import io.tagbahn.server.service.gateway.RequestGuard;
 import io.tagbahn.server.service.gateway.ServiceLimits;
@@ -157,10 +158,10 @@ public final class Node implements AutoCloseable {
             store.restorePersistent(registrations.load(), registrations);
             inference.start();
             store.start();
-            this.guard = new RequestGuard(access.access(), inference::closure, id, sources.ticker());
+            this.guard = new RequestGuard(access.access(), data(store), inference::closure, id, sources.ticker());
             NodeInfo info =
                     new NodeInfo(id, version(), startedNanos, config.cluster().replicas(), joined::clusterId);
-            this.services = services(store, info, config.limits().service(), sources);
+            this.services = services(info, config.limits().service());
             Audit audit = new AuditRouter(
                     opened.add(new AuditFile(directory.file("audit.log"), directory.writer())),
                     opened.add(new AuditFile(directory.file("denied.log"), directory.writer())),
@@ -251,23 +252,26 @@ public final class Node implements AutoCloseable {
         return granted;
     }
 
-    private Services services(LocalStore store, NodeInfo info, ServiceLimits limits, Sources sources) {
+    private NodeData data(LocalStore store) {
+        return new NodeData(
+                store,
+                this::cluster,
+                joined::cache,
+                joined::inference,
+                joined::watches,
+                () -> joined.parts().health());
+    }
+
+    private Services services(NodeInfo info, ServiceLimits limits) {
         return new Services(
                 guard,
-                new RegistryService(
-                        guard,
-                        store,
-                        this::cluster,
-                        () -> joined.inference().closure(),
-                        info,
-                        limits,
-                        sources.ticker()),
-                new DiscoveryService(guard, store, this::cluster, joined::cache, limits),
-                new RegistrationsService(guard, this::cluster),
-                access.backup(guard, this::cluster),
-                new QueryService(guard, joined::inference),
-                new OntologyService(guard, this::cluster, joined::ontologies, limits),
-                new WatchService(guard, this::cluster, joined::watches, limits, sources.ticker()),
+                new RegistryService(guard, info, limits),
+                new DiscoveryService(guard, limits),
+                new RegistrationsService(guard),
+                access.backup(guard),
+                new QueryService(guard),
+                new OntologyService(guard, joined::ontologies, limits),
+                new WatchService(guard, limits),
                 access.service(guard, limits),
                 new NamespaceService(guard, () -> joined.parts().namespaces()));
     }

@@ -7,7 +7,6 @@ import io.tagbahn.server.access.AccessMode;
 import io.tagbahn.server.access.Token;
 import io.tagbahn.server.access.cluster.TokenReplicator;
 import io.tagbahn.server.access.cluster.TokenTable;
-import io.tagbahn.server.cluster.Cluster;
 import io.tagbahn.server.node.config.AccessSettings;
 import io.tagbahn.server.node.disk.AccessFiles;
 import io.tagbahn.server.node.disk.DataDirectory;
@@ -25,7 +24,6 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -86,8 +84,8 @@ final class NodeAccess implements AutoCloseable {
         return new AccessService(guard, tokens, this::replicator, limits, sources.clock(), random);
     }
 
-    BackupService backup(RequestGuard guard, Supplier<Cluster> cluster) {
-        return new BackupService(guard, cluster, tokens, this::replicator);
+    BackupService backup(RequestGuard guard) {
+        return new BackupService(guard, tokens, this::replicator);
     }
 
     TokenTable tokens() {

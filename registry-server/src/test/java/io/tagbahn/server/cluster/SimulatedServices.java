@@ -10,6 +10,7 @@ import io.tagbahn.server.cluster.ownership.ClusterContext;
 import io.tagbahn.server.cluster.table.Tables;
 import io.tagbahn.server.namespace.cluster.NamespaceReplicator;
 import io.tagbahn.server.node.NodeConfig;
+import io.tagbahn.server.service.SingleNodeCluster;
 import io.tagbahn.server.service.admin.BackupService;
 import io.tagbahn.server.service.admin.NamespaceService;
 import io.tagbahn.server.service.gateway.Phase;
@@ -38,7 +39,8 @@ record SimulatedServices(
             TokenReplicator tokenReplicator,
             Supplier<Closure> closure) {
         ClusterContext context = cluster.context();
-        RequestGuard guard = new RequestGuard(Access.open(), closure, id, context.ticker());
+        RequestGuard guard = new RequestGuard(
+                Access.open(), SingleNodeCluster.data(cluster, () -> cache), closure, id, context.ticker());
         guard.phase(Phase.READY);
         ServiceLimits limits = NodeConfig.defaults().limits().service();
         NodeInfo info = new NodeInfo(
@@ -47,8 +49,8 @@ record SimulatedServices(
         return new SimulatedServices(
                 replicator,
                 new NamespaceService(guard, () -> replicator),
-                new RegistryService(guard, context.local(), () -> cluster, closure, info, limits, context.ticker()),
-                new DiscoveryService(guard, context.local(), () -> cluster, () -> cache, limits),
-                new BackupService(guard, () -> cluster, tokens, () -> tokenReplicator));
+                new RegistryService(guard, info, limits),
+                new DiscoveryService(guard, limits),
+                new BackupService(guard, tokens, () -> tokenReplicator));
     }
 }

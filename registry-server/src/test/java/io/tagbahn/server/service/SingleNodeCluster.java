@@ -5,6 +5,8 @@ import io.tagbahn.concurrent.Scheduler;
 import io.tagbahn.model.HostPort;
 import io.tagbahn.model.Locality;
 import io.tagbahn.model.MemberState;
+import io.tagbahn.semantics.Closure;
+import io.tagbahn.server.cache.ReadCache;
 import io.tagbahn.server.changes.ChangeLogs;
 import io.tagbahn.server.changes.Retention;
 import io.tagbahn.server.cluster.Cluster;
@@ -20,12 +22,14 @@ import io.tagbahn.server.node.NodeConfig;
 import io.tagbahn.server.ontology.OntologyFiles;
 import io.tagbahn.server.ontology.cluster.OntologyReplicator;
 import io.tagbahn.server.ring.RingMember;
+import io.tagbahn.server.service.gateway.NodeData;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
 /** A single-node cluster whose scheduler does nothing. */
 public final class SingleNodeCluster {
@@ -77,5 +81,26 @@ public final class SingleNodeCluster {
 
     public static OntologyReplicator ontologies(Cluster cluster, InferenceEngine engine) {
         return new OntologyReplicator(engine.repository(), cluster.context(), (id, view) -> Optional.empty());
+    }
+
+    /** Returns the data of a node that serves registrations and exact lookups only. */
+    public static NodeData data(Cluster cluster, Supplier<ReadCache> cache) {
+        return new NodeData(
+                cluster.context().local(),
+                () -> cluster,
+                cache,
+                SingleNodeCluster::absent,
+                SingleNodeCluster::absent,
+                SingleNodeCluster::absent);
+    }
+
+    /** Like {@link #data(Cluster, Supplier)}, with an empty read cache. */
+    public static NodeData data(Cluster cluster) {
+        return data(cluster, () -> new ReadCache(cluster, Closure::empty, 1 << 20));
+    }
+
+    @SuppressWarnings("TypeParameterUnusedInFormals") // it never returns
+    private static <T> T absent() {
+        throw new IllegalStateException("this test's node does not have the feature");
     }
 }

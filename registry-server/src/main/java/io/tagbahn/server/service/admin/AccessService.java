@@ -39,6 +39,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
@@ -245,10 +246,11 @@ public final class AccessService {
         return guard.audited("revokeToken", details, context, done);
     }
 
-    private <T> CompletionStage<T> manageTokens(CallContext context, RequestGuard.AuthenticatedCall<T> call) {
-        return guard.admitted(context, Permissions.MANAGE_TOKENS, WRITE_DEADLINE, (deadlineNanos, caller) -> {
+    private <T> CompletionStage<T> manageTokens(
+            CallContext context, BiFunction<Long, Principal, CompletionStage<T>> call) {
+        return guard.admitted(context, Permissions.MANAGE_TOKENS, WRITE_DEADLINE, (deadlineNanos, gateway) -> {
             replicator.get().checkSynchronized();
-            return call.start(deadlineNanos, caller);
+            return call.apply(deadlineNanos, gateway.caller());
         });
     }
 

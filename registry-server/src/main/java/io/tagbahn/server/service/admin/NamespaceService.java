@@ -40,7 +40,8 @@ public final class NamespaceService {
      * @param withCounts whether to count the instances of those that the caller may read in full
      */
     public CompletionStage<List<NamespaceStatus>> list(boolean withCounts, CallContext context) {
-        return guard.read(context.withNamespace(Namespace.DEFAULT), Permissions.ANY_TOKEN, (deadlineNanos, caller) -> {
+        return guard.read(context.withNamespace(Namespace.DEFAULT), Permissions.ANY_TOKEN, (deadlineNanos, gateway) -> {
+            Principal caller = gateway.caller();
             if (!replicator.get().isReady()) {
                 throw new NotReady(
                         "node is still loading the cluster's namespaces", Optional.of(RequestGuard.NOT_READY_RETRY));

@@ -23,7 +23,7 @@ import java.util.function.LongSupplier;
  *
  * @param scope the namespace whose entries are read; if empty, the pages hold the store keys of all namespaces
  */
-public record CatalogPages(
+record CatalogPages(
         Cluster cluster,
         WatchHub hub,
         ServiceLimits limits,
@@ -35,7 +35,7 @@ public record CatalogPages(
     private static final int CHANGES_PER_PAGE = 10_000;
 
     /** @param token the token of the previous page; an unknown token restarts the snapshot */
-    public CompletionStage<CatalogPage> next(Optional<String> token, int limit, Duration wait) {
+    CompletionStage<CatalogPage> next(Optional<String> token, int limit, Duration wait) {
         Optional<CatalogToken> known = token.flatMap(CatalogToken::parse);
         if (known.isEmpty()) {
             return begin(limit);

@@ -1,11 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.service.gateway;
 
+import com.github.benmanes.caffeine.cache.Caffeine;
+import com.github.benmanes.caffeine.cache.LoadingCache;
 import io.tagbahn.concurrent.Futures;
 import io.tagbahn.model.DegradedReason;
+import io.tagbahn.model.InstanceSelector;
 import io.tagbahn.model.InstanceStatus;
 import io.tagbahn.model.Iri;
+import io.tagbahn.model.Namespace;
 import io.tagbahn.semantics.Concepts;
+import io.tagbahn.server.cluster.Cluster;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -13,7 +18,9 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * (stale-while-revalidate), so that scanning takes at most a fifth of the time, however many consoles are open. If a
  * scan takes a second, counts are at most ten seconds old.
  */
-public final class ConceptCensus {
+final class ConceptCensus {
 
     static final int UNCACHED_INSTANCES_MAX = 2_000;
 
@@ -38,12 +45,15 @@ public final class ConceptCensus {
      * @param scanned the number of registrations, whatever they offer
      * @param dueNanos when cached counts should be refreshed
      */
-    public record Counts(
+    record Counts(
             Concepts concepts,
             Map<Iri, Integer> byConcept,
             DegradedReason degradedReason,
             int scanned,
             long dueNanos) {}
+
+    /** How long the counts of a namespace are kept after their last use. */
+    private static final Duration IDLE_MAX = Duration.ofMinutes(5);
 
     private final RegistrationReader reader;
     private final LongSupplier ticker;
@@ -52,13 +62,24 @@ public final class ConceptCensus {
     private @Nullable Counts last;
     private @Nullable Scan running;
 
-    public ConceptCensus(RegistrationReader reader, LongSupplier ticker) {
+    ConceptCensus(RegistrationReader reader, LongSupplier ticker) {
         this.reader = reader;
         this.ticker = ticker;
     }
 
+    /** Returns the census of each namespace. One is created on first use. */
+    static Function<Namespace, ConceptCensus> byNamespace(Supplier<Cluster> cluster, LongSupplier ticker) {
+        LoadingCache<Namespace, ConceptCensus> censuses = Caffeine.newBuilder()
+                .executor(Runnable::run)
+                .ticker(ticker::getAsLong)
+                .expireAfterAccess(IDLE_MAX)
+                .build(namespace ->
+                        new ConceptCensus(RegistrationReader.of(cluster, namespace, InstanceSelector.ALL), ticker));
+        return censuses::get;
+    }
+
     /** @param executor does the counting, which must not run on the thread that completes a page */
-    public CompletionStage<Counts> counts(Concepts concepts, Executor executor) {
+    CompletionStage<Counts> counts(Concepts concepts, Executor executor) {
         Scan scan = new Scan(concepts, executor);
         CompletionStage<Counts> result = scan.done;
         synchronized (this) {

@@ -31,7 +31,7 @@ import java.util.function.Supplier;
  * <p>A batch fails if a lease is forbidden or its registration cannot be read, but its other leases are renewed.
  * Otherwise all instances of a client would expire because of one.
  */
-public final class LimitedRenewals {
+final class LimitedRenewals {
 
     private static final int PERMITS_MAX = 100_000;
     /** A permit expires, because tags can be added without a new generation. */
@@ -50,8 +50,7 @@ public final class LimitedRenewals {
     /** Oldest first. */
     private final Map<Key, Permit> permits = new LinkedHashMap<>();
 
-    public LimitedRenewals(
-            RequestGuard guard, Supplier<Cluster> cluster, Supplier<Closure> closures, LongSupplier ticker) {
+    LimitedRenewals(RequestGuard guard, Supplier<Cluster> cluster, Supplier<Closure> closures, LongSupplier ticker) {
         this.guard = guard;
         this.cluster = cluster;
         this.closures = closures;
@@ -62,7 +61,7 @@ public final class LimitedRenewals {
      * @param leases their ids are store keys
      * @return fails with {@link Unauthorized} if a lease is outside the caller's limits
      */
-    public CompletionStage<HeartbeatResult> renew(Principal caller, List<LeaseRef> leases, long deadlineNanos) {
+    CompletionStage<HeartbeatResult> renew(Principal caller, List<LeaseRef> leases, long deadlineNanos) {
         return new Batch(caller, deadlineNanos).renew(leases);
     }
 

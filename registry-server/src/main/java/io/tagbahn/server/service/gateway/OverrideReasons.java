@@ -2,6 +2,8 @@
 package io.tagbahn.server.service.gateway;
 
 import io.tagbahn.model.Instance;
+import io.tagbahn.model.InvalidArgument;
+import io.tagbahn.server.store.Utf8;
 
 /**
  * Records in the reason of an override which service it was meant for.
@@ -12,12 +14,14 @@ import io.tagbahn.model.Instance;
  */
 public final class OverrideReasons {
 
+    public static final int BYTES_MAX = 1024;
+
     private static final String MARK = " [set for service ";
 
     private OverrideReasons() {}
 
     /** Returns the reason to store when a limited token overrides the status of an instance. */
-    public static String ofLimitedToken(String reason, Instance instance) {
+    static String ofLimitedToken(String reason, Instance instance) {
         String id = instance.id().value();
         String service = instance.serviceName().value();
         boolean mayBeAnothers = (id.contains("@") && !id.startsWith(service + "@"))
@@ -38,5 +42,15 @@ public final class OverrideReasons {
 
     private static String suffix(Instance instance) {
         return MARK + instance.serviceName().value() + "]";
+    }
+
+    /** @throws InvalidArgument if a reason is too long or has control characters */
+    public static void check(String text) {
+        if (text.length() > BYTES_MAX || Utf8.length(text) > BYTES_MAX) {
+            throw new InvalidArgument("reason", "must be at most " + BYTES_MAX + " bytes of UTF-8");
+        }
+        if (text.chars().anyMatch(Character::isISOControl)) {
+            throw new InvalidArgument("reason", "must not contain control characters");
+        }
     }
 }

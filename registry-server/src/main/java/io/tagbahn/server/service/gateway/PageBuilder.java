@@ -11,7 +11,7 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /** Collects the entries that the caller may read, until the page reaches its count or size limit. */
-public final class PageBuilder implements Predicate<String> {
+final class PageBuilder implements Predicate<String> {
     /** A page that is not empty ends after skipping this many entries that a limited token may not read. */
     private static final int HIDDEN_PER_PAGE_MAX = 10_000;
 
@@ -23,7 +23,7 @@ public final class PageBuilder implements Predicate<String> {
     private Optional<String> last = Optional.empty();
     private boolean more;
 
-    public PageBuilder(int limit, int bytesMax, Predicate<String> visible) {
+    PageBuilder(int limit, int bytesMax, Predicate<String> visible) {
         this.limit = limit;
         this.bytesLeft = bytesMax;
         this.visible = visible;
@@ -47,11 +47,11 @@ public final class PageBuilder implements Predicate<String> {
     }
 
     /** Returns true if all entries so far were hidden and the page accepts more. */
-    public boolean needsFirstEntry() {
+    boolean needsFirstEntry() {
         return names.isEmpty() && !more;
     }
 
-    public NamesPage build(boolean moreElsewhere, DegradedReason reason) {
+    NamesPage build(boolean moreElsewhere, DegradedReason reason) {
         Optional<String> next =
                 more || moreElsewhere ? last.map(entry -> new NamesCursor(entry).encode()) : Optional.empty();
         return new NamesPage(names, next, reason);

@@ -21,35 +21,34 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /** Reads the selected registrations of one namespace, whatever their status: a page for a client, or all of them. */
-public record RegistrationReader(Records records) {
+record RegistrationReader(Source source) {
 
-    public static final int PAGE_MAX = 1_000;
+    static final int PAGE_MAX = 1_000;
 
     /** The default timeout for reading all pages. */
-    public static final Duration ALL_PAGES_TIMEOUT = Duration.ofSeconds(30);
+    static final Duration ALL_PAGES_TIMEOUT = Duration.ofSeconds(30);
 
     /** The factor by which the batch grows if a limited token may see none of the previous batch. */
     private static final int READ_GROWTH = 4;
 
     /** Reads a batch of records from their homes. */
-    public interface Records {
+    interface Source {
         CompletionStage<RecordList> read(ScanCursor from, int limit, long deadlineNanos);
     }
 
-    public static RegistrationReader of(Supplier<Cluster> cluster, Namespace namespace, InstanceSelector selector) {
+    static RegistrationReader of(Supplier<Cluster> cluster, Namespace namespace, InstanceSelector selector) {
         return new RegistrationReader(
                 (from, limit, deadlineNanos) -> cluster.get().select(namespace, selector, from, limit, deadlineNanos));
     }
 
     /** Passes every registration to a visitor, one at a time. The visitor can end the scan by throwing. */
-    public CompletionStage<DegradedReason> forEach(
-            Consumer<RegistrationView> visitor, Executor executor, long deadlineNanos) {
+    CompletionStage<DegradedReason> forEach(Consumer<RegistrationView> visitor, Executor executor, long deadlineNanos) {
         return forEach(ScanCursor.START, visitor, executor, deadlineNanos);
     }
 
     private CompletionStage<DegradedReason> forEach(
             ScanCursor from, Consumer<RegistrationView> visitor, Executor executor, long deadlineNanos) {
-        return records.read(from, PAGE_MAX, deadlineNanos)
+        return source.read(from, PAGE_MAX, deadlineNanos)
                 .thenComposeAsync(
                         batch -> {
                             batch.records().forEach(record -> visitor.accept(RegistrationView.of(record)));
@@ -62,8 +61,7 @@ public record RegistrationReader(Records records) {
     }
 
     /** Builds a page. Callers can decode a cursor, so it never names an instance that the caller may not see. */
-    public CompletionStage<RegistrationsPage> page(
-            TokenVisibility visibility, ScanCursor from, int size, long deadlineNanos) {
+    CompletionStage<RegistrationsPage> page(TokenVisibility visibility, ScanCursor from, int size, long deadlineNanos) {
         return page(visibility, from, size, size, DegradedReason.NONE, deadlineNanos);
     }
 
@@ -74,7 +72,7 @@ public record RegistrationReader(Records records) {
             int batchSize,
             DegradedReason reasonSoFar,
             long deadlineNanos) {
-        return records.read(from, batchSize, deadlineNanos).thenCompose(batch -> {
+        return source.read(from, batchSize, deadlineNanos).thenCompose(batch -> {
             DegradedReason reason = reasonSoFar.worst(batch.degradedReason());
             List<RegistrationView> visible = batch.records().stream()
                     .flatMap(record -> visibility.visible(RegistrationView.of(record)).stream())

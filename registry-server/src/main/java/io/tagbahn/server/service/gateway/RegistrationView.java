@@ -37,7 +37,7 @@ public record RegistrationView(
     }
 
     /** Returns a record as its users know it, without store keys. */
-    public static RegistrationView of(Change.RecordCopy record) {
+    static RegistrationView of(Change.RecordCopy record) {
         Instance instance = StoreKeys.plain(record.instance());
         String name = instance.serviceName().value();
         boolean overridden = record.override().status() != InstanceStatus.UP;
@@ -63,7 +63,7 @@ public record RegistrationView(
         return with(instance, equal);
     }
 
-    public RegistrationView with(Instance newInstance, List<String> newTags) {
+    RegistrationView with(Instance newInstance, List<String> newTags) {
         return new RegistrationView(
                 newInstance, newTags, generation, lease, remaining, operatorStatus, operatorReason, health);
     }

@@ -141,8 +141,8 @@ public final class RegistryMirror implements AutoCloseable {
      */
     public CompletionStage<Viewer> read(CallContext context) {
         return guard.admitted(
-                context, Permissions.READ, RequestGuard.READ_DEADLINE_DEFAULT, (deadlineNanos, caller) -> {
-                    Viewer viewer = new Viewer(caller, context.fallback());
+                context, Permissions.READ, RequestGuard.READ_DEADLINE_DEFAULT, (deadlineNanos, gateway) -> {
+                    Viewer viewer = new Viewer(gateway.caller(), context.fallback());
                     return isComplete() && closures.get().equals(applied)
                             ? CompletableFuture.completedFuture(viewer)
                             : catchUp().thenApply(done -> viewer);

@@ -3,12 +3,15 @@ package io.tagbahn.server.service.gateway;
 
 import io.tagbahn.concurrent.Futures;
 import io.tagbahn.model.CallContext;
+import io.tagbahn.model.InstanceId;
+import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Namespace;
 import io.tagbahn.model.NotReady;
 import io.tagbahn.model.Overloaded;
 import io.tagbahn.model.RegistryException;
 import io.tagbahn.model.Scope;
 import io.tagbahn.model.Signal;
+import io.tagbahn.model.StoreKeys;
 import io.tagbahn.model.TagPattern;
 import io.tagbahn.model.Unauthorized;
 import io.tagbahn.semantics.Closure;
@@ -20,7 +23,7 @@ import io.tagbahn.server.access.Principal;
 import io.tagbahn.server.inference.Fallback;
 import io.tagbahn.server.inference.Visibility;
 import io.tagbahn.server.namespace.Namespaces;
-import io.tagbahn.server.protocol.Change;
+import io.tagbahn.server.protocol.PersistentCopy;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.LinkedHashMap;
@@ -37,7 +40,8 @@ import java.util.function.Supplier;
  * The checks that every request passes first: the node's phase, authentication, the namespace, authorization and the deadline. Also
  * writes the audit log. Thread-safe.
  *
- * <p>Authorization happens here for all protocols. An edge only forwards the token's text.
+ * <p>Authorization happens here for all protocols. An edge only forwards the token's text. A request that passes
+ * gets a {@link Gateway}.
  */
 public final class RequestGuard {
 
@@ -49,11 +53,14 @@ public final class RequestGuard {
     public static final Duration NOT_READY_RETRY = Duration.ofSeconds(1);
 
     private final Access access;
+    private final NodeData data;
     private final Supplier<Closure> closure;
     private final String node;
     private final LongSupplier ticker;
     private final Namespaces namespaces = new Namespaces();
     private final Denials denials = new Denials();
+    private final LimitedRenewals limitedRenewals;
+    private final Function<Namespace, ConceptCensus> censuses;
     private volatile Phase phase = Phase.STARTING;
     private volatile Audit audit = Audit.NONE;
 
@@ -62,11 +69,14 @@ public final class RequestGuard {
      * @param closure the current closure, for tokens limited to a concept
      * @param node this node's id
      */
-    public RequestGuard(Access access, Supplier<Closure> closure, String node, LongSupplier ticker) {
+    public RequestGuard(Access access, NodeData data, Supplier<Closure> closure, String node, LongSupplier ticker) {
         this.access = access;
+        this.data = data;
         this.closure = closure;
         this.node = node;
         this.ticker = ticker;
+        this.limitedRenewals = new LimitedRenewals(this, data::cluster, closure, ticker);
+        this.censuses = ConceptCensus.byNamespace(data::cluster, ticker);
     }
 
     /** The writes to an instance that need different scopes. A renewal counts as a registration. */
@@ -80,9 +90,9 @@ public final class RequestGuard {
         CompletionStage<T> start(long deadlineNanos);
     }
 
-    /** A request that needs the authenticated caller. */
-    public interface AuthenticatedCall<T> {
-        CompletionStage<T> start(long deadlineNanos, Principal caller);
+    /** A request that needs its caller, or the data that the caller may use. */
+    public interface GatewayCall<T> {
+        CompletionStage<T> start(long deadlineNanos, Gateway gateway);
     }
 
     public void phase(Phase newPhase) {
@@ -111,6 +121,24 @@ public final class RequestGuard {
         return context.namespace().orElseGet(() -> caller(context).namespace());
     }
 
+    /** Returns the facts about this node that belong to no namespace. */
+    public NodeData data() {
+        return data;
+    }
+
+    /** Returns the closure of this node's current ontologies. */
+    public Closure closure() {
+        return closure.get();
+    }
+
+    LimitedRenewals limitedRenewals() {
+        return limitedRenewals;
+    }
+
+    ConceptCensus census(Namespace namespace) {
+        return censuses.apply(namespace);
+    }
+
     /** Returns the counters of unauthorized requests. */
     public Denials denials() {
         return denials;
@@ -122,17 +150,17 @@ public final class RequestGuard {
         return admitted(context, permission, READ_DEADLINE_DEFAULT, call);
     }
 
-    public <T> CompletionStage<T> read(CallContext context, Permission permission, AuthenticatedCall<T> call) {
+    public <T> CompletionStage<T> read(CallContext context, Permission permission, GatewayCall<T> call) {
         return admitted(context, permission, READ_DEADLINE_DEFAULT, call);
     }
 
-    public <T> CompletionStage<T> write(CallContext context, Permission permission, AuthenticatedCall<T> call) {
+    public <T> CompletionStage<T> write(CallContext context, Permission permission, GatewayCall<T> call) {
         return admitted(context, permission, WRITE_DEADLINE_DEFAULT, call);
     }
 
     public <T> CompletionStage<T> admitted(
             CallContext context, Permission permission, Duration defaultTimeout, Call<T> call) {
-        return admitted(context, permission, defaultTimeout, (deadlineNanos, caller) -> call.start(deadlineNanos));
+        return admitted(context, permission, defaultTimeout, (deadlineNanos, gateway) -> call.start(deadlineNanos));
     }
 
     /**
@@ -141,7 +169,7 @@ public final class RequestGuard {
      * @param defaultTimeout the timeout to use if the request has no deadline
      */
     public <T> CompletionStage<T> admitted(
-            CallContext context, Permission permission, Duration defaultTimeout, AuthenticatedCall<T> call) {
+            CallContext context, Permission permission, Duration defaultTimeout, GatewayCall<T> call) {
         try {
             checkPhase();
             // Authorize before checking the deadline, so that an expired deadline cannot hide a denial from the audit
@@ -150,7 +178,9 @@ public final class RequestGuard {
             if (context.deadline().isPresent() && context.deadline().get().compareTo(Duration.ZERO) <= 0) {
                 throw deadlineExceeded();
             }
-            return call.start(ticker.getAsLong() + nanos(context.deadline().orElse(defaultTimeout)), caller);
+            return call.start(
+                    ticker.getAsLong() + nanos(context.deadline().orElse(defaultTimeout)),
+                    new Gateway(this, caller, context));
         } catch (RegistryException e) {
             return CompletableFuture.failedFuture(e);
         }
@@ -172,7 +202,7 @@ public final class RequestGuard {
     }
 
     /** Returns the deadline of a read that precedes a write. A home that hangs must not use up the write's time. */
-    public long preliminaryDeadline(long deadlineNanos) {
+    long preliminaryDeadline(long deadlineNanos) {
         long nowNanos = ticker.getAsLong();
         return nowNanos + Math.min(READ_DEADLINE_DEFAULT.toNanos(), (deadlineNanos - nowNanos) / 2);
     }
@@ -199,7 +229,7 @@ public final class RequestGuard {
      *
      * @throws Unauthorized if there are none
      */
-    public Principal caller(CallContext context, Permission permission) {
+    Principal caller(CallContext context, Permission permission) {
         return counted(() -> {
             Principal caller = permission.check(caller(context), closure);
             // Checked last, so that a caller learns nothing about the namespaces that it may not use.
@@ -270,7 +300,7 @@ public final class RequestGuard {
     }
 
     /** Authenticates again after a long poll, because the token or the namespace may have been deleted in the meantime. */
-    public void recheck(Principal caller) {
+    void recheck(Principal caller) {
         counted(() -> {
             access.recheck(caller);
             namespaces.checkExists(caller.namespace(), namespace -> false);
@@ -279,18 +309,12 @@ public final class RequestGuard {
     }
 
     /** Checks a further permission that depends on data read during the request. */
-    public void check(Principal caller, Permission permission) {
+    void check(Principal caller, Permission permission) {
         counted(() -> permission.check(caller, closure));
     }
 
-    /** Returns whether the caller's list of persistent registrations includes a stored record of its namespace. */
-    public boolean mayExport(Principal caller, Change.RecordCopy stored) {
-        Change.RecordCopy record = stored.plain();
-        return Permissions.mayExport(caller, record.instance(), record.entries(), closure);
-    }
-
     /** Returns what the caller may see. */
-    public TokenVisibility visibility(Principal caller) {
+    TokenVisibility visibility(Principal caller) {
         return new TokenVisibility(caller, closure);
     }
 
@@ -305,7 +329,7 @@ public final class RequestGuard {
     }
 
     /** Returns what the caller may see in a lookup, which includes the fallback unless the request turns it off. */
-    public Visibility lookupVisibility(Principal caller, CallContext context) {
+    Visibility lookupVisibility(Principal caller, CallContext context) {
         List<Namespace> fallback = context.fallback() ? namespaces.fallback(caller.namespace()) : List.of();
         return fallback.isEmpty()
                 ? visibility(caller)
@@ -332,7 +356,7 @@ public final class RequestGuard {
     }
 
     /** Returns the time of the clock used for token expiry. */
-    public long epochMillis() {
+    long epochMillis() {
         return access.epochMillis();
     }
 
@@ -377,7 +401,7 @@ public final class RequestGuard {
     }
 
     /** Returns the namespace of a request, even if its token is invalid. */
-    public Namespace auditedNamespace(CallContext context) {
+    Namespace auditedNamespace(CallContext context) {
         try {
             return namespace(context);
         } catch (Unauthorized | NotReady e) {
@@ -390,6 +414,18 @@ public final class RequestGuard {
         try {
             return caller(context).isOperator();
         } catch (Unauthorized | NotReady e) {
+            return false; // the request itself fails for the same reason
+        }
+    }
+
+    /** Returns true if this node knows the instance as persistent. It decides only what is audited, so it needs no token. */
+    public boolean isPersistent(InstanceId id, CallContext context) {
+        try {
+            return data.store()
+                    .findPersistent(StoreKeys.key(auditedNamespace(context), id))
+                    .filter(PersistentCopy::isLive)
+                    .isPresent();
+        } catch (InvalidArgument e) {
             return false; // the request itself fails for the same reason
         }
     }

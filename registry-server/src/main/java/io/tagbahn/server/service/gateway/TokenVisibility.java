@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * <p>An instance is visible if its service name or one of its tags is. Its other tags are treated as absent, and so is the
  * metadata that repeats them. Tokens with equal limits see the same.
  */
-public final class TokenVisibility implements Visibility {
+final class TokenVisibility implements Visibility {
 
     /** The metadata in which the APIs of other registries keep the original spelling of all of an instance's tags. */
     private static final List<String> TAG_LISTS =
@@ -49,7 +49,7 @@ public final class TokenVisibility implements Visibility {
     }
 
     /** Returns true if a listing of tags and service names may include the entry. */
-    public boolean lists(String entry) {
+    boolean lists(String entry) {
         return Permissions.mayRead(caller, entry, closure);
     }
 
@@ -78,12 +78,12 @@ public final class TokenVisibility implements Visibility {
     }
 
     /** Returns a registration as the token may see it, or empty if it may not see it. */
-    public Optional<RegistrationView> visible(RegistrationView view) {
+    Optional<RegistrationView> visible(RegistrationView view) {
         return visible(view, key -> false);
     }
 
     /** @param keptKeys the metadata that the caller of this method filters by the visible tags itself */
-    public Optional<RegistrationView> visible(RegistrationView view, Predicate<String> keptKeys) {
+    Optional<RegistrationView> visible(RegistrationView view, Predicate<String> keptKeys) {
         if (!isLimited()) {
             return Optional.of(view);
         }

@@ -11,10 +11,6 @@ import io.tagbahn.semantics.Concepts;
 import io.tagbahn.semantics.MatchQuery;
 import io.tagbahn.server.access.Permission;
 import io.tagbahn.server.access.Permissions;
-import io.tagbahn.server.cache.ReadMode;
-import io.tagbahn.server.inference.ClusterInference;
-import io.tagbahn.server.inference.Fallback;
-import io.tagbahn.server.inference.QueryLookupResult;
 import io.tagbahn.server.inference.SemanticLookupResult;
 import io.tagbahn.server.service.gateway.RequestGuard;
 import io.tagbahn.server.store.InstanceView;
@@ -24,17 +20,14 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Supplier;
 
 /** Runs semantic queries and queries over several terms. */
 public final class QueryService {
 
     private final RequestGuard guard;
-    private final Supplier<ClusterInference> inference;
 
-    public QueryService(RequestGuard guard, Supplier<ClusterInference> inference) {
+    public QueryService(RequestGuard guard) {
         this.guard = guard;
-        this.inference = inference;
     }
 
     /** Returns the live instances that match a query, best first. */
@@ -42,13 +35,7 @@ public final class QueryService {
         return guard.read(
                 context,
                 Permissions.readQuery(query),
-                (deadlineNanos, caller) -> Fallback.query(
-                                guard.lookupVisibility(caller, context),
-                                visibility -> inference
-                                        .get()
-                                        .in(ReadMode.of(context))
-                                        .query(query, visibility, deadlineNanos))
-                        .thenApply(QueryLookupResult::result));
+                (deadlineNanos, gateway) -> gateway.lookups().query(query, deadlineNanos));
     }
 
     /**
@@ -61,22 +48,16 @@ public final class QueryService {
             MatchQuery query, Selector selector, Optional<Locality> near, CallContext context) {
         Permission permission =
                 Permissions.readPattern(query.pattern()).and(Permissions.selectByTags(selector.entries()));
-        return guard.read(context, permission, (deadlineNanos, caller) -> {
-            Concepts concepts = inference.get().closure().concepts();
+        return guard.read(context, permission, (deadlineNanos, gateway) -> {
+            Concepts concepts = guard.closure().concepts();
             concepts.resolve(query.pattern());
-            return Fallback.matches(
-                            guard.lookupVisibility(caller, context),
-                            visibility -> inference
-                                    .get()
-                                    .in(ReadMode.of(context))
-                                    .match(query, selector, visibility, deadlineNanos))
-                    .thenApply(found -> {
-                        if (found.found().isEmpty()) {
-                            // An ambiguous prefix is an error only now, because a tag may have that very spelling.
-                            concepts.find(query.pattern().spelling());
-                        }
-                        return ordered(found, near);
-                    });
+            return gateway.lookups().match(query, selector, deadlineNanos).thenApply(found -> {
+                if (found.found().isEmpty()) {
+                    // An ambiguous prefix is an error only now, because a tag may have that very spelling.
+                    concepts.find(query.pattern().spelling());
+                }
+                return ordered(found, near);
+            });
         });
     }
 
@@ -85,8 +66,8 @@ public final class QueryService {
         return guard.read(
                 context,
                 Permissions.READ_ONTOLOGIES,
-                deadlineNanos -> CompletableFuture.completedFuture(
-                        inference.get().closure().concepts()));
+                deadlineNanos ->
+                        CompletableFuture.completedFuture(guard.closure().concepts()));
     }
 
     /** Returns this node's current closure. Requires a token that may read all entries. */
@@ -94,8 +75,7 @@ public final class QueryService {
         return guard.read(
                 context,
                 Permissions.readAll("a copy of the registry"),
-                deadlineNanos ->
-                        CompletableFuture.completedFuture(inference.get().closure()));
+                deadlineNanos -> CompletableFuture.completedFuture(guard.closure()));
     }
 
     /** Sorts each match's instances by distance. */

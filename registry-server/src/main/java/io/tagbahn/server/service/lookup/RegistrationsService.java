@@ -3,53 +3,36 @@ package io.tagbahn.server.service.lookup;
 
 import io.tagbahn.model.CallContext;
 import io.tagbahn.model.DegradedReason;
-import io.tagbahn.model.ImportMetadata;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InstanceSelector;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.NotFound;
 import io.tagbahn.model.ServicesPage;
 import io.tagbahn.model.ServicesQuery;
-import io.tagbahn.model.StoreKeys;
 import io.tagbahn.server.access.Permissions;
-import io.tagbahn.server.access.Principal;
-import io.tagbahn.server.cluster.Cluster;
-import io.tagbahn.server.cluster.read.ServiceCensus;
-import io.tagbahn.server.protocol.Change;
-import io.tagbahn.server.protocol.ScanCursor;
-import io.tagbahn.server.service.gateway.RegistrationReader;
+import io.tagbahn.server.service.gateway.Records;
 import io.tagbahn.server.service.gateway.RegistrationView;
-import io.tagbahn.server.service.gateway.RegistrationsCursor;
 import io.tagbahn.server.service.gateway.RegistrationsPage;
 import io.tagbahn.server.service.gateway.RequestGuard;
-import io.tagbahn.server.service.gateway.TokenVisibility;
-import java.time.Instant;
-import java.time.temporal.ChronoUnit;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
-import java.util.function.Supplier;
 
 /** Reads complete registrations, including their tags, leases and statuses. */
 public final class RegistrationsService {
 
     /** The maximum and default page size. */
-    public static final int REGISTRATIONS_PER_PAGE_MAX = RegistrationReader.PAGE_MAX;
+    public static final int REGISTRATIONS_PER_PAGE_MAX = Records.PAGE_MAX;
 
     private static final int FOUND_IDS_MAX = 100;
 
     private final RequestGuard guard;
-    private final Supplier<Cluster> cluster;
 
-    public RegistrationsService(RequestGuard guard, Supplier<Cluster> cluster) {
+    public RegistrationsService(RequestGuard guard) {
         this.guard = guard;
-        this.cluster = cluster;
     }
 
     /**
@@ -69,23 +52,13 @@ public final class RegistrationsService {
     public CompletionStage<RegistrationsPage> search(
             InstanceSelector selector, Optional<String> cursor, OptionalInt limit, CallContext context) {
         return guard.admitted(
-                context, Permissions.READ, RequestGuard.SCAN_DEADLINE_DEFAULT, (deadlineNanos, caller) -> {
+                context, Permissions.READ, RequestGuard.SCAN_DEADLINE_DEFAULT, (deadlineNanos, gateway) -> {
                     int pageSize = limit.orElse(REGISTRATIONS_PER_PAGE_MAX);
                     if (pageSize < 1 || pageSize > REGISTRATIONS_PER_PAGE_MAX) {
                         throw new InvalidArgument(
                                 "limit", "must be between 1 and " + REGISTRATIONS_PER_PAGE_MAX + ", got " + pageSize);
                     }
-                    ScanCursor from = cursor.map(text -> RegistrationsCursor.parse(caller.namespace(), text)
-                                    .position())
-                            .orElse(ScanCursor.START);
-                    return RegistrationReader.of(cluster, caller.namespace(), selector)
-                            .page(guard.visibility(caller), from, pageSize, deadlineNanos)
-                            .thenApply(page -> new RegistrationsPage(
-                                    page.registrations().stream()
-                                            .map(this::withLastContact)
-                                            .toList(),
-                                    page.nextCursor(),
-                                    page.degradedReason()));
+                    return gateway.records().page(selector, cursor, pageSize, deadlineNanos);
                 });
     }
 
@@ -96,11 +69,12 @@ public final class RegistrationsService {
      */
     public CompletionStage<RegistrationsPage> find(List<String> ids, CallContext context) {
         return guard.admitted(
-                context, Permissions.READ, RequestGuard.SCAN_DEADLINE_DEFAULT, (deadlineNanos, caller) -> {
+                context, Permissions.READ, RequestGuard.SCAN_DEADLINE_DEFAULT, (deadlineNanos, gateway) -> {
                     checkCount(ids, FOUND_IDS_MAX);
                     List<CompletableFuture<Optional<RegistrationView>>> reads = ids.stream()
                             .distinct()
-                            .map(id -> read(caller, new InstanceId(id), deadlineNanos)
+                            .map(id -> gateway.records()
+                                    .get(new InstanceId(id), deadlineNanos)
                                     .toCompletableFuture())
                             .toList();
                     return CompletableFuture.allOf(reads.toArray(CompletableFuture<?>[]::new))
@@ -121,31 +95,6 @@ public final class RegistrationsService {
         }
     }
 
-    private CompletionStage<Optional<RegistrationView>> read(Principal caller, InstanceId id, long deadlineNanos) {
-        return cluster.get()
-                .currentRecord(StoreKeys.key(caller.namespace(), id), deadlineNanos)
-                .thenApply(record -> record.map(RegistrationView::of)
-                        .flatMap(guard.visibility(caller)::visible)
-                        .map(this::withLastContact));
-    }
-
-    /** Adds {@link ImportMetadata#CONTACT} to a leased copy. */
-    private RegistrationView withLastContact(RegistrationView view) {
-        if (view.persistent() || !ImportMetadata.isCopy(view.instance())) {
-            return view;
-        }
-        Instant renewed =
-                Instant.ofEpochMilli(guard.epochMillis()).minus(view.lease().minus(view.remaining()));
-        Map<String, String> metadata = new HashMap<>(view.instance().metadata());
-        metadata.put(
-                ImportMetadata.CONTACT, renewed.truncatedTo(ChronoUnit.SECONDS).toString());
-        try {
-            return view.with(view.instance().withMetadata(metadata), view.tags());
-        } catch (InvalidArgument e) {
-            return view; // its metadata has no room left
-        }
-    }
-
     /**
      * Passes the selected registrations that the caller may see to a visitor, one at a time.
      *
@@ -154,11 +103,10 @@ public final class RegistrationsService {
     public CompletionStage<DegradedReason> forEach(
             InstanceSelector selector, Consumer<RegistrationView> visitor, CallContext context) {
         return guard.admitted(
-                context, Permissions.READ, RegistrationReader.ALL_PAGES_TIMEOUT, (deadlineNanos, caller) -> {
-                    TokenVisibility visibility = guard.visibility(caller);
-                    return RegistrationReader.of(cluster, caller.namespace(), selector)
-                            .forEach(view -> visibility.visible(view).ifPresent(visitor), Runnable::run, deadlineNanos);
-                });
+                context,
+                Permissions.READ,
+                Records.ALL_PAGES_TIMEOUT,
+                (deadlineNanos, gateway) -> gateway.records().forEach(selector, visitor, deadlineNanos));
     }
 
     /**
@@ -168,11 +116,9 @@ public final class RegistrationsService {
      */
     public CompletionStage<ServicesPage> services(ServicesQuery query, CallContext context) {
         return guard.admitted(
-                context, Permissions.READ, RequestGuard.SCAN_DEADLINE_DEFAULT, (deadlineNanos, caller) -> {
+                context, Permissions.READ, RequestGuard.SCAN_DEADLINE_DEFAULT, (deadlineNanos, gateway) -> {
                     ServiceRanking ranking = new ServiceRanking(query);
-                    ServiceCensus census = cluster.get().census(caller.namespace(), deadlineNanos);
-                    return (caller.isUnlimited() ? census.countAll() : census.count(visibleTo(caller)))
-                            .thenApply(ranking::page);
+                    return gateway.records().countByService(deadlineNanos).thenApply(ranking::page);
                 });
     }
 
@@ -183,21 +129,11 @@ public final class RegistrationsService {
      */
     public CompletionStage<List<InstanceId>> withdrawn(List<String> ids, CallContext context) {
         return guard.admitted(
-                context, Permissions.READ, RequestGuard.READ_DEADLINE_DEFAULT, (deadlineNanos, caller) -> {
+                context, Permissions.READ, RequestGuard.READ_DEADLINE_DEFAULT, (deadlineNanos, gateway) -> {
                     checkCount(ids, REGISTRATIONS_PER_PAGE_MAX);
-                    List<InstanceId> keys = ids.stream()
-                            .map(id -> StoreKeys.key(caller.namespace(), new InstanceId(id)))
-                            .toList();
-                    return cluster.get()
-                            .withdrawn(keys, visibleTo(caller), deadlineNanos)
-                            .thenApply(found ->
-                                    found.stream().map(StoreKeys::plain).toList());
+                    return gateway.records()
+                            .withdrawn(ids.stream().map(InstanceId::new).toList(), deadlineNanos);
                 });
-    }
-
-    private Predicate<Change.RecordCopy> visibleTo(Principal caller) {
-        TokenVisibility visibility = guard.visibility(caller);
-        return record -> visibility.visible(RegistrationView.of(record)).isPresent();
     }
 
     /**
@@ -210,7 +146,8 @@ public final class RegistrationsService {
                 context,
                 Permissions.READ,
                 RequestGuard.READ_DEADLINE_DEFAULT,
-                (deadlineNanos, caller) -> read(caller, id, deadlineNanos)
+                (deadlineNanos, gateway) -> gateway.records()
+                        .get(id, deadlineNanos)
                         .thenApply(found ->
                                 found.orElseThrow(() -> new NotFound("instance " + id + " is not registered"))));
     }

@@ -6,26 +6,19 @@ import io.tagbahn.model.CatalogPage;
 import io.tagbahn.model.InstanceQuery;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Locality;
-import io.tagbahn.model.Namespace;
 import io.tagbahn.model.QueryResult;
 import io.tagbahn.model.Selector;
-import io.tagbahn.model.StoreKeys;
 import io.tagbahn.model.Tag;
 import io.tagbahn.model.Where;
 import io.tagbahn.semantics.MatchQuery;
 import io.tagbahn.server.access.Permission;
 import io.tagbahn.server.access.Permissions;
-import io.tagbahn.server.access.Principal;
-import io.tagbahn.server.cluster.Cluster;
-import io.tagbahn.server.inference.Visibility;
-import io.tagbahn.server.service.gateway.CatalogPages;
 import io.tagbahn.server.service.gateway.RequestGuard;
 import io.tagbahn.server.service.gateway.ServiceLimits;
+import io.tagbahn.server.service.gateway.Watches;
 import io.tagbahn.server.store.InstanceView;
 import io.tagbahn.server.store.Utf8;
 import io.tagbahn.server.watch.WatchAnswer;
-import io.tagbahn.server.watch.WatchHub;
-import io.tagbahn.server.watch.WatchTarget;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -33,57 +26,25 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Function;
-import java.util.function.LongSupplier;
-import java.util.function.Supplier;
 
 /** Serves long polls: watches on tags and semantic queries, and the catalog of entries. */
 public final class WatchService {
 
     /** The maximum duration of a long poll. */
-    public static final Duration WAIT_MAX = Duration.ofSeconds(60);
+    public static final Duration WAIT_MAX = Watches.WAIT_MAX;
 
     private static final Duration WATCH_WAIT_DEFAULT = Duration.ofSeconds(30);
     /** Added to the wait to get the default deadline of a long poll. */
     private static final Duration DEADLINE_MARGIN = Duration.ofSeconds(5);
-    /** The part of the deadline reserved for sending the response. */
-    private static final Duration RESPONSE_MARGIN = Duration.ofMillis(50);
 
     private final RequestGuard guard;
-    private final Supplier<Cluster> cluster;
-    private final Supplier<WatchHub> hub;
+
     private final ServiceLimits limits;
-    private final LongSupplier ticker;
 
-    public WatchService(
-            RequestGuard guard,
-            Supplier<Cluster> cluster,
-            Supplier<WatchHub> hub,
-            ServiceLimits limits,
-            LongSupplier ticker) {
+    public WatchService(RequestGuard guard, ServiceLimits limits) {
         this.guard = guard;
-        this.cluster = cluster;
-        this.hub = hub;
         this.limits = limits;
-        this.ticker = ticker;
-        guard.namespaces().onChange(this::endOutdatedPolls);
-    }
-
-    /** A poll keeps the fallback list with which it began, so it ends when that list changes. The next one has the new list. */
-    private void endOutdatedPolls() {
-        if (guard.isReady()) {
-            hub.get().endPolls(this::isOutdated);
-        }
-    }
-
-    private boolean isOutdated(WatchTarget target) {
-        Visibility visibility = target.visibility();
-        return !guard.namespaces().exists(visibility.namespace())
-                || !guard.namespaces()
-                        .fallback(visibility.namespace())
-                        .equals(visibility.fallback().stream()
-                                .map(Visibility::namespace)
-                                .toList());
+        Watches.followNamespaces(guard);
     }
 
     /**
@@ -121,7 +82,7 @@ public final class WatchService {
             List<String> tags, Where where, Optional<String> token, Optional<Duration> wait, CallContext context) {
         Duration time = wait(wait, WATCH_WAIT_DEFAULT);
         Permission permission = Permissions.readTags("target.serviceTags", tags);
-        return guard.admitted(context, permission, time.plus(DEADLINE_MARGIN), (deadlineNanos, caller) -> {
+        return guard.admitted(context, permission, time.plus(DEADLINE_MARGIN), (deadlineNanos, gateway) -> {
             if (tags.isEmpty() || tags.size() > limits.tagsPerQueryMax()) {
                 throw new InvalidArgument(
                         "target.serviceTags",
@@ -131,32 +92,13 @@ public final class WatchService {
             for (int i = 0; i < tags.size(); i++) {
                 entryOf.put(tags.get(i), canonical("target.serviceTags[" + i + "]", tags.get(i)));
             }
-            WatchTarget target = new WatchTarget.Entries(
-                    List.copyOf(entryOf.values()), where, guard.lookupVisibility(caller, context));
-            return poll(target, token, time, deadlineNanos, caller, context)
+            return gateway.watches()
+                    .entries(List.copyOf(entryOf.values()), where, new Watches.Poll(token, time, deadlineNanos))
                     .thenApply(update -> new Update(
                             update.token(),
                             update.answer().map(answer -> byTag(entryOf, answer)),
                             Optional.empty(),
                             Optional.empty()));
-        });
-    }
-
-    private CompletionStage<WatchHub.Update> poll(
-            WatchTarget target,
-            Optional<String> token,
-            Duration wait,
-            long deadlineNanos,
-            Principal caller,
-            CallContext context) {
-        CompletionStage<WatchHub.Update> polled =
-                hub.get().watch(target, token, left(wait, deadlineNanos), left(WAIT_MAX, deadlineNanos));
-        if (context.fallback() && isOutdated(target)) {
-            hub.get().endPolls(target::equals); // the namespace changed while the poll was starting
-        }
-        return polled.thenApply(update -> {
-            guard.recheck(caller);
-            return update;
         });
     }
 
@@ -215,17 +157,12 @@ public final class WatchService {
         Duration time = wait(wait, WATCH_WAIT_DEFAULT);
         Permission permission =
                 Permissions.readPattern(query.pattern()).and(Permissions.selectByTags(selector.entries()));
-        return guard.admitted(context, permission, time.plus(DEADLINE_MARGIN), (deadlineNanos, caller) -> {
+        return guard.admitted(context, permission, time.plus(DEADLINE_MARGIN), (deadlineNanos, gateway) -> {
             if (token.isEmpty()) {
                 guard.checkResolves(query.pattern()); // a running watch outlives its concept
             }
-            return poll(
-                            new WatchTarget.Semantic(query, selector, guard.lookupVisibility(caller, context)),
-                            token,
-                            time,
-                            deadlineNanos,
-                            caller,
-                            context)
+            return gateway.watches()
+                    .matches(query, selector, new Watches.Poll(token, time, deadlineNanos))
                     .thenApply(update -> new Update(
                             update.token(),
                             Optional.empty(),
@@ -239,9 +176,9 @@ public final class WatchService {
             InstanceQuery query, Optional<String> token, Optional<Duration> wait, CallContext context) {
         Duration time = wait(wait, WATCH_WAIT_DEFAULT);
         Permission permission = Permissions.readQuery(query);
-        return guard.admitted(context, permission, time.plus(DEADLINE_MARGIN), (deadlineNanos, caller) -> {
-            WatchTarget target = new WatchTarget.Query(query, guard.lookupVisibility(caller, context));
-            return poll(target, token, time, deadlineNanos, caller, context)
+        return guard.admitted(context, permission, time.plus(DEADLINE_MARGIN), (deadlineNanos, gateway) -> {
+            return gateway.watches()
+                    .query(query, new Watches.Poll(token, time, deadlineNanos))
                     .thenApply(update -> new Update(
                             update.token(),
                             Optional.empty(),
@@ -269,13 +206,6 @@ public final class WatchService {
         return wait;
     }
 
-    /** Shortens the wait so that a "no change" response still arrives before the deadline. */
-    private Duration left(Duration wait, long deadlineNanos) {
-        Duration left = Duration.ofNanos(deadlineNanos - ticker.getAsLong()).minus(RESPONSE_MARGIN);
-        Duration least = left.isNegative() ? Duration.ZERO : left;
-        return wait.compareTo(least) < 0 ? wait : least;
-    }
-
     // ------------------------------------------------------------ catalog
 
     /**
@@ -288,37 +218,27 @@ public final class WatchService {
      */
     public CompletionStage<CatalogPage> catalog(
             Optional<String> token, OptionalInt limit, Optional<Duration> wait, CallContext context) {
-        return catalog(caller -> Optional.of(caller.namespace()), token, limit, wait, context);
-    }
-
-    /**
-     * Like {@link #catalog}, for the {@link StoreKeys} of all namespaces. It is for an index of this node, whose user must
-     * authorize each request before it consults the index.
-     */
-    public CompletionStage<CatalogPage> catalogOfKeys(Optional<String> token, Duration wait) {
-        return catalog(caller -> Optional.empty(), token, OptionalInt.empty(), Optional.of(wait), CallContext.NONE);
-    }
-
-    private CompletionStage<CatalogPage> catalog(
-            Function<Principal, Optional<Namespace>> scope,
-            Optional<String> token,
-            OptionalInt limit,
-            Optional<Duration> wait,
-            CallContext context) {
         Duration time = wait(wait, Duration.ZERO);
         int pageSize = limit.orElse(limits.namesPerPageMax());
         if (pageSize < 1 || pageSize > limits.namesPerPageMax()) {
             throw new InvalidArgument(
                     "limit", "must be between 1 and " + limits.namesPerPageMax() + ", got " + pageSize);
         }
-        Permission permission = Permissions.readAll("the catalog");
-        return guard.admitted(context, permission, time.plus(DEADLINE_MARGIN), (deadlineNanos, caller) -> {
-            return new CatalogPages(cluster.get(), hub.get(), limits, ticker, scope.apply(caller), deadlineNanos)
-                    .next(token, pageSize, left(time, deadlineNanos))
-                    .thenApply(page -> {
-                        guard.recheck(caller);
-                        return page;
-                    });
-        });
+        return guard.admitted(
+                context,
+                Permissions.READ_CATALOG,
+                time.plus(DEADLINE_MARGIN),
+                (deadlineNanos, gateway) ->
+                        gateway.watches().catalog(pageSize, limits, new Watches.Poll(token, time, deadlineNanos)));
+    }
+
+    /** See {@link Watches#catalogOfKeys}. */
+    public CompletionStage<CatalogPage> catalogOfKeys(Optional<String> token, Duration wait) {
+        return guard.admitted(
+                CallContext.NONE,
+                Permissions.READ_CATALOG,
+                wait.plus(DEADLINE_MARGIN),
+                (deadlineNanos, gateway) -> gateway.watches()
+                        .catalogOfKeys(limits.namesPerPageMax(), limits, new Watches.Poll(token, wait, deadlineNanos)));
     }
 }

@@ -1,28 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.service.ontology;
 
-import com.github.benmanes.caffeine.cache.Caffeine;
-import com.github.benmanes.caffeine.cache.LoadingCache;
 import io.tagbahn.model.ConceptInfo;
 import io.tagbahn.model.ConceptPage;
 import io.tagbahn.model.ConceptQuery;
-import io.tagbahn.model.DegradedReason;
-import io.tagbahn.model.InstanceSelector;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Iri;
-import io.tagbahn.model.Namespace;
 import io.tagbahn.model.Overloaded;
 import io.tagbahn.model.Signal;
 import io.tagbahn.semantics.Closure;
 import io.tagbahn.semantics.Concepts;
-import io.tagbahn.server.access.Permissions;
-import io.tagbahn.server.access.Principal;
-import io.tagbahn.server.cluster.Cluster;
-import io.tagbahn.server.service.gateway.ConceptCensus;
-import io.tagbahn.server.service.gateway.RegistrationReader;
+import io.tagbahn.server.service.gateway.Records;
 import io.tagbahn.server.service.gateway.ServiceLimits;
 import io.tagbahn.server.store.Utf8;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -34,8 +24,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
 import java.util.function.Function;
-import java.util.function.LongSupplier;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** Searches and browses the concepts of the ontologies, with the number of instances that offer each. */
@@ -46,9 +34,6 @@ final class ConceptBrowser {
 
     /** An upper bound on the encoding of one string or concept, without its text. */
     private static final int OVERHEAD_BYTES = 32;
-
-    /** How long the counts of a namespace are kept after their last use. */
-    private static final Duration CENSUS_IDLE_MAX = Duration.ofMinutes(5);
 
     /** How well a concept matches the search text, best first. */
     private enum Relevance {
@@ -66,21 +51,15 @@ final class ConceptBrowser {
             .thenComparing(Hit::shortName, String.CASE_INSENSITIVE_ORDER);
 
     private final ServiceLimits limits;
-    private final LoadingCache<Namespace, ConceptCensus> censuses;
+
     private final Semaphore requests = new Semaphore(REQUESTS_MAX);
 
-    ConceptBrowser(Supplier<Cluster> cluster, ServiceLimits limits, LongSupplier ticker) {
+    ConceptBrowser(ServiceLimits limits) {
         this.limits = limits;
-        this.censuses = Caffeine.newBuilder()
-                .executor(Runnable::run)
-                .ticker(ticker::getAsLong)
-                .expireAfterAccess(CENSUS_IDLE_MAX)
-                .build(namespace ->
-                        new ConceptCensus(RegistrationReader.of(cluster, namespace, InstanceSelector.ALL), ticker));
     }
 
     /** @param executor runs the search and the counting */
-    CompletionStage<ConceptPage> find(ConceptQuery query, Closure closure, Principal caller, Executor executor) {
+    CompletionStage<ConceptPage> find(ConceptQuery query, Closure closure, Records records, Executor executor) {
         Concepts concepts = closure.concepts();
         List<Iri> among = among(closure, query);
         if (!requests.tryAcquire()) {
@@ -89,22 +68,14 @@ final class ConceptBrowser {
                     Signal.TRY_ELSEWHERE,
                     Optional.empty());
         }
-        CompletionStage<Optional<ConceptCensus.Counts>> counted = (query.counts() || query.offered())
-                        && !among.isEmpty()
-                ? censuses.get(caller.namespace()).counts(concepts, executor).thenApply(Optional::of)
-                : CompletableFuture.completedFuture(Optional.empty());
+        CompletionStage<Records.ConceptCounts> counted = (query.counts() || query.offered()) && !among.isEmpty()
+                ? records.countByConcept(closure, executor)
+                : CompletableFuture.completedFuture(Records.ConceptCounts.NONE);
         return counted.thenCompose(counts -> CompletableFuture.supplyAsync(
                         () -> {
-                            Function<Iri, OptionalInt> instances = iri -> counts.isPresent()
-                                            && Permissions.mayCount(caller, iri, closure)
-                                    ? OptionalInt.of(counts.get().byConcept().getOrDefault(iri, 0))
-                                    : OptionalInt.empty();
-                            List<Hit> hits = hits(concepts, among, query, instances);
+                            List<Hit> hits = hits(concepts, among, query, counts.instances());
                             return new ConceptPage(
-                                    described(concepts, hits, query.limit()),
-                                    hits.size(),
-                                    counts.map(ConceptCensus.Counts::degradedReason)
-                                            .orElse(DegradedReason.NONE));
+                                    described(concepts, hits, query.limit()), hits.size(), counts.degradedReason());
                         },
                         executor))
                 .whenComplete((page, error) -> requests.release());

@@ -2,29 +2,22 @@
 package io.tagbahn.server.service.ontology;
 
 import io.tagbahn.model.InvalidArgument;
-import io.tagbahn.model.Namespace;
 import io.tagbahn.model.OntologyEffect;
-import io.tagbahn.model.Scope;
-import io.tagbahn.model.StoreKeys;
 import io.tagbahn.model.Tag;
 import io.tagbahn.semantics.Closure;
 import io.tagbahn.semantics.ClosureChange;
 import io.tagbahn.semantics.Ontology;
-import io.tagbahn.server.access.Principal;
-import io.tagbahn.server.cluster.Cluster;
-import io.tagbahn.server.cluster.read.EntryPage;
 import io.tagbahn.server.ontology.OntologyDraft;
 import io.tagbahn.server.ontology.OntologyRepository;
 import io.tagbahn.server.service.gateway.RequestGuard;
+import io.tagbahn.server.service.gateway.Survey;
 import io.tagbahn.text.Causes;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -46,11 +39,11 @@ final class OntologyReview {
     /** A replacement gets a warning if it loses more than half of the triples, and more than this many. */
     private static final int TRIPLES_LOST_UNREMARKED = 10;
 
-    private final Cluster cluster;
+    private final Survey survey;
     private final OntologyRepository repository;
     private final OntologyDraft draft;
     private final RequestGuard guard;
-    private final Principal caller;
+
     private final long deadlineNanos;
     private final TreeSet<String> unknown = new TreeSet<>();
     private OntologyEffect effect = OntologyEffect.NONE;
@@ -60,15 +53,11 @@ final class OntologyReview {
     record Review(List<String> warnings, OntologyEffect effect) {}
 
     OntologyReview(
-            Cluster cluster,
-            OntologyRepository repository,
-            OntologyDraft draft,
-            RequestGuard guard,
-            Principal caller,
-            long deadlineNanos) {
+            Survey survey, OntologyRepository repository, OntologyDraft draft, RequestGuard guard, long deadlineNanos) {
+
         this.guard = guard;
-        this.caller = caller;
-        this.cluster = cluster;
+
+        this.survey = survey;
         this.repository = repository;
         this.draft = draft;
         this.deadlineNanos = deadlineNanos;
@@ -86,34 +75,29 @@ final class OntologyReview {
     }
 
     private CompletionStage<Void> pages(Optional<String> after, boolean withEffect) {
-        return cluster.list("", after, PAGE_ENTRIES, deadlineNanos)
+        return survey.entries(after, PAGE_ENTRIES, deadlineNanos)
                 .thenCompose(page -> repository
                         .submit(() -> {
                             review(page, withEffect);
                             return page;
                         })
-                        .thenCompose(seen -> seen.more() && !seen.entries().isEmpty()
-                                ? pages(
-                                        Optional.of(seen.entries()
-                                                .get(seen.entries().size() - 1)),
-                                        withEffect)
+                        .thenCompose(seen -> seen.next().isPresent()
+                                ? pages(seen.next(), withEffect)
                                 : CompletableFuture.completedFuture(null)));
     }
 
-    private void review(EntryPage page, boolean withEffect) {
+    private void review(Survey.EntriesPage page, boolean withEffect) {
         incomplete |= page.mayBeIncomplete();
-        page.entries().stream()
-                .collect(Collectors.groupingBy(StoreKeys::namespace, LinkedHashMap::new, Collectors.toList()))
-                .forEach((namespace, keys) -> review(namespace, keys, withEffect));
+        page.byNamespace().forEach(entries -> review(entries, withEffect));
     }
 
-    private void review(Namespace namespace, List<String> keys, boolean withEffect) {
-        boolean isQuotable = namespace.isDefault() || caller.in(namespace).isUnlimited(Scope.READ);
-        List<Tag> tags = new ArrayList<>(keys.size());
+    private void review(Survey.Entries ofNamespace, boolean withEffect) {
+        boolean isQuotable = ofNamespace.isQuotable();
+        List<Tag> tags = new ArrayList<>(ofNamespace.entries().size());
         Closure after = draft.after();
-        for (String key : keys) {
+        for (String entry : ofNamespace.entries()) {
             try {
-                tags.add(Tag.parse(StoreKeys.plain(key)));
+                tags.add(Tag.parse(entry));
             } catch (InvalidArgument e) {
                 log.debug("skipping an entry that is not a valid tag", e);
             }

@@ -23,8 +23,6 @@ import io.tagbahn.semantics.SourceFormat;
 import io.tagbahn.semantics.TaxonomySource;
 import io.tagbahn.server.access.Permission;
 import io.tagbahn.server.access.Permissions;
-import io.tagbahn.server.access.Principal;
-import io.tagbahn.server.cluster.Cluster;
 import io.tagbahn.server.ontology.OntologyDraft;
 import io.tagbahn.server.ontology.OntologyRepository;
 import io.tagbahn.server.ontology.OntologySet;
@@ -33,6 +31,7 @@ import io.tagbahn.server.protocol.OntologyHead;
 import io.tagbahn.server.service.gateway.AuditEntry;
 import io.tagbahn.server.service.gateway.RequestGuard;
 import io.tagbahn.server.service.gateway.ServiceLimits;
+import io.tagbahn.server.service.gateway.Survey;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -66,7 +65,7 @@ public final class OntologyService {
     static final int WARNINGS_MAX = 100;
 
     private final RequestGuard guard;
-    private final Supplier<Cluster> cluster;
+
     private final Supplier<OntologyReplicator> replicator;
     private final ServiceLimits limits;
     private final ConceptBrowser browser;
@@ -74,16 +73,13 @@ public final class OntologyService {
     /** The version of the latest change in progress, by ontology. */
     private final Map<Iri, Long> changing = new ConcurrentHashMap<>();
 
-    public OntologyService(
-            RequestGuard guard,
-            Supplier<Cluster> cluster,
-            Supplier<OntologyReplicator> replicator,
-            ServiceLimits limits) {
+    public OntologyService(RequestGuard guard, Supplier<OntologyReplicator> replicator, ServiceLimits limits) {
+
         this.guard = guard;
-        this.cluster = cluster;
+
         this.replicator = replicator;
         this.limits = limits;
-        this.browser = new ConceptBrowser(cluster, limits, guard::nanoTime);
+        this.browser = new ConceptBrowser(limits);
     }
 
     private OntologyRepository repository() {
@@ -139,7 +135,7 @@ public final class OntologyService {
                 "bytes",
                 String.valueOf(put.document().remaining())));
         CompletionStage<OntologyReceipt> done = guard.admitted(
-                context, Permissions.CHANGE_ONTOLOGIES, PUT_DEADLINE_DEFAULT, (deadlineNanos, caller) -> {
+                context, Permissions.CHANGE_ONTOLOGIES, PUT_DEADLINE_DEFAULT, (deadlineNanos, gateway) -> {
                     Compression.check(put.contentEncoding());
                     SourceFormat.ofMediaType(put.mediaType()); // rejects an unknown type before it takes a permit
                     check(put.iri(), condition); // also here, to save parsing the document
@@ -151,10 +147,11 @@ public final class OntologyService {
                                 Optional.of(DRAFTS_RETRY));
                     }
                     long version = nextVersion(put.iri());
-                    return withCleanup(() -> put(put, condition, caller, version, details, deadlineNanos), () -> {
-                        changing.remove(put.iri(), version);
-                        drafts.release();
-                    });
+                    return withCleanup(
+                            () -> put(put, condition, gateway.survey(), version, details, deadlineNanos), () -> {
+                                changing.remove(put.iri(), version);
+                                drafts.release();
+                            });
                 });
         return put.dryRun() ? done : guard.audited("putOntology", details, context, done);
     }
@@ -174,7 +171,7 @@ public final class OntologyService {
     private CompletionStage<OntologyReceipt> put(
             OntologyPut put,
             Condition condition,
-            Principal caller,
+            Survey survey,
             long version,
             Map<String, String> details,
             long deadlineNanos) {
@@ -185,7 +182,7 @@ public final class OntologyService {
                     guard.checkDeadline(deadlineNanos);
                     return Compression.decompress(put.document(), put.contentEncoding(), bytesMax, memory);
                 })
-                .thenCompose(draft -> new OntologyReview(cluster.get(), repository, draft, guard, caller, deadlineNanos)
+                .thenCompose(draft -> new OntologyReview(survey, repository, draft, guard, deadlineNanos)
                         .review(put.dryRun())
                         .thenCompose(review -> put.dryRun()
                                 ? dryRun(draft, review)
@@ -250,9 +247,7 @@ public final class OntologyService {
                 .map(OntologyHead::version)
                 .orElse(0L);
         return changing.merge(
-                iri,
-                Math.max(known + 1, cluster.get().hybridClock().millis()),
-                (last, least) -> Math.max(last + 1, least));
+                iri, Math.max(known + 1, guard.data().hybridMillis()), (last, least) -> Math.max(last + 1, least));
     }
 
     private static OntologyReceipt receipt(
@@ -388,9 +383,9 @@ public final class OntologyService {
     public CompletionStage<ConceptPage> concepts(ConceptQuery query, CallContext context) {
         boolean onlyResolves = query.concept().map(ConceptQuery::named).equals(Optional.of(query));
         Permission permission = onlyResolves ? Permissions.RESOLVE_CONCEPTS : Permissions.READ;
-        return guard.admitted(context, permission, PUT_DEADLINE_DEFAULT, (deadlineNanos, caller) -> {
+        return guard.admitted(context, permission, PUT_DEADLINE_DEFAULT, (deadlineNanos, gateway) -> {
             OntologyRepository repository = repository();
-            if (onlyResolves && !caller.has(Scope.READ)) {
+            if (onlyResolves && !gateway.caller().has(Scope.READ)) {
                 String name = query.concept().orElseThrow();
                 ConceptInfo bare = new ConceptInfo(
                         resolved("concept", name),
@@ -403,7 +398,7 @@ public final class OntologyService {
                         OptionalInt.empty());
                 return CompletableFuture.completedFuture(new ConceptPage(List.of(bare), 1, DegradedReason.NONE));
             }
-            return browser.find(query, repository.active().closure(), caller, repository::execute);
+            return browser.find(query, repository.active().closure(), gateway.records(), repository::execute);
         });
     }
 

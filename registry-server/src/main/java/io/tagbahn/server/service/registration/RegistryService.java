@@ -13,30 +13,18 @@ import io.tagbahn.model.Namespace;
 import io.tagbahn.model.NodeStatus;
 import io.tagbahn.model.NotFound;
 import io.tagbahn.model.NotReady;
-import io.tagbahn.model.RegisterMode;
 import io.tagbahn.model.RegisterRequest;
 import io.tagbahn.model.Scope;
 import io.tagbahn.model.StaleGeneration;
-import io.tagbahn.model.StoreKeys;
 import io.tagbahn.model.Tag;
 import io.tagbahn.model.TagWarning;
 import io.tagbahn.model.Unauthorized;
 import io.tagbahn.semantics.Closure;
 import io.tagbahn.server.access.Permission;
 import io.tagbahn.server.access.Permissions;
-import io.tagbahn.server.access.Principal;
 import io.tagbahn.server.access.ReservedKeys;
-import io.tagbahn.server.cluster.Cluster;
-import io.tagbahn.server.cluster.replica.LocalStore;
-import io.tagbahn.server.cluster.write.WriteCoordinator;
 import io.tagbahn.server.cluster.write.WriteResult;
-import io.tagbahn.server.namespace.WriteGate;
-import io.tagbahn.server.protocol.Change;
-import io.tagbahn.server.protocol.PersistentCopy;
-import io.tagbahn.server.protocol.RegisterCommand;
 import io.tagbahn.server.service.gateway.AuditEntry;
-import io.tagbahn.server.service.gateway.LimitedRenewals;
-import io.tagbahn.server.service.gateway.OverrideReasons;
 import io.tagbahn.server.service.gateway.RequestGuard;
 import io.tagbahn.server.service.gateway.ServiceLimits;
 import io.tagbahn.server.service.lookup.DiscoveryService;
@@ -51,11 +39,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.BiFunction;
-import java.util.function.Function;
-import java.util.function.LongSupplier;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -73,36 +57,19 @@ public final class RegistryService {
     /** The maximum number of tags per registration that are checked against the ontologies. */
     static final int TAGS_CHECKED_MAX = 1_000;
 
-    static final int REASON_BYTES_MAX = 1024;
-
     private static final int WITHHELD = -1;
 
-    private final LocalStore store;
-    private final Supplier<Cluster> cluster;
-    private final Supplier<Closure> closures;
     private final NodeInfo node;
     private final ServiceLimits limits;
-    private final LongSupplier ticker;
+
     private final RequestGuard guard;
-    private final LimitedRenewals limitedRenewals;
+
     private final AtomicLong statusOverrideCount = new AtomicLong();
 
-    public RegistryService(
-            RequestGuard guard,
-            LocalStore store,
-            Supplier<Cluster> cluster,
-            Supplier<Closure> closures,
-            NodeInfo node,
-            ServiceLimits limits,
-            LongSupplier ticker) {
-        this.store = store;
-        this.cluster = cluster;
-        this.closures = closures;
+    public RegistryService(RequestGuard guard, NodeInfo node, ServiceLimits limits) {
+        this.guard = guard;
         this.node = node;
         this.limits = limits;
-        this.ticker = ticker;
-        this.guard = guard;
-        this.limitedRenewals = new LimitedRenewals(guard, cluster, closures, ticker);
     }
 
     // ------------------------------------------------------------ writes
@@ -118,7 +85,8 @@ public final class RegistryService {
 
     /** Registers an instance for the API of another registry, which has set the metadata keys that it reserves. */
     public CompletionStage<LeaseGrant> register(RegisterRequest request, ReservedKeys keys, CallContext context) {
-        return register(request, keys, context, (command, deadlineNanos) -> completed(deadlineNanos));
+        return grant(
+                request, context, (deadlineNanos, gateway) -> gateway.writes().register(request, keys, deadlineNanos));
     }
 
     /**
@@ -129,35 +97,14 @@ public final class RegistryService {
      * @return fails with {@link StaleGeneration} if another write came first
      */
     public CompletionStage<LeaseGrant> update(RegisterRequest request, ReservedKeys keys, CallContext context) {
-        return register(
-                request,
-                keys,
-                context,
-                (command, deadlineNanos) -> cluster.get().coordinator().claim(command, deadlineNanos));
+        return grant(
+                request, context, (deadlineNanos, gateway) -> gateway.writes().update(request, keys, deadlineNanos));
     }
 
-    /** @param prepare runs once the request is authorized, and returns the deadline for the write */
-    private CompletionStage<LeaseGrant> register(
-            RegisterRequest request,
-            ReservedKeys keys,
-            CallContext context,
-            BiFunction<RegisterCommand, Long, CompletionStage<Long>> prepare) {
-        return guard.write(context, Permissions.registerAs(request.instance()), (deadlineNanos, caller) -> {
-            CompletionStage<WriteResult> done =
-                    withinLimits(caller, request.instance().id(), deadlineNanos, known -> {
-                        // One rule must allow both. The content is checked last, because its denial names a tag, which
-                        // may come from the stored registration.
-                        guard.check(
-                                caller,
-                                modifying(request.instance().id(), known).and(writing(request, keys, known)));
-                        WriteCoordinator coordinator = cluster.get().coordinator();
-                        RegisterCommand command = RegisterCommand.of(caller.namespace(), request);
-                        Supplier<CompletionStage<WriteResult>> write = () -> prepare.apply(command, deadlineNanos)
-                                .thenCompose(untilNanos -> request.persistent()
-                                        ? coordinator.registerPersistent(command, untilNanos)
-                                        : coordinator.register(command, untilNanos));
-                        return gate().register(command.instance().id(), request.persistent(), deadlineNanos, write);
-                    });
+    private CompletionStage<LeaseGrant> grant(
+            RegisterRequest request, CallContext context, RequestGuard.GatewayCall<WriteResult> write) {
+        return guard.write(context, Permissions.registerAs(request.instance()), (deadlineNanos, gateway) -> {
+            CompletionStage<WriteResult> done = write.start(deadlineNanos, gateway);
             // Computed while the write is in flight.
             List<TagWarning> warnings = warnings(request);
             return done.thenApply(written -> new LeaseGrant(
@@ -183,7 +130,7 @@ public final class RegistryService {
     private List<TagWarning> warnings(RegisterRequest request) {
         List<TagWarning> warnings = new ArrayList<>();
         int bytes = 0;
-        Closure closure = closures.get();
+        Closure closure = guard.closure();
         int checked = 0;
         Tag harmless = null;
         RegistrationWarnings likely = new RegistrationWarnings(request, closure);
@@ -210,39 +157,15 @@ public final class RegistryService {
 
     /** Renews leases. */
     public CompletionStage<HeartbeatResult> heartbeat(List<LeaseRef> leases, CallContext context) {
-        return guard.write(context, Permissions.REGISTER, (deadlineNanos, caller) -> {
+        return guard.write(context, Permissions.REGISTER, (deadlineNanos, gateway) -> {
             if (leases.size() > limits.leasesPerHeartbeatMax()) {
                 throw new InvalidArgument(
                         "leases",
                         "must contain at most " + limits.leasesPerHeartbeatMax() + " leases, got " + leases.size()
                                 + "; split them across several calls");
             }
-            List<LeaseRef> keys =
-                    leases.stream().map(lease -> key(caller, lease)).toList();
-            CompletionStage<HeartbeatResult> renewed = caller.isUnlimited()
-                    ? cluster.get().coordinator().heartbeat(keys, deadlineNanos)
-                    : limitedRenewals.renew(caller, keys, deadlineNanos);
-            return renewed.thenApply(
-                    result -> new HeartbeatResult(plain(result.unknown()), plain(result.superseded())));
+            return gateway.writes().renew(leases, deadlineNanos);
         });
-    }
-
-    private WriteGate gate() {
-        return guard.namespaces().gate();
-    }
-
-    private static InstanceId key(Principal caller, InstanceId id) {
-        return StoreKeys.key(caller.namespace(), id);
-    }
-
-    private static LeaseRef key(Principal caller, LeaseRef lease) {
-        return new LeaseRef(key(caller, lease.instanceId()), lease.generation());
-    }
-
-    private static List<LeaseRef> plain(List<LeaseRef> leases) {
-        return leases.stream()
-                .map(lease -> new LeaseRef(StoreKeys.plain(lease.instanceId()), lease.generation()))
-                .toList();
     }
 
     /**
@@ -270,15 +193,18 @@ public final class RegistryService {
     private CompletionStage<Void> deregister(LeaseRef lease, CallContext context, IfUnregistered ifUnregistered) {
         InstanceId id = lease.instanceId();
         // Audit only operator actions: a service that deregisters itself has a lease and passes its generation.
-        boolean audited = lease.generation() == 0 || guard.isOperator(context) || isPersistent(id, context);
-        CompletionStage<Boolean> done = guard.write(context, Permissions.DEREGISTER, (deadlineNanos, caller) -> {
-            boolean fails = ifUnregistered == IfUnregistered.FAIL && caller.has(Scope.READ);
-            return remove(caller, lease, audited || fails, deadlineNanos).thenApply(existed -> {
-                if (fails && !existed) {
-                    throw new NotFound("instance " + id + " is not registered");
-                }
-                return existed;
-            });
+        boolean audited = lease.generation() == 0 || guard.isOperator(context) || guard.isPersistent(id, context);
+        CompletionStage<Boolean> done = guard.write(context, Permissions.DEREGISTER, (deadlineNanos, gateway) -> {
+            boolean fails =
+                    ifUnregistered == IfUnregistered.FAIL && gateway.caller().has(Scope.READ);
+            return gateway.writes()
+                    .deregister(lease, audited || fails, deadlineNanos)
+                    .thenApply(existed -> {
+                        if (fails && !existed) {
+                            throw new NotFound("instance " + id + " is not registered");
+                        }
+                        return existed;
+                    });
         });
         CompletionStage<Boolean> logged = audited
                 ? guard.audited(
@@ -291,87 +217,6 @@ public final class RegistryService {
         return logged.thenAccept(existed -> {});
     }
 
-    private boolean isPersistent(InstanceId id, CallContext context) {
-        try {
-            return store.findPersistent(StoreKeys.key(guard.auditedNamespace(context), id))
-                    .filter(PersistentCopy::isLive)
-                    .isPresent();
-        } catch (InvalidArgument e) {
-            return false; // the request itself fails for the same reason
-        }
-    }
-
-    /**
-     * Removes an instance. An unknown one gets a tombstone too, so that a delayed registration cannot bring it back.
-     *
-     * @param findOut whether the result is worth a read
-     * @return false if the instance is known not to have been registered
-     */
-    private CompletionStage<Boolean> remove(Principal caller, LeaseRef lease, boolean findOut, long deadlineNanos) {
-        LeaseRef key = key(caller, lease);
-        Function<Boolean, CompletionStage<Boolean>> removal = existed -> cluster.get()
-                .coordinator()
-                .deregister(key, deadlineNanos)
-                .thenApply(done -> {
-                    gate().deregistered(key.instanceId());
-                    return existed;
-                });
-        if (!caller.isUnlimited()) {
-            // A limited token must not leave a tombstone that blocks later registrations by others.
-            return withinLimits(
-                    caller,
-                    lease.instanceId(),
-                    deadlineNanos,
-                    known -> known.isEmpty() && lease.generation() > guard.epochMillis()
-                            ? completed(false)
-                            : removal.apply(known.isPresent()));
-        }
-        return findOut
-                ? cluster.get()
-                        .record(key.instanceId(), guard.preliminaryDeadline(deadlineNanos))
-                        .handle((known, error) -> error != null || known.isPresent())
-                        .thenCompose(removal)
-                : removal.apply(true);
-    }
-
-    /**
-     * Runs a change after checking that the existing registration, if any, is within the token's limits.
-     *
-     * <p>The coordinator reads the registration first. A check on the home would close a race, but older nodes would
-     * silently skip it, and the winner of the race could have registered the id first anyway.
-     */
-    private <T> CompletionStage<T> withinLimits(
-            Principal caller,
-            InstanceId id,
-            long deadlineNanos,
-            Function<Optional<Change.RecordCopy>, CompletionStage<T>> change) {
-        if (caller.isUnlimited()) {
-            return change.apply(Optional.empty());
-        }
-        return cluster.get()
-                .record(key(caller, id), guard.preliminaryDeadline(deadlineNanos))
-                .thenApply(stored -> stored.map(Change.RecordCopy::plain))
-                .thenCompose(known -> {
-                    guard.check(caller, modifying(id, known));
-                    return change.apply(known);
-                });
-    }
-
-    private static Permission modifying(InstanceId id, Optional<Change.RecordCopy> known) {
-        return known.map(record -> Permissions.modify(record.instance(), record.entries()))
-                .orElseGet(() -> Permissions.modifyUnregistered(id));
-    }
-
-    private static Permission writing(RegisterRequest request, ReservedKeys keys, Optional<Change.RecordCopy> known) {
-        Permission tags = request.mode() == RegisterMode.REPLACE
-                ? Permissions.register(request.instance(), request.tags())
-                : Permissions.amend(request.instance(), request.tags());
-        Permission content = tags.and(keys.permit(request.instance(), known.map(Change.RecordCopy::instance)));
-        return known.filter(record -> request.mode() == RegisterMode.REMOVE)
-                .map(record -> content.and(Permissions.removeTags(record.instance(), record.entries(), request.tags())))
-                .orElse(content);
-    }
-
     /**
      * Overrides an instance's status.
      *
@@ -379,28 +224,11 @@ public final class RegistryService {
      */
     public CompletionStage<Void> setStatus(
             InstanceId id, InstanceStatus status, Optional<String> reason, CallContext context) {
-        CompletionStage<Void> done = guard.write(context, Permissions.OPERATE, (deadlineNanos, caller) -> {
-                    String text = reason.orElse("");
-                    checkReason(text);
-                    return withinLimits(caller, id, deadlineNanos, known -> {
-                        // An override outlives its instance, and without the instance the token's limits cannot be
-                        // checked.
-                        if (known.isEmpty() && !caller.isUnlimited()) {
-                            throw new NotFound("instance " + id + " is not registered");
-                        }
-                        String stored = known.filter(record -> status != InstanceStatus.UP)
-                                .map(record -> OverrideReasons.ofLimitedToken(text, record.instance()))
-                                .orElse(text);
-                        checkReason(stored);
-                        InstanceId key = key(caller, id);
-                        return gate().setStatus(
-                                        key,
-                                        deadlineNanos,
-                                        () -> cluster.get()
-                                                .coordinator()
-                                                .setStatus(key, status, stored, deadlineNanos));
-                    });
-                })
+        CompletionStage<Void> done = guard.write(
+                        context,
+                        Permissions.OPERATE,
+                        (deadlineNanos, gateway) ->
+                                gateway.writes().setStatus(id, status, reason.orElse(""), deadlineNanos))
                 .whenComplete((nothing, error) -> statusOverrideCount.incrementAndGet());
         Map<String, String> details = new LinkedHashMap<>();
         details.put("instance", id.value());
@@ -417,39 +245,13 @@ public final class RegistryService {
      */
     public CompletionStage<Void> endOverrideOfPredecessor(
             RegisterRequest request, Predicate<String> endsWithLease, CallContext context) {
-        InstanceId id = request.instance().id();
         Permission permission = Permissions.registerAs(request.instance())
                 .and(Permissions.register(request.instance(), request.tags()));
         return guard.write(
                 context,
                 permission,
-                (deadlineNanos, caller) -> store.write(
-                                deadlineNanos,
-                                (stored, now) -> stored.overrides().newest(key(caller, id)))
-                        .thenCompose(override ->
-                                override.status() != InstanceStatus.UP && endsWithLease.test(override.reason())
-                                        ? cluster.get()
-                                                .record(key(caller, id), guard.preliminaryDeadline(deadlineNanos))
-                                                .thenApply(Optional::isEmpty)
-                                        : completed(false))
-                        .thenCompose(hasEnded -> hasEnded
-                                ? guard.audited(
-                                        "setStatus",
-                                        Map.of("instance", id.value(), "status", "up", "reason", "the lease has ended"),
-                                        context,
-                                        cluster.get()
-                                                .coordinator()
-                                                .setStatus(key(caller, id), InstanceStatus.UP, "", deadlineNanos))
-                                : CompletableFuture.completedFuture(null)));
-    }
-
-    public static void checkReason(String text) {
-        if (text.length() > REASON_BYTES_MAX || Utf8.length(text) > REASON_BYTES_MAX) {
-            throw new InvalidArgument("reason", "must be at most " + REASON_BYTES_MAX + " bytes of UTF-8");
-        }
-        if (text.chars().anyMatch(Character::isISOControl)) {
-            throw new InvalidArgument("reason", "must not contain control characters");
-        }
+                (deadlineNanos, gateway) ->
+                        gateway.writes().endOverrideOfPredecessor(request, endsWithLease, deadlineNanos));
     }
 
     /** Counts the status overrides requested through this node. A cached snapshot is stale once this changes. */
@@ -464,7 +266,7 @@ public final class RegistryService {
         return guard.read(
                 context,
                 Permissions.ANY_TOKEN,
-                deadlineNanos -> completed(cluster.get().view().members()));
+                deadlineNanos -> completed(guard.data().members()));
     }
 
     /**
@@ -476,9 +278,8 @@ public final class RegistryService {
         return guard.read(
                 context,
                 Permissions.ANY_TOKEN,
-                (deadlineNanos, caller) -> completed(cluster.get()
-                        .view()
-                        .owners(StoreKeys.key(caller.namespace(), DiscoveryService.canonical(() -> "tag", tag)))));
+                (deadlineNanos, gateway) ->
+                        completed(gateway.lookups().owners(DiscoveryService.canonical(() -> "tag", tag))));
     }
 
     private static <T> CompletionStage<T> completed(T value) {
@@ -491,12 +292,12 @@ public final class RegistryService {
         return new NodeStatus(
                 node.id(),
                 node.version(),
-                up && cluster.get().isReady(),
+                up && guard.data().isReady(),
                 node.replicas(),
-                store.entryCount(),
-                store.instanceCount(),
-                up ? closures.get().version() : "none",
-                Duration.ofNanos(ticker.getAsLong() - node.startedNanos()),
+                guard.data().entryCount(),
+                guard.data().instanceCount(),
+                up ? guard.closure().version() : "none",
+                Duration.ofNanos(guard.nanoTime() - node.startedNanos()),
                 node.clusterId().get());
     }
 

@@ -54,9 +54,10 @@ class OntologyServiceTest {
     private final InferenceEngine meaning = SingleNodeCluster.meaning(nanos::get);
     private final Cluster cluster = SingleNodeCluster.of(replica, nanos::get, clock);
     private final ServiceLimits limits = new ServiceLimits(10, 10, 10, ServiceLimits.RESPONSE_BYTES_MIN);
-    private final RequestGuard guard = new RequestGuard(Access.open(), meaning::closure, "n", nanos::get);
+    private final RequestGuard guard =
+            new RequestGuard(Access.open(), SingleNodeCluster.data(cluster), meaning::closure, "n", nanos::get);
     private final OntologyReplicator replicator = SingleNodeCluster.ontologies(cluster, meaning);
-    private final OntologyService service = new OntologyService(guard, () -> cluster, () -> replicator, limits);
+    private final OntologyService service = new OntologyService(guard, () -> replicator, limits);
     private final CompletableFuture<Void> held = new CompletableFuture<>();
 
     @BeforeEach

@@ -19,14 +19,13 @@ import io.tagbahn.model.RegisterRequest;
 import io.tagbahn.model.RegistryFault;
 import io.tagbahn.model.ServiceName;
 import io.tagbahn.model.Tag;
-import io.tagbahn.semantics.Closure;
 import io.tagbahn.server.access.Access;
-import io.tagbahn.server.cache.ReadCache;
 import io.tagbahn.server.cluster.Cluster;
 import io.tagbahn.server.cluster.replica.LocalStore;
 import io.tagbahn.server.inference.InferenceEngine;
 import io.tagbahn.server.node.NodeConfig;
 import io.tagbahn.server.service.SingleNodeCluster;
+import io.tagbahn.server.service.gateway.OverrideReasons;
 import io.tagbahn.server.service.gateway.Phase;
 import io.tagbahn.server.service.gateway.RequestGuard;
 import io.tagbahn.server.service.gateway.ServiceLimits;
@@ -70,17 +69,11 @@ class RegistryServiceTest {
             });
     private final InferenceEngine meaning = SingleNodeCluster.meaning(System::nanoTime);
     private final Cluster cluster = SingleNodeCluster.of(replica, System::nanoTime, InstantSource.system());
-    private final RequestGuard guard = new RequestGuard(Access.open(), meaning::closure, "n", System::nanoTime);
-    private final RegistryService service = new RegistryService(
-            guard,
-            replica,
-            () -> cluster,
-            meaning::closure,
-            new NodeInfo("n", "1", System.nanoTime(), 1, Optional::empty),
-            LIMITS,
-            System::nanoTime);
-    private final DiscoveryService discovery = new DiscoveryService(
-            guard, replica, () -> cluster, () -> new ReadCache(cluster, Closure::empty, 1 << 20), LIMITS);
+    private final RequestGuard guard =
+            new RequestGuard(Access.open(), SingleNodeCluster.data(cluster), meaning::closure, "n", System::nanoTime);
+    private final RegistryService service =
+            new RegistryService(guard, new NodeInfo("n", "1", System.nanoTime(), 1, Optional::empty), LIMITS);
+    private final DiscoveryService discovery = new DiscoveryService(guard, LIMITS);
 
     @BeforeEach
     void start() {
@@ -208,7 +201,7 @@ class RegistryServiceTest {
 
     @Test
     void reasonIsBounded() throws Exception {
-        for (String reason : List.of("x".repeat(RegistryService.REASON_BYTES_MAX + 1), "a\nb", "\u00E9".repeat(513))) {
+        for (String reason : List.of("x".repeat(OverrideReasons.BYTES_MAX + 1), "a\nb", "\u00E9".repeat(513))) {
             assertThat(failure(service.setStatus(
                             new InstanceId("i"), InstanceStatus.DRAINING, Optional.of(reason), CallContext.NONE)))
                     .isInstanceOfSatisfying(

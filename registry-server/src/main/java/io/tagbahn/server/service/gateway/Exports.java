@@ -1,0 +1,133 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.server.service.gateway;
+
+import io.tagbahn.model.AdminState;
+import io.tagbahn.model.InstanceId;
+import io.tagbahn.model.InstanceStatus;
+import io.tagbahn.model.InvalidArgument;
+import io.tagbahn.model.Namespace;
+import io.tagbahn.model.Page;
+import io.tagbahn.model.RegisterMode;
+import io.tagbahn.model.RegisterRequest;
+import io.tagbahn.model.StoreKeys;
+import io.tagbahn.model.Tag;
+import io.tagbahn.server.access.Permissions;
+import io.tagbahn.server.access.Principal;
+import io.tagbahn.server.cluster.Cluster;
+import io.tagbahn.server.protocol.Change;
+import io.tagbahn.server.protocol.OverridePage;
+import io.tagbahn.server.protocol.PersistentPage;
+import io.tagbahn.server.store.Buckets;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/** The part of a {@link Gateway} that reads a namespace's durable state. A cursor is the last id of the previous page. */
+public final class Exports {
+
+    private final RequestGuard guard;
+    private final Principal caller;
+
+    Exports(RequestGuard guard, Principal caller) {
+        this.guard = guard;
+        this.caller = caller;
+    }
+
+    /** Returns a page of the persistent registrations, as the requests that created them. It needs a majority. */
+    public CompletionStage<Page<List<RegisterRequest>>> registrations(Optional<String> cursor, long deadlineNanos) {
+        guard.check(caller, Permissions.EXPORT);
+        return cluster()
+                .persistentRegistrations(cursor.map(this::key), deadlineNanos)
+                .thenCompose(page -> registrations(page, deadlineNanos));
+    }
+
+    /** Skips the pages that hold nothing for the caller, because a cursor must name an instance that it may see. */
+    private CompletionStage<Page<List<RegisterRequest>>> registrations(PersistentPage page, long deadlineNanos) {
+        List<RegisterRequest> requests = page.copies().stream()
+                .flatMap(copy -> copy.record().stream())
+                .filter(record -> StoreKeys.isIn(caller.namespace(), record.id().value()))
+                .map(Change.RecordCopy::plain)
+                .filter(record -> Permissions.mayExport(caller, record.instance(), record.entries(), guard::closure))
+                .map(Exports::request)
+                .toList();
+        if (requests.isEmpty() && page.next().isPresent()) {
+            return cluster()
+                    .self()
+                    .persistent()
+                    .page(Buckets.ALL, page.next(), deadlineNanos)
+                    .thenCompose(next -> registrations(next, deadlineNanos));
+        }
+        return CompletableFuture.completedFuture(new Page<>(
+                requests,
+                page.next()
+                        .map(more -> requests.get(requests.size() - 1)
+                                .instance()
+                                .id()
+                                .value())));
+    }
+
+    private static RegisterRequest request(Change.RecordCopy record) {
+        String name = record.instance().serviceName().value();
+        return new RegisterRequest(
+                record.instance().withNamespace(Namespace.DEFAULT), // so that it can be sent to any namespace
+                record.entries().stream()
+                        .filter(entry -> !entry.equals(name))
+                        .map(Tag::parse)
+                        .toList(),
+                Optional.empty(),
+                RegisterMode.REPLACE,
+                OptionalLong.of(record.generation()),
+                true);
+    }
+
+    /** Returns a page of the status overrides that are in effect. It needs a majority. */
+    public CompletionStage<Page<List<AdminState.OverriddenStatus>>> overrides(
+            Optional<String> cursor, long deadlineNanos) {
+        guard.check(caller, Permissions.ADMINISTER);
+        return cluster()
+                .statusOverrides(cursor.map(this::key), deadlineNanos)
+                .thenCompose(stored -> overrides(stored, deadlineNanos));
+    }
+
+    private CompletionStage<Page<List<AdminState.OverriddenStatus>>> overrides(
+            OverridePage stored, long deadlineNanos) {
+        List<AdminState.OverriddenStatus> active = stored.copies().stream()
+                .filter(copy -> copy.override().status() != InstanceStatus.UP)
+                .filter(copy -> StoreKeys.isIn(caller.namespace(), copy.id().value()))
+                .map(copy -> new AdminState.OverriddenStatus(
+                        StoreKeys.plain(copy.id()),
+                        copy.override().status(),
+                        copy.override().reason()))
+                .toList();
+        if (active.isEmpty() && stored.more()) {
+            InstanceId last = stored.copies().get(stored.copies().size() - 1).id();
+            return cluster()
+                    .self()
+                    .overrides(OptionalLong.empty(), Optional.of(last), deadlineNanos)
+                    .thenCompose(next -> overrides(next, deadlineNanos));
+        }
+        List<AdminState.OverriddenStatus> page = active.subList(0, Math.min(active.size(), AdminState.PART_SIZE_MAX));
+        boolean more = stored.more() || page.size() < active.size();
+        return CompletableFuture.completedFuture(new Page<>(
+                page, more ? Optional.of(page.get(page.size() - 1).id().value()) : Optional.empty()));
+    }
+
+    private InstanceId key(String cursor) {
+        try {
+            return StoreKeys.key(caller.namespace(), new InstanceId(cursor));
+        } catch (InvalidArgument e) {
+            throw invalidCursor();
+        }
+    }
+
+    /** Returns the error for a cursor that no page has given. */
+    public static InvalidArgument invalidCursor() {
+        return new InvalidArgument("cursor", "must be the nextCursor of the previous page");
+    }
+
+    private Cluster cluster() {
+        return guard.data().cluster();
+    }
+}

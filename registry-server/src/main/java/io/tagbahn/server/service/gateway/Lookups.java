@@ -1,0 +1,168 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.server.service.gateway;
+
+import io.tagbahn.model.CallContext;
+import io.tagbahn.model.DegradedReason;
+import io.tagbahn.model.InstanceQuery;
+import io.tagbahn.model.NamesPage;
+import io.tagbahn.model.QueryResult;
+import io.tagbahn.model.Selector;
+import io.tagbahn.model.StoreKeys;
+import io.tagbahn.semantics.MatchQuery;
+import io.tagbahn.server.access.Principal;
+import io.tagbahn.server.cache.ReadCache;
+import io.tagbahn.server.cache.ReadMode;
+import io.tagbahn.server.cluster.Cluster;
+import io.tagbahn.server.cluster.read.EntryPage;
+import io.tagbahn.server.cluster.read.LookupResult;
+import io.tagbahn.server.inference.Fallback;
+import io.tagbahn.server.inference.QueryLookupResult;
+import io.tagbahn.server.inference.SemanticLookupResult;
+import io.tagbahn.server.inference.Visibility;
+import io.tagbahn.server.store.InstanceView;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ForkJoinPool;
+import java.util.function.Function;
+import java.util.function.Predicate;
+
+/** The part of a {@link Gateway} that finds live instances. A lookup that finds none continues in the fallback list. */
+public final class Lookups {
+
+    /** The minimum batch fetched from other nodes for a limited token, however small the page. */
+    private static final int FILTERED_BATCH_MIN = 1_000;
+
+    private final RequestGuard guard;
+    private final Principal caller;
+    private final CallContext context;
+    private final Visibility visibility;
+
+    Lookups(RequestGuard guard, Principal caller, CallContext context) {
+        this.guard = guard;
+        this.caller = caller;
+        this.context = context;
+        this.visibility = guard.lookupVisibility(caller, context);
+    }
+
+    /** Returns true if {@link #findLocally} gives the whole result of a lookup. */
+    public boolean isLocal() {
+        return cluster().isAlone() && visibility.fallback().isEmpty();
+    }
+
+    /** Returns the instances under an entry in this node's store. Text that is not a canonical entry has none. */
+    public List<InstanceView> findLocally(String entry) {
+        List<InstanceView> peers = new ArrayList<>(1);
+        if (!StoreKeys.isQualified(entry)) {
+            guard.data().store().forEachInstance(StoreKeys.key(caller.namespace(), entry), peers::add);
+        }
+        return visibility.visible(entry, peers);
+    }
+
+    /** The store of a single node is complete, but it may retain dead instances. */
+    public DegradedReason localReason() {
+        return guard.data().store().isSelfPreserving() ? DegradedReason.EXPIRY_PAUSED : DegradedReason.NONE;
+    }
+
+    /** Returns true if this node stores the text as an entry, which proves that its spelling is canonical. */
+    public boolean isStored(String text) {
+        return !StoreKeys.isQualified(text) && guard.data().store().hasEntry(StoreKeys.key(caller.namespace(), text));
+    }
+
+    /**
+     * Returns the instances under each entry, from its owners or from the {@link ReadCache}.
+     *
+     * @param entries in canonical spelling
+     * @param isMiss whether a namespace's result leaves the lookup to its fallback
+     */
+    public CompletionStage<LookupResult> find(
+            List<String> entries, Predicate<LookupResult> isMiss, long deadlineNanos) {
+        return Fallback.entries(
+                visibility,
+                isMiss,
+                scope -> guard.data()
+                        .cache()
+                        .find(scope.namespace(), entries, ReadMode.of(context), deadlineNanos)
+                        .thenApply(found -> scope.visible(entries, found)));
+    }
+
+    /** Runs a semantic query. */
+    public CompletionStage<SemanticLookupResult> match(MatchQuery query, Selector selector, long deadlineNanos) {
+        return Fallback.matches(
+                visibility,
+                scope ->
+                        guard.data().inference().in(ReadMode.of(context)).match(query, selector, scope, deadlineNanos));
+    }
+
+    /** Runs a query over several terms. */
+    public CompletionStage<QueryResult> query(InstanceQuery query, long deadlineNanos) {
+        return Fallback.query(
+                        visibility,
+                        scope -> guard.data()
+                                .inference()
+                                .in(ReadMode.of(context))
+                                .query(query, scope, deadlineNanos))
+                .thenApply(QueryLookupResult::result);
+    }
+
+    /** Returns the ids of the nodes that own an entry, primary first. */
+    public List<String> owners(String entry) {
+        return cluster().view().owners(StoreKeys.key(caller.namespace(), entry));
+    }
+
+    /**
+     * Returns a page of the namespace's entries. A listing does not fall back.
+     *
+     * @param cursor the {@code nextCursor} of the previous page
+     * @param bytesMax the size limit of the entries together
+     */
+    public CompletionStage<NamesPage> entries(
+            String prefix, Optional<String> cursor, int limit, int bytesMax, long deadlineNanos) {
+        String keyPrefix = StoreKeys.prefix(caller.namespace(), prefix);
+        Optional<String> after = StoreKeys.after(
+                caller.namespace(),
+                cursor.filter(text -> !text.isEmpty())
+                        .map(text -> NamesCursor.parse(text).after()));
+        PageBuilder page = new PageBuilder(limit, bytesMax, guard.visibility(caller)::lists);
+        if (cluster().isAlone() && caller.isUnlimited()) {
+            guard.data().store().visitEntries(keyPrefix, after, page);
+            return CompletableFuture.completedFuture(page.build(false, localReason()));
+        }
+        int batch = caller.isUnlimited() ? limit : Math.max(limit, FILTERED_BATCH_MIN);
+        long untilNanos = caller.isUnlimited() || context.deadline().isPresent()
+                ? deadlineNanos
+                : guard.nanoTime() + RequestGuard.SCAN_DEADLINE_DEFAULT.toNanos();
+        return fillPage(page, after, DegradedReason.NONE, from -> {
+            guard.checkDeadline(untilNanos);
+            return cluster().list(keyPrefix, from, batch, untilNanos);
+        });
+    }
+
+    /** Reads past hidden entries, so that the page's cursor names an entry that the caller may see. */
+    private static CompletionStage<NamesPage> fillPage(
+            PageBuilder page,
+            Optional<String> after,
+            DegradedReason reasonSoFar,
+            Function<Optional<String>, CompletionStage<EntryPage>> entries) {
+        return entries.apply(after).thenCompose(found -> {
+            List<String> read = found.entries();
+            for (String entry : read) {
+                if (!page.test(entry)) {
+                    break;
+                }
+            }
+            DegradedReason reason = reasonSoFar.worst(found.degradedReason());
+            return found.more() && !read.isEmpty() && page.needsFirstEntry()
+                    // On another thread, because a single node answers at once and would hold up its event loop.
+                    ? CompletableFuture.completedFuture(Optional.of(read.get(read.size() - 1)))
+                            .thenComposeAsync(last -> fillPage(page, last, reason, entries), ForkJoinPool.commonPool())
+                    : CompletableFuture.completedFuture(page.build(found.more(), reason));
+        });
+    }
+
+    private Cluster cluster() {
+        return guard.data().cluster();
+    }
+}

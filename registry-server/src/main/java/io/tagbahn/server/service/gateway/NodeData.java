@@ -1,0 +1,91 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.server.service.gateway;
+
+import io.tagbahn.model.Member;
+import io.tagbahn.server.cache.ReadCache;
+import io.tagbahn.server.cluster.Cluster;
+import io.tagbahn.server.cluster.replica.LocalStore;
+import io.tagbahn.server.health.cluster.HealthChecker;
+import io.tagbahn.server.inference.ClusterInference;
+import io.tagbahn.server.watch.WatchHub;
+import java.util.List;
+import java.util.function.Supplier;
+
+/**
+ * The stores and indexes of a node, which hold the data of all namespaces. Only this package can reach them. The public
+ * methods describe the node as a whole.
+ */
+public final class NodeData {
+
+    private final LocalStore store;
+    private final Supplier<Cluster> cluster;
+    private final Supplier<ReadCache> cache;
+    private final Supplier<ClusterInference> inference;
+    private final Supplier<WatchHub> watches;
+    private final Supplier<HealthChecker> health;
+
+    /** The suppliers are not called before the node is ready. */
+    public NodeData(
+            LocalStore store,
+            Supplier<Cluster> cluster,
+            Supplier<ReadCache> cache,
+            Supplier<ClusterInference> inference,
+            Supplier<WatchHub> watches,
+            Supplier<HealthChecker> health) {
+        this.store = store;
+        this.cluster = cluster;
+        this.cache = cache;
+        this.inference = inference;
+        this.watches = watches;
+        this.health = health;
+    }
+
+    LocalStore store() {
+        return store;
+    }
+
+    Cluster cluster() {
+        return cluster.get();
+    }
+
+    ReadCache cache() {
+        return cache.get();
+    }
+
+    ClusterInference inference() {
+        return inference.get();
+    }
+
+    WatchHub watches() {
+        return watches.get();
+    }
+
+    HealthChecker health() {
+        return health.get();
+    }
+
+    /** Returns true once this node has the data that it owns and serves reads. */
+    public boolean isReady() {
+        return cluster().isReady();
+    }
+
+    /** Returns the members that this node knows of. */
+    public List<Member> members() {
+        return cluster().view().members();
+    }
+
+    /** Returns the number of entries on this node. */
+    public int entryCount() {
+        return store.entryCount();
+    }
+
+    /** Returns the number of instances on this node. */
+    public int instanceCount() {
+        return store.instanceCount();
+    }
+
+    /** Returns the time of the clock that orders writes across nodes. */
+    public long hybridMillis() {
+        return cluster().hybridClock().millis();
+    }
+}

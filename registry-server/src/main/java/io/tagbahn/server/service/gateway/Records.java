@@ -1,0 +1,138 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.server.service.gateway;
+
+import io.tagbahn.model.DegradedReason;
+import io.tagbahn.model.ImportMetadata;
+import io.tagbahn.model.InstanceId;
+import io.tagbahn.model.InstanceSelector;
+import io.tagbahn.model.InvalidArgument;
+import io.tagbahn.model.Iri;
+import io.tagbahn.model.StoreKeys;
+import io.tagbahn.semantics.Closure;
+import io.tagbahn.server.access.Permissions;
+import io.tagbahn.server.access.Principal;
+import io.tagbahn.server.cluster.Cluster;
+import io.tagbahn.server.cluster.read.ServiceCensus;
+import io.tagbahn.server.protocol.Change;
+import io.tagbahn.server.protocol.ScanCursor;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Predicate;
+
+/** The part of a {@link Gateway} that reads the registrations of the caller's namespace. It never falls back. */
+public final class Records {
+
+    /** The maximum page size. */
+    public static final int PAGE_MAX = RegistrationReader.PAGE_MAX;
+
+    /** The default timeout for reading all pages. */
+    public static final Duration ALL_PAGES_TIMEOUT = RegistrationReader.ALL_PAGES_TIMEOUT;
+
+    /** @param instances returns the available instances of a concept, or empty if the caller may not see all of them */
+    public record ConceptCounts(Function<Iri, OptionalInt> instances, DegradedReason degradedReason) {
+
+        /** Has no count for any concept. */
+        public static final ConceptCounts NONE = new ConceptCounts(concept -> OptionalInt.empty(), DegradedReason.NONE);
+    }
+
+    private final RequestGuard guard;
+    private final Principal caller;
+
+    Records(RequestGuard guard, Principal caller) {
+        this.guard = guard;
+        this.caller = caller;
+    }
+
+    /** Returns a registration, or empty if there is none that the caller may see. */
+    public CompletionStage<Optional<RegistrationView>> get(InstanceId id, long deadlineNanos) {
+        return cluster()
+                .currentRecord(StoreKeys.key(caller.namespace(), id), deadlineNanos)
+                .thenApply(record -> record.map(RegistrationView::of)
+                        .flatMap(guard.visibility(caller)::visible)
+                        .map(this::withLastContact));
+    }
+
+    /** @param cursor the {@code nextCursor} of the previous page */
+    public CompletionStage<RegistrationsPage> page(
+            InstanceSelector selector, Optional<String> cursor, int size, long deadlineNanos) {
+        ScanCursor from = cursor.map(text ->
+                        RegistrationsCursor.parse(caller.namespace(), text).position())
+                .orElse(ScanCursor.START);
+        return RegistrationReader.of(this::cluster, caller.namespace(), selector)
+                .page(guard.visibility(caller), from, size, deadlineNanos)
+                .thenApply(page -> new RegistrationsPage(
+                        page.registrations().stream().map(this::withLastContact).toList(),
+                        page.nextCursor(),
+                        page.degradedReason()));
+    }
+
+    /** Passes the selected registrations to a visitor, one at a time. */
+    public CompletionStage<DegradedReason> forEach(
+            InstanceSelector selector, Consumer<RegistrationView> visitor, long deadlineNanos) {
+        TokenVisibility visibility = guard.visibility(caller);
+        return RegistrationReader.of(this::cluster, caller.namespace(), selector)
+                .forEach(view -> visibility.visible(view).ifPresent(visitor), Runnable::run, deadlineNanos);
+    }
+
+    /** Counts the instances of each service. */
+    public CompletionStage<ServiceCensus.Result> countByService(long deadlineNanos) {
+        ServiceCensus census = cluster().census(caller.namespace(), deadlineNanos);
+        return guard.visibility(caller).isLimited() ? census.count(isVisible()) : census.countAll();
+    }
+
+    /** @param executor does the counting */
+    public CompletionStage<ConceptCounts> countByConcept(Closure closure, Executor executor) {
+        return guard.census(caller.namespace())
+                .counts(closure.concepts(), executor)
+                .thenApply(counts -> new ConceptCounts(
+                        concept -> Permissions.mayCount(caller, concept, closure)
+                                ? OptionalInt.of(counts.byConcept().getOrDefault(concept, 0))
+                                : OptionalInt.empty(),
+                        counts.degradedReason()));
+    }
+
+    /** Returns those of the instances that were recently deregistered or whose status is not {@code UP}. */
+    public CompletionStage<List<InstanceId>> withdrawn(List<InstanceId> ids, long deadlineNanos) {
+        List<InstanceId> keys =
+                ids.stream().map(id -> StoreKeys.key(caller.namespace(), id)).toList();
+        return cluster()
+                .withdrawn(keys, isVisible(), deadlineNanos)
+                .thenApply(found -> found.stream().map(StoreKeys::plain).toList());
+    }
+
+    private Predicate<Change.RecordCopy> isVisible() {
+        TokenVisibility visibility = guard.visibility(caller);
+        return record -> visibility.visible(RegistrationView.of(record)).isPresent();
+    }
+
+    /** Adds {@link ImportMetadata#CONTACT} to a leased copy. */
+    private RegistrationView withLastContact(RegistrationView view) {
+        if (view.persistent() || !ImportMetadata.isCopy(view.instance())) {
+            return view;
+        }
+        Instant renewed =
+                Instant.ofEpochMilli(guard.epochMillis()).minus(view.lease().minus(view.remaining()));
+        Map<String, String> metadata = new HashMap<>(view.instance().metadata());
+        metadata.put(
+                ImportMetadata.CONTACT, renewed.truncatedTo(ChronoUnit.SECONDS).toString());
+        try {
+            return view.with(view.instance().withMetadata(metadata), view.tags());
+        } catch (InvalidArgument e) {
+            return view; // its metadata has no room left
+        }
+    }
+
+    private Cluster cluster() {
+        return guard.data().cluster();
+    }
+}

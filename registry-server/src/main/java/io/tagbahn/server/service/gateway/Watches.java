@@ -1,0 +1,132 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.server.service.gateway;
+
+import io.tagbahn.model.CallContext;
+import io.tagbahn.model.CatalogPage;
+import io.tagbahn.model.InstanceQuery;
+import io.tagbahn.model.Namespace;
+import io.tagbahn.model.Selector;
+import io.tagbahn.model.StoreKeys;
+import io.tagbahn.model.Where;
+import io.tagbahn.semantics.MatchQuery;
+import io.tagbahn.server.access.Permissions;
+import io.tagbahn.server.access.Principal;
+import io.tagbahn.server.inference.Visibility;
+import io.tagbahn.server.namespace.Namespaces;
+import io.tagbahn.server.watch.WatchHub;
+import io.tagbahn.server.watch.WatchTarget;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+
+/** The part of a {@link Gateway} that serves long polls. It checks the token and the namespace again when a poll ends. */
+public final class Watches {
+
+    /** The maximum duration of a long poll. */
+    public static final Duration WAIT_MAX = Duration.ofSeconds(60);
+
+    /** The part of the deadline reserved for sending the response. */
+    private static final Duration RESPONSE_MARGIN = Duration.ofMillis(50);
+
+    /**
+     * One long poll.
+     *
+     * @param token identifies the state that the caller knows
+     * @param patience how long to wait for a different state
+     */
+    public record Poll(Optional<String> token, Duration patience, long deadlineNanos) {}
+
+    private final RequestGuard guard;
+    private final Principal caller;
+    private final CallContext context;
+
+    Watches(RequestGuard guard, Principal caller, CallContext context) {
+        this.guard = guard;
+        this.caller = caller;
+        this.context = context;
+    }
+
+    /** A poll keeps the fallback list with which it began, so it ends when that list changes. The next one has the new list. */
+    public static void followNamespaces(RequestGuard guard) {
+        guard.namespaces().onChange(() -> {
+            if (guard.isReady()) {
+                guard.data().watches().endPolls(target -> isOutdated(target, guard.namespaces()));
+            }
+        });
+    }
+
+    private static boolean isOutdated(WatchTarget target, Namespaces namespaces) {
+        Visibility visibility = target.visibility();
+        return !namespaces.exists(visibility.namespace())
+                || !namespaces
+                        .fallback(visibility.namespace())
+                        .equals(visibility.fallback().stream()
+                                .map(Visibility::namespace)
+                                .toList());
+    }
+
+    /** Watches the instances under entries, which must be in canonical spelling. */
+    public CompletionStage<WatchHub.Update> entries(List<String> entries, Where where, Poll poll) {
+        return watch(new WatchTarget.Entries(entries, where, guard.lookupVisibility(caller, context)), poll);
+    }
+
+    /** Watches a semantic query. */
+    public CompletionStage<WatchHub.Update> matches(MatchQuery query, Selector selector, Poll poll) {
+        return watch(new WatchTarget.Semantic(query, selector, guard.lookupVisibility(caller, context)), poll);
+    }
+
+    /** Watches a query over several terms. */
+    public CompletionStage<WatchHub.Update> query(InstanceQuery query, Poll poll) {
+        return watch(new WatchTarget.Query(query, guard.lookupVisibility(caller, context)), poll);
+    }
+
+    private CompletionStage<WatchHub.Update> watch(WatchTarget target, Poll poll) {
+        WatchHub hub = guard.data().watches();
+        CompletionStage<WatchHub.Update> polled = hub.watch(
+                target,
+                poll.token(),
+                left(poll.patience(), poll.deadlineNanos()),
+                left(WAIT_MAX, poll.deadlineNanos()));
+        if (context.fallback() && isOutdated(target, guard.namespaces())) {
+            hub.endPolls(target::equals); // the namespace changed while the poll was starting
+        }
+        return rechecked(polled);
+    }
+
+    /** Returns the next page of the namespace's catalog, which cannot be filtered. */
+    public CompletionStage<CatalogPage> catalog(int limit, ServiceLimits limits, Poll poll) {
+        return catalog(Optional.of(caller.namespace()), limit, limits, poll);
+    }
+
+    /**
+     * Like {@link #catalog}, for the {@link StoreKeys} of all namespaces. It is for an index of this node, whose user must
+     * authorize each request before it consults the index.
+     */
+    public CompletionStage<CatalogPage> catalogOfKeys(int limit, ServiceLimits limits, Poll poll) {
+        return catalog(Optional.empty(), limit, limits, poll);
+    }
+
+    private CompletionStage<CatalogPage> catalog(
+            Optional<Namespace> scope, int limit, ServiceLimits limits, Poll poll) {
+        guard.check(caller, Permissions.READ_CATALOG);
+        NodeData data = guard.data();
+        return rechecked(
+                new CatalogPages(data.cluster(), data.watches(), limits, guard::nanoTime, scope, poll.deadlineNanos())
+                        .next(poll.token(), limit, left(poll.patience(), poll.deadlineNanos())));
+    }
+
+    private <T> CompletionStage<T> rechecked(CompletionStage<T> polled) {
+        return polled.thenApply(result -> {
+            guard.recheck(caller);
+            return result;
+        });
+    }
+
+    /** Shortens the wait so that a "no change" response still arrives before the deadline. */
+    private Duration left(Duration wait, long deadlineNanos) {
+        Duration left = Duration.ofNanos(deadlineNanos - guard.nanoTime()).minus(RESPONSE_MARGIN);
+        Duration least = left.isNegative() ? Duration.ZERO : left;
+        return wait.compareTo(least) < 0 ? wait : least;
+    }
+}

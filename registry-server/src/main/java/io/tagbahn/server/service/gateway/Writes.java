@@ -1,0 +1,269 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.server.service.gateway;
+
+import io.tagbahn.model.AdminState;
+import io.tagbahn.model.CallContext;
+import io.tagbahn.model.HeartbeatResult;
+import io.tagbahn.model.InstanceId;
+import io.tagbahn.model.InstanceStatus;
+import io.tagbahn.model.InvalidArgument;
+import io.tagbahn.model.LeaseRef;
+import io.tagbahn.model.NotFound;
+import io.tagbahn.model.RegisterMode;
+import io.tagbahn.model.RegisterRequest;
+import io.tagbahn.model.StoreKeys;
+import io.tagbahn.server.access.Permission;
+import io.tagbahn.server.access.Permissions;
+import io.tagbahn.server.access.Principal;
+import io.tagbahn.server.access.ReservedKeys;
+import io.tagbahn.server.cluster.write.WriteCoordinator;
+import io.tagbahn.server.cluster.write.WriteResult;
+import io.tagbahn.server.health.CheckKey;
+import io.tagbahn.server.namespace.WriteGate;
+import io.tagbahn.server.protocol.Change;
+import io.tagbahn.server.protocol.CheckResult;
+import io.tagbahn.server.protocol.CheckStatus;
+import io.tagbahn.server.protocol.RegisterCommand;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+
+/**
+ * The part of a {@link Gateway} that changes registrations. Each method checks the scope that it needs, and that the
+ * stored registration is within the token's limits.
+ */
+public final class Writes {
+
+    private final RequestGuard guard;
+    private final Principal caller;
+    private final CallContext context;
+
+    Writes(RequestGuard guard, Principal caller, CallContext context) {
+        this.guard = guard;
+        this.caller = caller;
+        this.context = context;
+    }
+
+    /** Registers an instance, or changes its tags. */
+    public CompletionStage<WriteResult> register(RegisterRequest request, ReservedKeys keys, long deadlineNanos) {
+        return register(request, keys, deadlineNanos, command -> CompletableFuture.completedFuture(deadlineNanos));
+    }
+
+    /** Like {@link #register}, but first reserves the request's generation on a majority. */
+    public CompletionStage<WriteResult> update(RegisterRequest request, ReservedKeys keys, long deadlineNanos) {
+        return register(request, keys, deadlineNanos, command -> coordinator().claim(command, deadlineNanos));
+    }
+
+    /** @param prepare runs once the request is authorized, and returns the deadline for the write */
+    private CompletionStage<WriteResult> register(
+            RegisterRequest request,
+            ReservedKeys keys,
+            long deadlineNanos,
+            Function<RegisterCommand, CompletionStage<Long>> prepare) {
+        InstanceId id = request.instance().id();
+        return withinLimits(id, deadlineNanos, known -> {
+            // One rule must allow both. The content is checked last, because its denial names a tag, which may come
+            // from the stored registration.
+            guard.check(caller, modifying(id, known).and(writing(request, keys, known)));
+            RegisterCommand command = RegisterCommand.of(caller.namespace(), request);
+            Supplier<CompletionStage<WriteResult>> write = () -> prepare.apply(command)
+                    .thenCompose(untilNanos -> request.persistent()
+                            ? coordinator().registerPersistent(command, untilNanos)
+                            : coordinator().register(command, untilNanos));
+            return gate().register(command.instance().id(), request.persistent(), deadlineNanos, write);
+        });
+    }
+
+    /** Renews leases. */
+    public CompletionStage<HeartbeatResult> renew(List<LeaseRef> leases, long deadlineNanos) {
+        guard.check(caller, Permissions.REGISTER);
+        List<LeaseRef> keys = leases.stream().map(this::key).toList();
+        CompletionStage<HeartbeatResult> renewed = caller.isUnlimited()
+                ? coordinator().heartbeat(keys, deadlineNanos)
+                : guard.limitedRenewals().renew(caller, keys, deadlineNanos);
+        return renewed.thenApply(result -> new HeartbeatResult(plain(result.unknown()), plain(result.superseded())));
+    }
+
+    /**
+     * Removes an instance. An unknown one gets a tombstone too, so that a delayed registration cannot bring it back.
+     *
+     * @param findOut whether the result is worth a read
+     * @return false if the instance is known not to have been registered
+     */
+    public CompletionStage<Boolean> deregister(LeaseRef lease, boolean findOut, long deadlineNanos) {
+        guard.check(caller, Permissions.DEREGISTER);
+        LeaseRef key = key(lease);
+        Function<Boolean, CompletionStage<Boolean>> removal =
+                existed -> coordinator().deregister(key, deadlineNanos).thenApply(done -> {
+                    gate().deregistered(key.instanceId());
+                    return existed;
+                });
+        if (!caller.isUnlimited()) {
+            // A limited token must not leave a tombstone that blocks later registrations by others.
+            return withinLimits(
+                    lease.instanceId(),
+                    deadlineNanos,
+                    known -> known.isEmpty() && lease.generation() > guard.epochMillis()
+                            ? CompletableFuture.completedFuture(false)
+                            : removal.apply(known.isPresent()));
+        }
+        return findOut
+                ? stored(lease.instanceId(), deadlineNanos)
+                        .handle((known, error) -> error != null || known.isPresent())
+                        .thenCompose(removal)
+                : removal.apply(true);
+    }
+
+    /** Overrides an instance's status. */
+    public CompletionStage<Void> setStatus(InstanceId id, InstanceStatus status, String reason, long deadlineNanos) {
+        guard.check(caller, Permissions.OPERATE);
+        OverrideReasons.check(reason);
+        return withinLimits(id, deadlineNanos, known -> {
+            // An override outlives its instance, and without the instance the token's limits cannot be checked.
+            if (known.isEmpty() && !caller.isUnlimited()) {
+                throw new NotFound("instance " + id + " is not registered");
+            }
+            String stored = known.filter(record -> status != InstanceStatus.UP)
+                    .map(record -> OverrideReasons.ofLimitedToken(reason, record.instance()))
+                    .orElse(reason);
+            OverrideReasons.check(stored);
+            InstanceId key = key(id);
+            return gate().setStatus(
+                            key, deadlineNanos, () -> coordinator().setStatus(key, status, stored, deadlineNanos));
+        });
+    }
+
+    /** @throws InvalidArgument if {@link #restore} would refuse the override */
+    public void validate(AdminState.OverriddenStatus override) {
+        OverrideReasons.check(override.reason());
+        key(override.id());
+    }
+
+    /** Sets a status override from a backup, even if the instance is not registered. */
+    public CompletionStage<Void> restore(AdminState.OverriddenStatus override, long deadlineNanos) {
+        guard.check(caller, Permissions.ADMINISTER);
+        InstanceId key = key(override.id());
+        return gate().setStatus(
+                        key,
+                        deadlineNanos,
+                        () -> coordinator().restoreStatus(key, override.status(), override.reason(), deadlineNanos));
+    }
+
+    /**
+     * Clears the override that an earlier instance has left on the id of a registration, unless the id is registered.
+     *
+     * @param endsWithLease selects, by its reason, an override that was meant to last only as long as its instance
+     */
+    public CompletionStage<Void> endOverrideOfPredecessor(
+            RegisterRequest request, Predicate<String> endsWithLease, long deadlineNanos) {
+        guard.check(caller, Permissions.register(request.instance(), request.tags()));
+        InstanceId id = request.instance().id();
+        return guard.data()
+                .store()
+                .write(deadlineNanos, (stored, now) -> stored.overrides().newest(key(id)))
+                .thenCompose(override -> override.status() != InstanceStatus.UP && endsWithLease.test(override.reason())
+                        ? stored(id, deadlineNanos).thenApply(Optional::isEmpty)
+                        : CompletableFuture.completedFuture(false))
+                .thenCompose(hasEnded -> hasEnded
+                        ? guard.audited(
+                                "setStatus",
+                                Map.of("instance", id.value(), "status", "up", "reason", "the lease has ended"),
+                                context,
+                                coordinator().setStatus(key(id), InstanceStatus.UP, "", deadlineNanos))
+                        : CompletableFuture.completedFuture(null));
+    }
+
+    /**
+     * Sets the status of a TTL check and restarts its TTL.
+     *
+     * @return fails with {@link NotFound} if the instance has no such TTL check
+     */
+    public CompletionStage<Void> report(CheckKey check, CheckStatus status, String output, long deadlineNanos) {
+        guard.check(caller, Permissions.REGISTER);
+        CheckKey key = new CheckKey(key(check.instance()), check.checkId());
+        CompletionStage<Void> allowed = caller.isUnlimited()
+                ? CompletableFuture.completedFuture(null)
+                : stored(check.instance(), deadlineNanos)
+                        .thenApply(known -> known.orElseThrow(() -> unknown(key)))
+                        .thenAccept(
+                                record -> guard.check(caller, Permissions.modify(record.instance(), record.entries())));
+        String cut = new CheckResult(key.checkId(), status, output, 0).output();
+        return allowed.thenCompose(done -> guard.data().health().route(key, status, cut, deadlineNanos))
+                .thenAccept(accepted -> {
+                    if (!accepted) {
+                        throw unknown(key);
+                    }
+                });
+    }
+
+    private static NotFound unknown(CheckKey key) {
+        return new NotFound("instance " + key.instance() + " has no TTL check " + key.checkId());
+    }
+
+    /**
+     * Runs a change after checking that the existing registration, if any, is within the token's limits.
+     *
+     * <p>The coordinator reads the registration first. A check on the home would close a race, but older nodes would
+     * silently skip it, and the winner of the race could have registered the id first anyway.
+     */
+    private <T> CompletionStage<T> withinLimits(
+            InstanceId id, long deadlineNanos, Function<Optional<Change.RecordCopy>, CompletionStage<T>> change) {
+        if (caller.isUnlimited()) {
+            return change.apply(Optional.empty());
+        }
+        return stored(id, deadlineNanos).thenCompose(known -> {
+            guard.check(caller, modifying(id, known));
+            return change.apply(known);
+        });
+    }
+
+    /** Reads a registration before a write, and returns it without store keys. */
+    private CompletionStage<Optional<Change.RecordCopy>> stored(InstanceId id, long deadlineNanos) {
+        return guard.data()
+                .cluster()
+                .record(key(id), guard.preliminaryDeadline(deadlineNanos))
+                .thenApply(stored -> stored.map(Change.RecordCopy::plain));
+    }
+
+    private static Permission modifying(InstanceId id, Optional<Change.RecordCopy> known) {
+        return known.map(record -> Permissions.modify(record.instance(), record.entries()))
+                .orElseGet(() -> Permissions.modifyUnregistered(id));
+    }
+
+    private static Permission writing(RegisterRequest request, ReservedKeys keys, Optional<Change.RecordCopy> known) {
+        Permission tags = request.mode() == RegisterMode.REPLACE
+                ? Permissions.register(request.instance(), request.tags())
+                : Permissions.amend(request.instance(), request.tags());
+        Permission content = tags.and(keys.permit(request.instance(), known.map(Change.RecordCopy::instance)));
+        return known.filter(record -> request.mode() == RegisterMode.REMOVE)
+                .map(record -> content.and(Permissions.removeTags(record.instance(), record.entries(), request.tags())))
+                .orElse(content);
+    }
+
+    private WriteCoordinator coordinator() {
+        return guard.data().cluster().coordinator();
+    }
+
+    private WriteGate gate() {
+        return guard.namespaces().gate();
+    }
+
+    private InstanceId key(InstanceId id) {
+        return StoreKeys.key(caller.namespace(), id);
+    }
+
+    private LeaseRef key(LeaseRef lease) {
+        return new LeaseRef(key(lease.instanceId()), lease.generation());
+    }
+
+    private static List<LeaseRef> plain(List<LeaseRef> leases) {
+        return leases.stream()
+                .map(lease -> new LeaseRef(StoreKeys.plain(lease.instanceId()), lease.generation()))
+                .toList();
+    }
+}
