@@ -2,49 +2,53 @@
 package io.tagbahn.client;
 
 import io.tagbahn.concurrent.Scheduler;
-import io.tagbahn.concurrent.Threads;
+import io.tagbahn.concurrent.SerialExecutor;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The thread that runs application code: listeners, and continuations of the stages returned by the API.
+ * Runs application code: listeners, and continuations of the stages returned by the API.
  *
- * <p>That code may block and may make blocking client calls. It delays only other callbacks, never heartbeats or
- * network I/O.
+ * <p>That code may block, throw and make blocking client calls. The events of one listener are delivered in order, one at
+ * a time, and different listeners run concurrently.
  */
 final class Callbacks implements Executor {
 
-    /**
-     * Queue capacity. When the queue is full, stages complete on the calling thread and listener events are dropped.
-     */
-    static final int WAITING_MAX = 100_000;
-
-    private static final long IDLE_SECONDS = 10;
     private static final Logger log = LoggerFactory.getLogger(Callbacks.class);
 
-    private final ExecutorService executor;
+    private final Executor executor;
 
-    Callbacks(ExecutorService executor) {
+    /** @param executor must not block its caller */
+    Callbacks(Executor executor) {
         this.executor = executor;
     }
 
-    /** Creates callbacks that run on one daemon thread, which exits when idle. */
-    static Callbacks onThread(String name) {
-        ThreadPoolExecutor executor = new ThreadPoolExecutor(
-                1, 1, IDLE_SECONDS, TimeUnit.SECONDS, new LinkedBlockingQueue<>(WAITING_MAX), Threads.daemon(name));
-        executor.allowCoreThreadTimeOut(true);
-        return new Callbacks(executor);
+    /**
+     * Returns callbacks that run on an application's executor. That executor is application code too: it may block, run a
+     * task on the calling thread, or reject it.
+     *
+     * @param dispatcher submits the tasks, and runs those that are rejected
+     */
+    static Callbacks supplied(Executor executor, Executor dispatcher) {
+        AtomicBoolean warned = new AtomicBoolean();
+        return new Callbacks(task -> dispatcher.execute(() -> {
+            try {
+                executor.execute(task);
+            } catch (RuntimeException e) {
+                if (!warned.getAndSet(true)) {
+                    log.warn("the callback executor rejects tasks; running those on the client's threads", e);
+                }
+                task.run();
+            }
+        }));
     }
 
-    /** Runs a task on the callback thread, or inline if it is rejected, because a stage must always complete. */
+    /** Runs a task on the executor, or inline if it is rejected, because a stage must always complete. */
     @Override
     public void execute(Runnable task) {
         try {
@@ -54,15 +58,16 @@ final class Callbacks implements Executor {
         }
     }
 
-    /** Notifies a listener. Its exceptions are logged and otherwise ignored. */
-    void notifyListener(Runnable listener) {
-        try {
-            executor.execute(() -> guarded(listener));
-        } catch (RejectedExecutionException e) {
-            log.warn(
-                    "dropped a registration event: the callback queue is full ({} tasks) or the client is closed",
-                    WAITING_MAX);
-        }
+    /** Returns an executor for the events of one listener. Its exceptions are logged and otherwise ignored. */
+    Executor inOrder() {
+        Executor serial = new SerialExecutor(executor);
+        return event -> {
+            try {
+                serial.execute(event);
+            } catch (RejectedExecutionException e) {
+                log.warn("dropped an event because its listener is too slow: {}", e.getMessage());
+            }
+        };
     }
 
     /** Wraps a listener task so that it is queued at most once and is not dropped when the queue is full. */
@@ -70,15 +75,16 @@ final class Callbacks implements Executor {
         return new CoalescingTask(executor, timer, () -> guarded(listener));
     }
 
-    private static void guarded(Runnable listener) {
+    /** Runs a listener. Its exceptions are logged and otherwise ignored. */
+    static void guarded(Runnable listener) {
         try {
             listener.run();
-        } catch (RuntimeException e) {
+        } catch (Throwable e) {
             log.warn("listener threw an exception", e);
         }
     }
 
-    /** Returns a stage with the same result that completes on the callback thread. */
+    /** Returns a stage with the same result that completes on the executor. */
     <T> CompletionStage<T> on(CompletionStage<T> stage) {
         CompletableFuture<T> handed = new CompletableFuture<>();
         stage.whenCompleteAsync(
@@ -91,10 +97,5 @@ final class Callbacks implements Executor {
                 },
                 this);
         return handed; // a minimal stage would wrap the exceptions
-    }
-
-    /** Stops accepting tasks. Queued tasks still run. */
-    void close() {
-        executor.shutdown();
     }
 }

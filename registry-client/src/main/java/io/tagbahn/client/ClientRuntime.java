@@ -36,6 +36,7 @@ final class ClientRuntime implements AutoCloseable {
     /** Empty for the client that owns the shared resources. */
     private final Optional<ClientRuntime> parent;
 
+    private final Callbacks callbacks;
     private final RegistryCalls calls;
     private final LeaseKeeper keeper;
     /** The keepers of this client and of its views that have been used. */
@@ -51,30 +52,37 @@ final class ClientRuntime implements AutoCloseable {
         CLOSED
     }
 
-    private ClientRuntime(RegistryClientConfig config, SharedResources shared, Optional<ClientRuntime> parent) {
+    private ClientRuntime(
+            RegistryClientConfig config, SharedResources shared, Callbacks callbacks, Optional<ClientRuntime> parent) {
         this.config = config;
         this.shared = shared;
+        this.callbacks = callbacks;
         this.parent = parent;
         this.calls = shared.calls.withContext(this::context);
-        this.keeper = new LeaseKeeper(
-                calls, config, shared.timer, shared.callbacks, shared.clock, shared.nanos, shared.random);
+        this.keeper =
+                new LeaseKeeper(calls, config, shared.timer, callbacks, shared.clock, shared.nanos, shared.random);
         keepers.add(keeper);
     }
 
     /** The composition root: the only place where the client gets the system clock and a random source. */
-    static ClientRuntime start(RegistryClientConfig config) {
-        return new ClientRuntime(
-                config,
-                new SharedResources(config, InstantSource.system(), System::nanoTime, new Random()),
-                Optional.empty());
+    static ClientRuntime start(RegistryClientConfig config, Optional<Executor> callbackExecutor) {
+        SharedResources shared = new SharedResources(config, InstantSource.system(), System::nanoTime, new Random());
+        Callbacks callbacks = callbackExecutor
+                .map(executor -> Callbacks.supplied(executor, shared.dispatcher))
+                .orElseGet(() -> new Callbacks(shared.callbacks));
+        return new ClientRuntime(config, shared, callbacks, Optional.empty());
     }
 
     ClientRuntime inNamespace(Namespace namespace) {
-        return new ClientRuntime(config.withNamespace(namespace), shared, Optional.of(this));
+        return new ClientRuntime(config.withNamespace(namespace), shared, callbacks, Optional.of(this));
     }
 
     ClientRuntime withoutFallback() {
-        return new ClientRuntime(config.withFallback(false), shared, Optional.of(this));
+        return new ClientRuntime(config.withFallback(false), shared, callbacks, Optional.of(this));
+    }
+
+    ClientRuntime withCallbackExecutor(Executor executor) {
+        return new ClientRuntime(config, shared, Callbacks.supplied(executor, shared.dispatcher), Optional.of(this));
     }
 
     private CallContext context() {
@@ -97,7 +105,7 @@ final class ClientRuntime implements AutoCloseable {
     }
 
     Callbacks callbacks() {
-        return shared.callbacks;
+        return callbacks;
     }
 
     CallCounters counters() {
@@ -132,6 +140,16 @@ final class ClientRuntime implements AutoCloseable {
 
     Scheduler timer() {
         return shared.timer;
+    }
+
+    /** Runs application code after a delay, unless the client has been closed by then. */
+    void after(Duration delay, Runnable task) {
+        CoalescingTask once = callbacks.coalesced(shared.timer, () -> {
+            if (!isClosed()) {
+                task.run();
+            }
+        });
+        polling().after(delay, once::request);
     }
 
     /** Returns the context for polling loops, which run until the client is closed. */

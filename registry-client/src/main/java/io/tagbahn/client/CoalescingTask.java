@@ -3,33 +3,36 @@ package io.tagbahn.client;
 
 import io.tagbahn.concurrent.Scheduler;
 import java.time.Duration;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Coalesces requests to run a task. The task is queued at most once, and is resubmitted shortly afterwards if the
- * executor rejects it. Requests are thus never lost and never pile up.
+ * executor rejects it. Requests are thus never lost and never pile up. Runs never overlap.
  */
 final class CoalescingTask {
 
     private static final Duration RETRY_DELAY = Duration.ofMillis(100);
 
-    private final ExecutorService thread;
+    private final Executor executor;
     private final Scheduler timer;
     private final Runnable task;
-    private final AtomicBoolean waiting = new AtomicBoolean();
+    /** Requests that no finished run has served. The task is queued or running while there are any. */
+    private final AtomicLong requests = new AtomicLong();
+
     private volatile boolean ended;
 
-    CoalescingTask(ExecutorService thread, Scheduler timer, Runnable task) {
-        this.thread = thread;
+    CoalescingTask(Executor executor, Scheduler timer, Runnable task) {
+        this.executor = executor;
         this.timer = timer;
         this.task = task;
     }
 
     /** Ensures that the task runs once after this call. */
     void request() {
-        if (waiting.compareAndSet(false, true)) {
+        if (requests.getAndIncrement() == 0) {
             offer();
         }
     }
@@ -39,15 +42,23 @@ final class CoalescingTask {
             return;
         }
         try {
-            thread.execute(() -> {
-                waiting.set(false);
-                if (!ended) {
-                    task.run();
-                }
-            });
+            executor.execute(this::run);
         } catch (RejectedExecutionException e) {
-            ended |= thread.isShutdown();
+            ended |= executor instanceof ExecutorService service && service.isShutdown();
             offerAgain();
+        }
+    }
+
+    private void run() {
+        long served = requests.get();
+        try {
+            if (!ended) {
+                task.run();
+            }
+        } finally {
+            if (requests.addAndGet(-served) > 0) {
+                offer();
+            }
         }
     }
 

@@ -288,10 +288,10 @@ final class LeaseKeeper {
                     "registered {} with {}",
                     sent.instance().id().value(),
                     Plural.of(sent.tags().size(), "tag"));
-            callbacks.notifyListener(() -> lease.listener.onRegistered(lease.handle, grant));
+            lease.events.execute(() -> lease.listener.onRegistered(lease.handle, grant));
         } else if (before == RegistrationState.LOST) {
             log.info("registered {} again", sent.instance().id().value());
-            callbacks.notifyListener(() -> lease.listener.onReregistered(lease.handle));
+            lease.events.execute(() -> lease.listener.onReregistered(lease.handle));
         }
         if (lease.wanted.generation() > sent.generation()) {
             send(lease);
@@ -390,7 +390,7 @@ final class LeaseKeeper {
                 lease.wanted.instance().id().value(),
                 error.getMessage());
         finish(lease, RegistrationState.REFUSED, error);
-        callbacks.notifyListener(() -> lease.listener.onRefused(lease.handle, error));
+        lease.events.execute(() -> lease.listener.onRefused(lease.handle, error));
     }
 
     private void superseded(LeaseState lease, StaleGeneration stale) {
@@ -398,7 +398,7 @@ final class LeaseKeeper {
                 "{} was superseded by another process",
                 lease.wanted.instance().id().value());
         finish(lease, RegistrationState.SUPERSEDED, stale);
-        callbacks.notifyListener(() -> lease.listener.onSuperseded(lease.handle));
+        lease.events.execute(() -> lease.listener.onSuperseded(lease.handle));
     }
 
     private void finish(LeaseState lease, RegistrationState state, RegistryException reason) {
@@ -434,7 +434,7 @@ final class LeaseKeeper {
         if (lease.state == RegistrationState.LOST) {
             lease.state = RegistrationState.REGISTERED;
             lease.publish();
-            callbacks.notifyListener(() -> lease.listener.onReregistered(lease.handle));
+            lease.events.execute(() -> lease.listener.onReregistered(lease.handle));
         }
     }
 
@@ -479,7 +479,7 @@ final class LeaseKeeper {
             lease.publish();
             log.warn(
                     "lost the lease of {}; registering again", lease.handle.id().value());
-            callbacks.notifyListener(() -> lease.listener.onLost(lease.handle));
+            lease.events.execute(() -> lease.listener.onLost(lease.handle));
         }
     }
 

@@ -9,6 +9,7 @@ import java.util.Deque;
 import java.util.Iterator;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 
 /** The {@link LeaseKeeper}'s state of one registration. Confined to the timer thread. */
 final class LeaseState {
@@ -21,6 +22,8 @@ final class LeaseState {
 
     final Registration handle;
     final RegistrationListener listener;
+    /** Delivers the listener's events in order. */
+    final Executor events;
 
     /** The newest data, which the next call sends. */
     LeaseData wanted;
@@ -58,9 +61,10 @@ final class LeaseState {
 
     private final Deque<Waiter> waiters = new ArrayDeque<>(); // in ascending order of generation
 
-    LeaseState(Registration handle, RegistrationListener listener, LeaseData wanted) {
+    LeaseState(Registration handle, RegistrationListener listener, Executor events, LeaseData wanted) {
         this.handle = handle;
         this.listener = listener;
+        this.events = events;
         this.wanted = wanted;
     }
 

@@ -41,7 +41,7 @@ public final class Registration implements AutoCloseable {
     Registration(LeaseKeeper keeper, RegistrationListener listener, LeaseData data) {
         this.keeper = keeper;
         this.view = new View(data.instance(), data.tags(), RegistrationState.REGISTERING, Optional.empty());
-        this.lease = new LeaseState(this, listener, data);
+        this.lease = new LeaseState(this, listener, keeper.callbacks().inOrder(), data);
     }
 
     public InstanceId id() {

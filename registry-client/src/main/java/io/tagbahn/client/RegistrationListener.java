@@ -7,7 +7,7 @@ import io.tagbahn.model.RegistryException;
 /**
  * Receives the lifecycle events of a {@link Registration}.
  *
- * <p>Events are delivered in order, one at a time, on the thread {@code tagbahn-client-callbacks}. A listener may block
+ * <p>Events are delivered in order, one at a time, on a callback thread. A listener may block
  * and may call the client. Its exceptions are logged and otherwise ignored.
  */
 public interface RegistrationListener {

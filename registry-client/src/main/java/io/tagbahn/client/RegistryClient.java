@@ -25,10 +25,12 @@ import io.tagbahn.model.TagPeers;
 import io.tagbahn.semantics.MatchQuery;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
 
 /**
@@ -41,8 +43,8 @@ import java.util.function.LongSupplier;
  * }
  * }</pre>
  *
- * <p>Methods whose names end in {@code Async} return immediately. Their stages complete on the thread
- * {@code tagbahn-client-callbacks}, where your code may block. The other methods block at most until the call's
+ * <p>Methods whose names end in {@code Async} return immediately. Their stages complete on a
+ * callback thread, where your code may block and delays only itself. The other methods block at most until the call's
  * deadline and throw a {@link RegistryException} on failure. An interrupted thread gets {@code OutcomeUnknown} and
  * keeps its interrupt flag.
  *
@@ -75,7 +77,16 @@ public final class RegistryClient implements AutoCloseable {
      * yet.
      */
     public static RegistryClient connect(RegistryClientConfig config) {
-        return new RegistryClient(ClientRuntime.start(config));
+        return new RegistryClient(ClientRuntime.start(config, Optional.empty()));
+    }
+
+    /**
+     * Creates a client that runs listeners and completes stages on your executor instead of its own callback threads.
+     * Heartbeats and the host lists of callers do not depend on that executor. The client does not shut it down.
+     */
+    public static RegistryClient connect(RegistryClientConfig config, Executor callbackExecutor) {
+        Objects.requireNonNull(callbackExecutor, "callbackExecutor");
+        return new RegistryClient(ClientRuntime.start(config, Optional.of(callbackExecutor)));
     }
 
     /**
@@ -97,6 +108,11 @@ public final class RegistryClient implements AutoCloseable {
     /** Returns a {@linkplain #inNamespace(String) view} whose lookups and watches do not use the fallback list. */
     public RegistryClient withoutFallback() {
         return new RegistryClient(runtime.withoutFallback());
+    }
+
+    /** Returns a {@linkplain #inNamespace(String) view} that runs listeners and completes stages on this executor. */
+    public RegistryClient withCallbackExecutor(Executor executor) {
+        return new RegistryClient(runtime.withCallbackExecutor(Objects.requireNonNull(executor, "executor")));
     }
 
     // ------------------------------------------------------------ registration
@@ -546,9 +562,9 @@ public final class RegistryClient implements AutoCloseable {
         return runtime.nanos();
     }
 
-    /** Runs a task on the callback thread after a delay. The task does not run once the client is closed. */
+    /** Runs a task on a callback thread after a delay. The task does not run once the client is closed. */
     public void after(Duration delay, Runnable task) {
-        runtime.polling().after(delay, runtime.callbacks().coalesced(runtime.timer(), task)::request);
+        runtime.after(delay, task);
     }
 
     /** Returns a snapshot of this client's counters: attempts, retries, rejections and cache use. */

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client;
 
+import io.tagbahn.concurrent.ElasticExecutor;
 import io.tagbahn.concurrent.ThreadScheduler;
 import io.tagbahn.concurrent.Threads;
 import io.tagbahn.model.HostPort;
@@ -37,7 +38,11 @@ final class SharedResources implements AutoCloseable {
     final InstantSource clock;
     final LongSupplier nanos;
     final ThreadScheduler timer;
-    final Callbacks callbacks;
+    /** Runs callbacks, unless the application supplies an executor. */
+    final ElasticExecutor callbacks = new ElasticExecutor(NAME + "-callbacks");
+    /** Hands callbacks to supplied executors. It is separate, so that blocked listeners cannot use up its threads. */
+    final ElasticExecutor dispatcher = new ElasticExecutor(NAME + "-dispatcher");
+
     final ThreadPoolExecutor inference;
     final RegistryCalls calls;
     final DiscoveryCache cache;
@@ -57,7 +62,6 @@ final class SharedResources implements AutoCloseable {
         this.clock = clock;
         this.nanos = nanos;
         this.timer = new ThreadScheduler(NAME + "-timer", ThreadScheduler.OnClose.REJECT);
-        this.callbacks = Callbacks.onThread(NAME + "-callbacks");
         this.inference = inferenceThread();
         this.loops = EventLoops.start(NAME + "-io", 1, nanos);
         Map<HostPort, Integer> given = new LinkedHashMap<>();
@@ -146,7 +150,8 @@ final class SharedResources implements AutoCloseable {
         timer.close();
         cacheWriter.ifPresent(DiscoveryCacheWriter::close);
         inference.shutdown();
-        callbacks.close();
+        callbacks.release();
+        dispatcher.release();
         loops.close();
     }
 }

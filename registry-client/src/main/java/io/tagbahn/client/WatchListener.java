@@ -4,7 +4,8 @@ package io.tagbahn.client;
 import io.tagbahn.model.RegistryException;
 
 /**
- * Receives the results of a {@link Watch}, on the thread {@code tagbahn-client-callbacks}.
+ * Receives the results of a {@link Watch} in order, one at a time, on a callback thread. A listener may block and may
+ * call the client. Its exceptions are logged and otherwise ignored.
  *
  * @param <A> the result type
  */

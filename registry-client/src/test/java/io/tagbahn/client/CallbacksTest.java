@@ -45,7 +45,6 @@ class CallbacksTest {
         assertThat(callbacks.on(CompletableFuture.completedFuture(7)).toCompletableFuture())
                 .isCompletedWithValue(7);
         release.countDown();
-        callbacks.close();
     }
 
     @Test
@@ -53,18 +52,19 @@ class CallbacksTest {
         CountDownLatch release = new CountDownLatch(1);
         Callbacks callbacks = full(release);
         AtomicInteger told = new AtomicInteger();
-        callbacks.notifyListener(told::incrementAndGet);
+        callbacks.inOrder().execute(told::incrementAndGet);
         release.countDown();
-        callbacks.close();
         assertThat(told).hasValue(0);
     }
 
     @Test
     void stageCompletesEvenIfTheClientIsClosed() {
-        Callbacks callbacks = Callbacks.onThread("closed");
-        callbacks.close();
-        assertThat(callbacks.on(CompletableFuture.completedFuture(7)).toCompletableFuture())
-                .isCompletedWithValue(7);
+        RegistryClient client = RegistryClient.connect("127.0.0.1:1");
+        client.close();
+        assertThat(client.statusAsync().toCompletableFuture())
+                .failsWithin(TestNodes.PATIENCE)
+                .withThrowableThat()
+                .withCauseInstanceOf(Unreachable.class);
     }
 
     @Test

@@ -7,6 +7,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
+import org.awaitility.Awaitility;
+import org.awaitility.core.ConditionFactory;
 
 /** Nodes inside this process. */
 final class TestNodes {
@@ -14,6 +16,11 @@ final class TestNodes {
     static final Duration PATIENCE = Duration.ofSeconds(30);
 
     private TestNodes() {}
+
+    /** Starts a wait that polls often and gives up late. */
+    static ConditionFactory await() {
+        return Awaitility.await().pollInterval(Duration.ofMillis(10)).atMost(PATIENCE);
+    }
 
     /** @param port 0 for a free one */
     static Node start(Path folder, int port) {

@@ -7,6 +7,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
 
 /** Static methods for working with {@link CompletionStage}. */
 public final class Futures {
@@ -21,6 +22,15 @@ public final class Futures {
             stage.handle((value, error) -> remaining.decrementAndGet() == 0 && all.complete(null));
         }
         return stages.isEmpty() ? CompletableFuture.completedFuture(null) : all;
+    }
+
+    /** Completes a future with the outcome of another stage, as {@link CompletionStage#whenComplete} reports it. */
+    public static <T> void complete(CompletableFuture<T> future, T value, @Nullable Throwable error) {
+        if (error == null) {
+            future.complete(value);
+        } else {
+            future.completeExceptionally(error);
+        }
     }
 
     /** Returns the original failure, without any {@link CompletionException} or {@link ExecutionException} around it. */

@@ -2,6 +2,7 @@
 package io.tagbahn.client.calls;
 
 import io.tagbahn.client.RegistryClient;
+import io.tagbahn.concurrent.ElasticExecutor;
 import io.tagbahn.concurrent.Scheduler;
 import io.tagbahn.concurrent.ThreadScheduler;
 import io.tagbahn.model.Instance;
@@ -19,6 +20,8 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
@@ -110,7 +113,7 @@ public final class Caller implements AutoCloseable {
                 CallListener.NONE);
     }
 
-    /** Creates a caller with its own timer thread. */
+    /** Creates a caller with its own threads. */
     private static Caller of(
             HostFeed feed,
             CallTarget target,
@@ -122,13 +125,34 @@ public final class Caller implements AutoCloseable {
         Objects.requireNonNull(kinds, "kinds");
         Objects.requireNonNull(listener, "listener");
         ThreadScheduler timer = new ThreadScheduler("tagbahn-caller", ThreadScheduler.OnClose.DRAIN);
-        return started(feed, target, config, kinds, listener, timer, timer::close, System::nanoTime, RANDOM);
+        ElasticExecutor threads = new ElasticExecutor("tagbahn-caller-callbacks");
+        Executor callbacks = task -> {
+            try {
+                threads.execute(task);
+            } catch (RejectedExecutionException e) {
+                task.run(); // a call must always end
+            }
+        };
+        Runnable end = () -> {
+            timer.close();
+            threads.release();
+        };
+        return started(feed, target, config, kinds, listener, timer, callbacks, end, System::nanoTime, RANDOM);
     }
 
     /** Creates a caller on a timer that it does not own. */
     static Caller sharing(Scheduler timer, HostFeed feed, CallTarget target, CallerConfig config) {
         return started(
-                feed, target, config, FailureKind::of, CallListener.NONE, timer, () -> {}, System::nanoTime, RANDOM);
+                feed,
+                target,
+                config,
+                FailureKind::of,
+                CallListener.NONE,
+                timer,
+                Runnable::run,
+                () -> {},
+                System::nanoTime,
+                RANDOM);
     }
 
     static Caller started(
@@ -138,11 +162,13 @@ public final class Caller implements AutoCloseable {
             Function<Throwable, FailureKind> kinds,
             CallListener listener,
             Scheduler timer,
+            Executor callbacks,
             Runnable end,
             LongSupplier nanos,
             RandomGenerator random) {
         Caller caller = new Caller(
-                isClosed -> CallerContext.of(target, config, kinds, listener, timer, nanos, random, isClosed),
+                isClosed ->
+                        CallerContext.of(target, config, kinds, listener, timer, callbacks, nanos, random, isClosed),
                 feed,
                 end);
         feed.start(caller.new RosterSink());
@@ -246,10 +272,9 @@ public final class Caller implements AutoCloseable {
     /**
      * Makes a non-blocking call with the configured timeout. Cancelling the stage's future abandons the call.
      *
-     * @param call must not block; runs on this thread, or on the thread {@code tagbahn-caller} for retries and after a
-     *     wait
-     * @return a stage that completes on the thread that completed the function's stage, or on {@code tagbahn-caller};
-     *     it fails with the exceptions that {@link #call} throws
+     * @param call should not block; runs on this thread, or on one of the caller's threads for retries and after a wait
+     * @return a stage that completes on the thread that completed the function's stage, or on one of the caller's
+     *     threads; it fails with the exceptions that {@link #call} throws
      */
     public <T> CompletionStage<T> callAsync(Idempotency idempotency, AsyncHostCall<T> call) {
         return callAsync(context.config().timeout(), idempotency, call);
@@ -258,7 +283,7 @@ public final class Caller implements AutoCloseable {
     /** Makes a non-blocking call with its own timeout, typically what is left of an incoming request's deadline. */
     public <T> CompletionStage<T> callAsync(Duration timeout, Idempotency idempotency, AsyncHostCall<T> call) {
         Objects.requireNonNull(call, "call");
-        return new GuardedCall<>(context, idempotency, timeout, call, context.timer(), false).start();
+        return new GuardedCall<>(context, idempotency, timeout, call, context.callTimer(), false).start();
     }
 
     CallerContext context() {

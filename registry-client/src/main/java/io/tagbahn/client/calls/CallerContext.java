@@ -7,6 +7,7 @@ import io.tagbahn.client.resilience.RetryBudget;
 import io.tagbahn.concurrent.Scheduler;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
@@ -17,6 +18,8 @@ import java.util.random.RandomGenerator;
  *
  * @param waitMax how long a call may wait for a bulkhead slot
  * @param kinds classifies the exception of a failed attempt
+ * @param timer runs the caller's own work, and never application code
+ * @param callTimer runs the steps of calls, which include application code; its tasks may run concurrently
  */
 record CallerContext(
         CallTarget target,
@@ -31,6 +34,7 @@ record CallerContext(
         Function<Throwable, FailureKind> kinds,
         CallerCounters counters,
         Scheduler timer,
+        Scheduler callTimer,
         LongSupplier nanos,
         RandomGenerator random,
         BooleanSupplier isClosed) {
@@ -41,10 +45,11 @@ record CallerContext(
             Function<Throwable, FailureKind> kinds,
             CallListener listener,
             Scheduler timer,
+            Executor callbacks,
             LongSupplier nanos,
             RandomGenerator random,
             BooleanSupplier isClosed) {
-        CallerCounters counters = new CallerCounters(listener);
+        CallerCounters counters = new CallerCounters(listener, callbacks);
         RetryConfig retry = config.retry();
         int perHostMax = config.bulkhead().map(BulkheadConfig::perHostMax).orElse(Integer.MAX_VALUE);
         return new CallerContext(
@@ -60,6 +65,7 @@ record CallerContext(
                 kinds,
                 counters,
                 timer,
+                (delay, step) -> timer.after(delay, () -> callbacks.execute(step)),
                 nanos,
                 random,
                 isClosed);

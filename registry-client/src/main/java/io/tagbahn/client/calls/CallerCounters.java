@@ -1,9 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client.calls;
 
+import io.tagbahn.concurrent.SerialExecutor;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -36,12 +39,16 @@ final class CallerCounters {
     private static final Logger log = LoggerFactory.getLogger(CallerCounters.class);
 
     private final CallListener listener;
+    private final Executor hostEvents;
+    private volatile boolean dropping;
     private final Map<Count, LongAdder> counts = new EnumMap<>(Count.class);
     private final List<LongAdder> byDistance =
             Stream.generate(LongAdder::new).limit(HostSet.TIERS).toList();
 
-    CallerCounters(CallListener listener) {
+    /** @param callbacks runs application code */
+    CallerCounters(CallListener listener, Executor callbacks) {
         this.listener = listener;
+        this.hostEvents = new SerialExecutor(callbacks);
         for (Count each : Count.values()) {
             counts.put(each, new LongAdder());
         }
@@ -56,10 +63,27 @@ final class CallerCounters {
         byDistance.get(distance).increment();
     }
 
+    /** Reports an event of a host on another thread, because it occurs under a lock that all calls need. */
+    void publishLater(CallEvent event) {
+        if (listener == CallListener.NONE) {
+            return;
+        }
+        try {
+            hostEvents.execute(() -> publish(event));
+            dropping = false;
+        } catch (RejectedExecutionException e) {
+            if (!dropping) {
+                dropping = true;
+                log.warn("dropping events because the listener is too slow: {}", e.getMessage());
+            }
+        }
+    }
+
+    /** Reports an event of a call on the thread of that call. */
     void publish(CallEvent event) {
         try {
             listener.on(event);
-        } catch (RuntimeException | Error e) {
+        } catch (Throwable e) {
             // Listeners run in the middle of a call, which must continue.
             log.warn("listener threw an exception", e);
         }

@@ -51,9 +51,12 @@ final class GuardedCall<T> {
     private final long deadlineNanos;
     private final Duration timeout;
     private final CompletableFuture<T> result = new CompletableFuture<>();
-    private final CompletionStage<T> end = result;
+    /** Completes after the call has released what it holds, because the application's continuations may block. */
+    private final CompletableFuture<T> handed = new CompletableFuture<>();
+
     private final List<TrackedHost> tried = new ArrayList<>(2);
 
+    private volatile @Nullable CompletableFuture<Void> bulkheadSlot;
     private volatile @Nullable Attempt attempt;
     private volatile @Nullable FailedAttempts failures;
     private int made;
@@ -74,7 +77,7 @@ final class GuardedCall<T> {
         this.idempotency = idempotency;
         this.function = function;
         this.relayed = function instanceof RelayedCall<T> call ? call : null;
-        this.timer = relayed == null ? context.timer() : relayed.loop();
+        this.timer = relayed == null ? context.callTimer() : relayed.loop();
         this.executor = executor;
         this.blocking = blocking;
         this.timeout = timeout;
@@ -84,7 +87,14 @@ final class GuardedCall<T> {
     CompletableFuture<T> start() {
         CallerCounters counters = context.counters();
         counters.count(Count.CALLS);
-        end.whenComplete((value, error) -> ended(error));
+        CompletionStage<T> end = result;
+        end.whenComplete((value, error) -> {
+            try {
+                ended(error);
+            } finally {
+                Futures.complete(handed, value, error);
+            }
+        });
         if (context.isClosed().getAsBoolean()) {
             reject(CallRejected.Reason.CLOSED, "the caller is closed");
         } else if (timeout.isNegative() || timeout.isZero()) {
@@ -97,7 +107,11 @@ final class GuardedCall<T> {
             context.budget().called();
             enter();
         }
-        return result;
+        if (!handed.isDone()) {
+            CompletionStage<T> abandoned = handed;
+            abandoned.whenComplete((value, error) -> Futures.complete(result, value, error));
+        }
+        return handed;
     }
 
     /** A proxy does not throttle, because the rejections that one of its clients provokes would hit the others. */
@@ -123,11 +137,7 @@ final class GuardedCall<T> {
             return;
         }
         CompletableFuture<Void> given = slot.get();
-        end.whenComplete((value, error) -> {
-            if (!bulkhead.abandon(given)) {
-                bulkhead.leave();
-            }
-        });
+        bulkheadSlot = given;
         if (given.isDone()) {
             awaitHosts();
             return;
@@ -369,7 +379,7 @@ final class GuardedCall<T> {
     private FailureKind kind(Throwable cause) {
         try {
             return Objects.requireNonNull(context.kinds().apply(cause), "the failure classifier returned null");
-        } catch (RuntimeException | Error e) {
+        } catch (Throwable e) {
             log.warn("cannot classify a failure of a call to {}", context.target(), e);
             return FailureKind.of(cause);
         }
@@ -482,6 +492,10 @@ final class GuardedCall<T> {
     }
 
     private void ended(@Nullable Throwable error) {
+        CompletableFuture<Void> slot = bulkheadSlot;
+        if (slot != null && !context.bulkhead().orElseThrow().abandon(slot)) {
+            context.bulkhead().orElseThrow().leave();
+        }
         Attempt under = attempt;
         if (under != null) {
             under.giveUp();

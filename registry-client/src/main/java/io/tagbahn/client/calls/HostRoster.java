@@ -95,7 +95,7 @@ final class HostRoster {
         if (instances.isEmpty() && (!complete || keeps)) {
             if (complete && emptyAtNanos.isEmpty()) {
                 emptyAtNanos = Optional.of(now);
-                counters.publish(new CallEvent.HostsKept(tracked.size()));
+                counters.publishLater(new CallEvent.HostsKept(tracked.size()));
             }
             return;
         }
@@ -195,7 +195,7 @@ final class HostRoster {
         tracked = next;
         publish();
         if (added > 0 || removed > 0) {
-            counters.publish(new CallEvent.HostsChanged(next.size(), added, removed));
+            counters.publishLater(new CallEvent.HostsChanged(next.size(), added, removed));
         }
         log.debug("{} hosts known, {} listed, {} new", next.size(), named, added);
     }
@@ -232,7 +232,7 @@ final class HostRoster {
             counters.count(CallerCounters.Count.BREAKERS_OPENED);
         }
         log.info("circuit breaker of {}: {} -> {}", instance.address(), from, to);
-        counters.publish(new CallEvent.BreakerChanged(instance, from.name(), to.name()));
+        counters.publishLater(new CallEvent.BreakerChanged(instance, from.name(), to.name()));
     }
 
     /** Periodic maintenance: removes hosts whose grace period is over, restores ejected hosts and ejects outliers. */
@@ -260,7 +260,7 @@ final class HostRoster {
         for (TrackedHost host : tracked.values()) {
             if (host.restoreIfDue(now)) {
                 host.beginSlowStart(now);
-                counters.publish(new CallEvent.Returned(host.instance()));
+                counters.publishLater(new CallEvent.Returned(host.instance()));
                 changed = true;
             }
             OutlierDetector.Stats stats = host.takeStats();
@@ -278,7 +278,7 @@ final class HostRoster {
                 Duration outFor = host.eject(ejection.ejectFor(), EJECTIONS_MAX, now);
                 counters.count(CallerCounters.Count.EJECTIONS);
                 log.info("ejected {} for {} ms: {}", host.instance().address(), outFor.toMillis(), records.get(index));
-                counters.publish(new CallEvent.Ejected(host.instance(), outFor));
+                counters.publishLater(new CallEvent.Ejected(host.instance(), outFor));
                 changed = true;
             } else if (records.get(index).calls() >= ejection.callsMin()) {
                 host.decayEjections();

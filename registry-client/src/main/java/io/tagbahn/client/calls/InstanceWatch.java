@@ -3,6 +3,7 @@ package io.tagbahn.client.calls;
 
 import io.tagbahn.client.RegistryClient;
 import io.tagbahn.client.calls.InstanceListGuard.EmptyList;
+import io.tagbahn.concurrent.SerialExecutor;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.RankedInstance;
@@ -10,10 +11,13 @@ import io.tagbahn.model.RegistryException;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
 
@@ -29,7 +33,10 @@ import java.util.function.LongSupplier;
  */
 public final class InstanceWatch implements AutoCloseable {
 
-    /** Receives changes in order, on the thread {@code tagbahn-client-callbacks}. */
+    /**
+     * Receives changes in order, one at a time, on a callback thread of the client. A listener may block. It then skips
+     * intermediate lists, while {@link #instances} stays current.
+     */
     @FunctionalInterface
     public interface Listener {
 
@@ -43,13 +50,10 @@ public final class InstanceWatch implements AutoCloseable {
         default void failed(RegistryException why) {}
     }
 
-    /** A listener with the additional events that a {@link Relay} needs. */
+    /** A listener with the additional event that a {@link Relay} needs. */
     interface RelayListener extends Listener {
         /** Called before the list of a query, with each instance's rank. Returns whether the ranks have changed. */
         boolean ranked(List<RankedInstance> instances);
-
-        /** Called for each list from the registry, even if it changes nothing. */
-        void responded();
     }
 
     private final CallTarget target;
@@ -58,34 +62,46 @@ public final class InstanceWatch implements AutoCloseable {
     private final BiConsumer<Duration, Runnable> after;
     private final LongSupplier nanos;
     private final CompletableFuture<List<Instance>> first = new CompletableFuture<>();
-    /** Guards itself, {@link #delivered} and {@link #waking}. */
+    private final AtomicBoolean listed = new AtomicBoolean();
+    private final Executor callbacks;
+    /** Runs {@link #deliver}. */
+    private final Executor deliveries;
+    /** Guards itself and the fields below that are not volatile. */
     private final InstanceListGuard guard;
 
     private Optional<List<Instance>> delivered = Optional.empty();
+    private Optional<RegistryException> undeliveredError = Optional.empty();
+    private boolean deliveryQueued;
     private boolean waking;
+    private volatile Optional<RegistryException> error = Optional.empty();
     private volatile boolean closed;
 
-    /** @param after runs a task after a delay, on the thread that delivers the feed's updates */
+    /**
+     * @param after runs a task after a delay, but not concurrently with the feed's updates
+     * @param callbacks runs application code
+     */
     InstanceWatch(
             CallTarget target,
             HostFeed feed,
             Listener listener,
             EmptyList emptyList,
             LongSupplier nanos,
-            BiConsumer<Duration, Runnable> after) {
+            BiConsumer<Duration, Runnable> after,
+            Executor callbacks) {
         this.target = target;
         this.feed = feed;
         this.listener = listener;
         this.guard = new InstanceListGuard(emptyList);
         this.after = after;
         this.nanos = nanos;
+        this.callbacks = callbacks;
+        this.deliveries = new SerialExecutor(callbacks);
         feed.start(new HostFeed.Sink() {
             @Override
             public void listed(Collection<Instance> instances, boolean complete) {
-                if (listener instanceof RelayListener relay) {
-                    relay.responded();
-                }
                 synchronized (guard) {
+                    error = Optional.empty();
+                    undeliveredError = error;
                     guard.listed(instances, complete, nanos.getAsLong());
                 }
                 notifyListener();
@@ -113,20 +129,22 @@ public final class InstanceWatch implements AutoCloseable {
             public void unavailable(RegistryException why) {
                 synchronized (guard) {
                     guard.unavailable(nanos.getAsLong());
+                    error = Optional.of(why);
+                    undeliveredError = error;
                 }
-                listener.failed(why);
+                notifyListener();
             }
         });
     }
 
     private void notifyListener() {
         Optional<List<Instance>> now;
-        boolean changed;
+        boolean queued;
         synchronized (guard) {
             long nowNanos = nanos.getAsLong();
             now = guard.effective(nowNanos);
-            changed = !now.equals(delivered);
-            delivered = now;
+            queued = deliveryQueued;
+            deliveryQueued = true;
             Optional<Duration> graceLeft = guard.graceLeft(nowNanos);
             // One scheduled task is enough: a later grace period ends later, and that task schedules the next.
             if (graceLeft.isPresent() && !waking) {
@@ -134,9 +152,29 @@ public final class InstanceWatch implements AutoCloseable {
                 after.accept(graceLeft.get(), this::wake);
             }
         }
-        first.complete(now.orElseThrow());
-        if (changed && !closed) {
-            listener.changed(now.orElseThrow());
+        if (now.isPresent() && !listed.getAndSet(true)) {
+            callbacks.execute(() -> first.complete(now.get()));
+        }
+        if (!queued) {
+            deliveries.execute(this::deliver);
+        }
+    }
+
+    private void deliver() {
+        Optional<List<Instance>> changed;
+        Optional<RegistryException> failure;
+        synchronized (guard) {
+            Optional<List<Instance>> now = guard.effective(nanos.getAsLong());
+            changed = now.equals(delivered) ? Optional.empty() : now;
+            failure = undeliveredError;
+            delivered = now;
+            undeliveredError = Optional.empty();
+            deliveryQueued = false;
+        }
+        try {
+            changed.filter(each -> !closed).ifPresent(listener::changed);
+        } finally {
+            failure.filter(each -> !closed).ifPresent(listener::failed);
         }
     }
 
@@ -167,8 +205,15 @@ public final class InstanceWatch implements AutoCloseable {
 
     private static InstanceWatch start(
             RegistryClient registry, CallTarget target, Listener listener, EmptyList emptyList) {
+        RegistryFeed feed = new RegistryFeed(registry, target);
         return new InstanceWatch(
-                target, new RegistryFeed(registry, target), listener, emptyList, registry.nanos(), registry::after);
+                target,
+                feed,
+                Objects.requireNonNull(listener, "listener"),
+                emptyList,
+                registry.nanos(),
+                feed::after,
+                task -> registry.after(Duration.ZERO, task));
     }
 
     public CallTarget target() {
@@ -180,6 +225,11 @@ public final class InstanceWatch implements AutoCloseable {
         synchronized (guard) {
             return guard.effective(nanos.getAsLong());
         }
+    }
+
+    /** Returns the newest error from the registry, unless it has responded since. */
+    Optional<RegistryException> error() {
+        return error;
     }
 
     /** Returns a stage that completes with the first list. It has no timeout. */

@@ -54,7 +54,7 @@ final class MissingInstances {
         CLOSED
     }
 
-    /** @param onWithdrawn runs on the client's callback thread */
+    /** @param onWithdrawn runs on the callback executor of {@code registry} */
     MissingInstances(RegistryClient registry, Consumer<Set<InstanceId>> onWithdrawn) {
         this.registry = registry;
         this.onWithdrawn = onWithdrawn;

@@ -4,6 +4,7 @@ package io.tagbahn.client.calls;
 import io.tagbahn.client.RegistryClient;
 import io.tagbahn.client.Watch;
 import io.tagbahn.client.WatchListener;
+import io.tagbahn.concurrent.SerialExecutor;
 import io.tagbahn.model.Degradable;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceQuery;
@@ -12,6 +13,7 @@ import io.tagbahn.model.RankedInstance;
 import io.tagbahn.model.RegistryException;
 import io.tagbahn.model.Unauthorized;
 import io.tagbahn.semantics.MatchQuery;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
@@ -21,7 +23,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Feeds host lists from a registry watch, so that calls need no lookup of their own. */
+/**
+ * Feeds host lists from a registry watch, so that calls need no lookup of their own. The sink's events arrive one at a time,
+ * on threads that the application's listeners and executor cannot hold up. The sink must therefore run no application code.
+ */
 final class RegistryFeed implements HostFeed {
 
     private static final Logger log = LoggerFactory.getLogger(RegistryFeed.class);
@@ -34,13 +39,19 @@ final class RegistryFeed implements HostFeed {
     private @Nullable MissingInstances missing;
 
     RegistryFeed(RegistryClient registry, CallTarget target) {
+        RegistryClient serial = registry.withCallbackExecutor(new SerialExecutor(Runnable::run));
         if (target instanceof CallTarget.Namespaced namespaced) {
-            this.registry = registry.inNamespace(namespaced.namespace());
+            this.registry = serial.inNamespace(namespaced.namespace());
             this.target = namespaced.target();
         } else {
-            this.registry = registry;
+            this.registry = serial;
             this.target = target;
         }
+    }
+
+    /** Runs a task after a delay, but not concurrently with an event of the sink. */
+    void after(Duration delay, Runnable task) {
+        registry.after(delay, task);
     }
 
     @Override

@@ -14,6 +14,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A {@link Caller} for proxies, which serve many targets and clients. It has no thread of its own, and differs in three
@@ -28,6 +30,8 @@ import java.util.function.Predicate;
  * <p>Thread-safe.
  */
 public final class Relay implements AutoCloseable {
+
+    private static final Logger log = LoggerFactory.getLogger(Relay.class);
 
     private final Feed feed;
     private final Caller caller;
@@ -77,7 +81,7 @@ public final class Relay implements AutoCloseable {
 
     /** Returns the newest error from the registry, unless it has returned a list since. */
     public Optional<RegistryException> registryError() {
-        return feed.error;
+        return feed.watch.flatMap(InstanceWatch::error);
     }
 
     /** Returns a snapshot of the counters. */
@@ -98,7 +102,6 @@ public final class Relay implements AutoCloseable {
         private volatile Map<InstanceId, Integer> preferred = Map.of();
         private volatile boolean listed;
         private volatile boolean started;
-        private volatile Optional<RegistryException> error = Optional.empty();
         private volatile Optional<InstanceWatch> watch = Optional.empty();
 
         Feed(RegistryClient registry, CallTarget target, Predicate<Instance> usable) {
@@ -121,7 +124,7 @@ public final class Relay implements AutoCloseable {
                 public void changed(List<Instance> instances) {
                     sink.ranked(
                             instances.stream()
-                                    .filter(usable)
+                                    .filter(Feed.this::isUsable)
                                     .map(each ->
                                             new RankedInstance(each, List.of(), preferred.getOrDefault(each.id(), 0)))
                                     .toList(),
@@ -131,19 +134,23 @@ public final class Relay implements AutoCloseable {
                 }
 
                 @Override
-                public void responded() {
-                    error = Optional.empty();
-                }
-
-                @Override
                 public void failed(RegistryException why) {
-                    error = Optional.of(why);
                     if (!started) {
                         started = true;
                         sink.listed(List.of(), true);
                     }
                 }
             }));
+        }
+
+        /** An exception for one instance must not keep the list of the others from being updated. */
+        private boolean isUsable(Instance instance) {
+            try {
+                return usable.test(instance);
+            } catch (RuntimeException e) {
+                log.warn("cannot tell whether {} is usable; leaving it out", instance.id(), e);
+                return false;
+            }
         }
 
         @Override

@@ -29,8 +29,8 @@ abstract class CallerFixture {
     }
 
     Caller caller(CallerConfig config, Function<Throwable, FailureKind> kinds, CallListener listener) {
-        Caller caller =
-                Caller.started(list, TestingHosts.BOOKS, config, kinds, listener, time, () -> {}, time, new Random(1));
+        Caller caller = Caller.started(
+                list, TestingHosts.BOOKS, config, kinds, listener, time, Runnable::run, () -> {}, time, new Random(1));
         callers.add(caller);
         return caller;
     }

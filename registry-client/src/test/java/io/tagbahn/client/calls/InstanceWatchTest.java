@@ -23,7 +23,8 @@ class InstanceWatchTest {
             instances -> sizesTold.add(instances.size()),
             EmptyList.SUSPECT,
             time,
-            time::after);
+            time::after,
+            Runnable::run);
 
     @BeforeEach
     void theLastInstanceGoes() {

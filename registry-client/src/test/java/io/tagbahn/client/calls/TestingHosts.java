@@ -65,6 +65,7 @@ final class TestingHosts implements HostFeed {
     }
 
     Caller caller(CallerConfig config, SteppedTime time, RandomGenerator random, CallListener listener) {
-        return Caller.started(this, BOOKS, config, FailureKind::of, listener, time, () -> {}, time, random);
+        return Caller.started(
+                this, BOOKS, config, FailureKind::of, listener, time, Runnable::run, () -> {}, time, random);
     }
 }

@@ -36,7 +36,8 @@ public class HostChoiceMicro {
     private final Caller caller = Caller.of(instances, CallTarget.named("works"), config);
 
     private static HostRoster listed(CallerConfig config, List<Instance> instances) {
-        HostRoster roster = new HostRoster(config, System::nanoTime, new CallerCounters(CallListener.NONE));
+        HostRoster roster =
+                new HostRoster(config, System::nanoTime, new CallerCounters(CallListener.NONE, Runnable::run));
         roster.listed(instances, true);
         return roster;
     }
