@@ -90,7 +90,7 @@ instances:
     }
 
     private static String export() {
-        return succeed(node, "export").out();
+        return Released.withoutExportMarks(succeed(node, "export").out());
     }
 
     @Test
@@ -188,7 +188,7 @@ instances:        | services:              | input:1: services: unknown key
             succeed(empty, "snapshot", "restore", snapshot);
         }
         try (TestingNode restored = start(folder.resolve("empty"))) {
-            assertThat(succeed(restored, "export").out()).isEqualTo(export());
+            assertThat(succeed(restored, "export").out()).isEqualTo(succeed(node, "export").out());
             assertThat(succeed(restored, "token", "list").out())
                     .isEqualTo(succeed(node, "token", "list").out());
             assertThat(succeed(restored, "discover", "--concept", "database").out())

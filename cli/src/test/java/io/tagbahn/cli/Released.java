@@ -16,6 +16,11 @@ final class Released {
 
     private Released() {}
 
+    /** Removes the comments that mark an export as complete, which a fixture of an earlier release lacks. */
+    static String withoutExportMarks(String export) {
+        return export.replaceFirst("^instances: # .*", "instances:").replaceFirst("# end of export\n$", "");
+    }
+
     static Path file(String name) {
         try {
             return Path.of(Objects.requireNonNull(Released.class.getResource("released/" + name), name)

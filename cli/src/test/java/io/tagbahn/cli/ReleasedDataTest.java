@@ -91,7 +91,7 @@ final class ReleasedDataTest {
     private void assertPersistentRegistrations(Node node) throws IOException {
         TestingRun.Outcome export =
                 TestingRun.of("export", "--registry", node.advertised().toString(), "--token", token("operator"));
-        assertThat(export.out())
+        assertThat(Released.withoutExportMarks(export.out()))
                 .as(export.err())
                 .isEqualTo(isFirstRelease() ? "instances: []\n" : Files.readString(fixture.resolve("export.yaml")));
     }

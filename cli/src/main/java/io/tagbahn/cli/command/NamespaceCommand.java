@@ -161,7 +161,7 @@ public final class NamespaceCommand {
             if (definition.isEmpty()) {
                 throw new UsageError("nothing to change: give --fallback, --no-fallback or --max-instances");
             }
-            try (RegistryClient client = registry.connect(environment)) {
+            try (RegistryClient client = registry.asTarget(environment).connect(environment)) {
                 List<NamespaceStatus> all = client.namespaces().list();
                 client.namespaces().put(definition.applyTo(find(all, namespace).orElseThrow(() -> unknown(all))));
             }
@@ -287,7 +287,7 @@ public final class NamespaceCommand {
         @Override
         public Integer call() {
             Namespace namespace = new Namespace(name);
-            try (RegistryClient client = registry.connect(environment)) {
+            try (RegistryClient client = registry.asTarget(environment).connect(environment)) {
                 if (force) {
                     client.namespaces().deleteWithInstances(namespace);
                 } else {

@@ -4,6 +4,7 @@ package io.tagbahn.cli.command;
 import io.tagbahn.cli.console.Environment;
 import io.tagbahn.cli.console.HelpGroup;
 import io.tagbahn.cli.console.HelpGroup.Section;
+import io.tagbahn.cli.console.UsageError;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Namespace;
 import java.util.Optional;
@@ -28,6 +29,31 @@ public final class NamespaceOption {
         return name != null
                 ? Optional.of(parse("--namespace", name))
                 : environment.variable(VARIABLE).map(text -> parse("the environment variable " + VARIABLE, text));
+    }
+
+    /** Like {@link #value}, but warns if the environment variable is blank. */
+    public Optional<Namespace> valueOrWarn(Environment environment) {
+        if (isBlank(environment)) {
+            environment.printWarning("the environment variable " + VARIABLE
+                    + " is empty, so this command uses the token's only namespace, or 'default'");
+        }
+        return value(environment);
+    }
+
+    /**
+     * Like {@link #value}, for a command that deletes or replaces something.
+     *
+     * @throws UsageError if the environment variable is blank, because the command would change another namespace
+     */
+    public Optional<Namespace> target(Environment environment) {
+        if (isBlank(environment)) {
+            throw UsageError.blankVariable(VARIABLE, "--namespace");
+        }
+        return value(environment);
+    }
+
+    private boolean isBlank(Environment environment) {
+        return name == null && environment.isBlank(VARIABLE);
     }
 
     /** Returns true if the option is on the command line. */

@@ -70,7 +70,8 @@ public final class OntologyCommand implements Callable<Integer> {
 
         @Override
         public Integer call() {
-            try (RegistryClient client = registry.connect(environment)) {
+            boolean isChange = this instanceof Put || this instanceof Remove;
+            try (RegistryClient client = (isChange ? registry.asTarget(environment) : registry).connect(environment)) {
                 RegistryOntologies ontologies = client.ontologies();
                 return run(registry.timeout().map(ontologies::withTimeout).orElse(ontologies));
             }

@@ -200,7 +200,9 @@ public final class RegisterCommand implements Callable<Integer> {
         checkCombination();
         Instance instance = instance();
         List<Tag> given = allTags();
-        RegistryClientConfig config = registry.apply(environment, namespace.value(environment));
+        RegistryClientConfig config = persistent
+                ? registry.asTarget(environment).apply(environment, namespace.target(environment))
+                : registry.apply(environment, namespace.valueOrWarn(environment));
         config = config.withLease(config.lease().withDuration(ttl));
         try (RegistryClient client = RegistryClient.connect(config)) {
             if (!command.isEmpty()) {

@@ -59,6 +59,18 @@ public final class RegistryOptions {
         return RegistryClient.connect(apply(environment, namespace));
     }
 
+    /**
+     * Returns these options for a command that deletes or replaces something.
+     *
+     * @throws UsageError if the environment variable is blank, because the command would change another cluster
+     */
+    public RegistryOptions asTarget(Environment environment) {
+        if (registries.isEmpty() && environment.isBlank(VARIABLE)) {
+            throw UsageError.blankVariable(VARIABLE, "--registry");
+        }
+        return this;
+    }
+
     RegistryClientConfig apply(Environment environment, Optional<Namespace> namespace) {
         RegistryClientConfig config = apply(environment);
         return namespace.map(config::withNamespace).orElse(config);

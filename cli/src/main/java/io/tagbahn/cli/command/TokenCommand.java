@@ -514,7 +514,7 @@ public final class TokenCommand implements Callable<Integer> {
         public Integer call() {
             String revoked = TokenText.read(id).map(TokenText::id).orElse(id);
             List<String> missing;
-            try (RegistryClient client = registry.connect(environment)) {
+            try (RegistryClient client = registry.asTarget(environment).connect(environment)) {
                 RegistryTokens tokens = client.tokens();
                 missing = tokens.revoke(revoked);
             }

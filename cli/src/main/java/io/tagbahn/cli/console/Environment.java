@@ -31,6 +31,11 @@ public record Environment(
         return Optional.ofNullable(variables.get(name)).map(Line::strip).filter(value -> !value.isEmpty());
     }
 
+    /** Returns true if a variable is set but blank, as {@code NAME=$UNSET} in a script leaves it. */
+    public boolean isBlank(String name) {
+        return variables.containsKey(name) && variable(name).isEmpty();
+    }
+
     /** Prints a status line to standard error. */
     public void printStatus(String message) {
         err.println("tagbahn: " + TerminalText.line(message));

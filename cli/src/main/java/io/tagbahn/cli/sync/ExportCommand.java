@@ -31,7 +31,7 @@ public final class ExportCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        try (RegistryClient client = registry.connect(environment, namespace.value(environment))) {
+        try (RegistryClient client = registry.connect(environment, namespace.valueOrWarn(environment))) {
             InstancesWriter.write(client.backup().persistentRegistrations(), environment.out()::line);
         }
         return ExitCode.DONE;

@@ -78,7 +78,7 @@ public final class ImportCommand implements Callable<Integer> {
         if (options.follow) {
             environment.stop().enableGracefulStop();
         }
-        try (RegistryClient client = registry.connect(environment, target)) {
+        try (RegistryClient client = registry.asTarget(environment).connect(environment, target)) {
             return options.product.isPolled()
                     ? PolledImport.run(environment, options, client)
                     : WatchedImport.run(environment, options, target, client);
@@ -89,6 +89,6 @@ public final class ImportCommand implements Callable<Integer> {
         if (into != null && namespace.isGiven()) {
             throw new UsageError("--into and --namespace mean the same; give only one of them");
         }
-        return into == null ? namespace.value(environment) : Optional.of(NamespaceOption.parse("--into", into));
+        return into == null ? namespace.target(environment) : Optional.of(NamespaceOption.parse("--into", into));
     }
 }

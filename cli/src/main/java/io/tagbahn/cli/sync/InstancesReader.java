@@ -60,6 +60,7 @@ final class InstancesReader {
      */
     static List<RegisterRequest> read(TextFile file, Function<String, Iri> concepts, Consumer<String> warnings)
             throws BadTextFile {
+        ExportMarks.checkComplete(file);
         YamlValue document = YamlValue.parse(file, YamlFormat.INSTANCES);
         YamlValue instances = document.fields("instances").get("instances");
         if (instances.isAbsent()) {

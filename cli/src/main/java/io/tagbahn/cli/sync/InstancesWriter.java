@@ -28,11 +28,16 @@ final class InstancesWriter {
     private InstancesWriter() {}
 
     static void write(List<RegisterRequest> registrations, Consumer<String> lines) {
-        lines.accept(registrations.isEmpty() ? "instances: []" : "instances:");
+        if (registrations.isEmpty()) {
+            lines.accept("instances: []");
+            return;
+        }
+        lines.accept("instances: " + ExportMarks.START);
         for (RegisterRequest registration : registrations) {
             lines.accept("  - id: " + scalar(registration.instance().id().value()));
             fields(registration).forEach((key, value) -> lines.accept("    " + key + ": " + value));
         }
+        lines.accept(ExportMarks.END);
     }
 
     private static Map<String, String> fields(RegisterRequest registration) {

@@ -61,7 +61,7 @@ public final class SnapshotCommand {
         @Override
         public Integer call() {
             Snapshot snapshot;
-            try (RegistryClient client = registry.connect(environment)) {
+            try (RegistryClient client = registry.asTarget(environment).connect(environment)) {
                 AdminState admin = client.backup().exportAdminState();
                 List<Contents> namespaces = new ArrayList<>();
                 for (NamespaceInfo definition : definitions(client)) {
@@ -119,7 +119,7 @@ public final class SnapshotCommand {
         @Override
         public Integer call() {
             Snapshot snapshot = Snapshot.load(file);
-            try (RegistryClient client = registry.connect(environment)) {
+            try (RegistryClient client = registry.asTarget(environment).connect(environment)) {
                 client.backup().importAdminState(new AdminState(snapshot.tokens(), List.of()));
                 putAll(ontologies(client, registry), snapshot.ontologies());
                 restoreNamespaces(client, snapshot.namespaces());
