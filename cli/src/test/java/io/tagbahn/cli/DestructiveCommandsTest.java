@@ -97,7 +97,8 @@ final class DestructiveCommandsTest {
                 "ontology remove https://shop.example/ns"
             })
     void anEmptyRegistryVariableIsRefused(String command) {
-        Outcome outcome = new TestingRun().with(RegistryOptions.VARIABLE, " ").run((command + " --timeout 1h").split(" "));
+        Outcome outcome =
+                new TestingRun().with(RegistryOptions.VARIABLE, " ").run((command + " --timeout 1h").split(" "));
 
         assertThat(outcome.exitCode()).isEqualTo(2);
         assertThat(outcome.err()).contains("TAGBAHN_REGISTRY is empty", "--registry");
@@ -123,7 +124,8 @@ final class DestructiveCommandsTest {
         }
         String firstEntry = export.substring(0, export.indexOf("  - id: mq"));
         assertThat(prune(firstEntry).err()).contains("standard input:5: the export is cut short");
-        assertThat(prune("# production\n---\n" + firstEntry.replace(": #", ":\n  #")).err())
+        assertThat(prune("# production\n---\n" + firstEntry.replace(": #", ":\n  #"))
+                        .err())
                 .contains("cut short");
         assertThat(atNode().input(firstEntry.replace("\n", "\r\n").getBytes(StandardCharsets.UTF_16))
                         .run("apply", "-f", "-")

@@ -188,7 +188,8 @@ instances:        | services:              | input:1: services: unknown key
             succeed(empty, "snapshot", "restore", snapshot);
         }
         try (TestingNode restored = start(folder.resolve("empty"))) {
-            assertThat(succeed(restored, "export").out()).isEqualTo(succeed(node, "export").out());
+            assertThat(succeed(restored, "export").out())
+                    .isEqualTo(succeed(node, "export").out());
             assertThat(succeed(restored, "token", "list").out())
                     .isEqualTo(succeed(node, "token", "list").out());
             assertThat(succeed(restored, "discover", "--concept", "database").out())

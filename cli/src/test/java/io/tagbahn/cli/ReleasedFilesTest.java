@@ -71,7 +71,8 @@ final class ReleasedFilesTest {
     }
 
     private void assertRecordedRegistrations() throws IOException {
-        assertThat(Released.withoutExportMarks(succeed("export").out())).isEqualTo(Files.readString(fixture.resolve("export.yaml")));
+        assertThat(Released.withoutExportMarks(succeed("export").out()))
+                .isEqualTo(Files.readString(fixture.resolve("export.yaml")));
         assertThat(succeed("discover", "--concept", "storage").out()).contains("192.0.2.10:5432", "[2001:db8::1]:6379");
         assertThat(succeed("discover", "--concept", "datastore").out())
                 .contains("192.0.2.10:5432")

@@ -49,7 +49,8 @@ public final class DeregisterCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         InstanceId instance = new InstanceId(id);
-        try (RegistryClient client = registry.asTarget(environment).connect(environment, namespace.target(environment))) {
+        try (RegistryClient client =
+                registry.asTarget(environment).connect(environment, namespace.target(environment))) {
             boolean known = mayBeRegistered(client, instance);
             client.deregister(new LeaseRef(instance, GENERATION_PRESENT));
             if (!known) {

@@ -70,7 +70,8 @@ public final class SetStatusCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         InstanceId instance = new InstanceId(id);
-        try (RegistryClient client = registry.asTarget(environment).connect(environment, namespace.target(environment))) {
+        try (RegistryClient client =
+                registry.asTarget(environment).connect(environment, namespace.target(environment))) {
             client.setStatus(instance, status.status, Optional.ofNullable(reason));
         }
         environment.printStatus(id + " is " + status);

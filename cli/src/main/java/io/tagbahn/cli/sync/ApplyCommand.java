@@ -72,7 +72,8 @@ public final class ApplyCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        try (RegistryClient client = registry.asTarget(environment).connect(environment, namespace.target(environment))) {
+        try (RegistryClient client =
+                registry.asTarget(environment).connect(environment, namespace.target(environment))) {
             List<RegisterRequest> wanted = read(client);
             Reconciliation changes = Reconciliation.of(client, wanted);
             Set<InstanceId> leased = changes.leased(client);

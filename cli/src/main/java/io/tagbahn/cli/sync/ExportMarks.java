@@ -19,7 +19,8 @@ final class ExportMarks {
     static final String START = "# tagbahn export, complete only with the line \"" + END + "\"";
 
     /** A formatter may move the comment to a line of its own. */
-    private static final Pattern STARTS = Pattern.compile("(?i)\\h*+(?:[\"']?instances[\"']?\\h*+:\\h*+)?#\\h*+tagbahn export, complete only");
+    private static final Pattern STARTS =
+            Pattern.compile("(?i)\\h*+(?:[\"']?instances[\"']?\\h*+:\\h*+)?#\\h*+tagbahn export, complete only");
 
     private static final Pattern ENDS = Pattern.compile("(?i)\\h*+#\\h*+end of export");
 

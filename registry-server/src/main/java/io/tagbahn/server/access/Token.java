@@ -11,7 +11,6 @@ import java.security.MessageDigest;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -35,6 +34,9 @@ public final class Token {
     private final TokenInfo info;
     private final byte[] hash;
 
+    /** Kept because the digest and the file need the line of every token after each change. */
+    private final String line;
+
     Token(TokenInfo info, byte[] hash) {
         if (!TokenText.isId(info.id())) {
             throw new IllegalArgumentException("invalid token id '" + info.id() + "'");
@@ -49,6 +51,7 @@ public final class Token {
         }
         this.info = info;
         this.hash = hash.clone();
+        this.line = TokenLine.format(info, hash);
     }
 
     /** A newly created token and its secret text, which is returned only once. */
@@ -141,13 +144,14 @@ public final class Token {
         return TokenLine.of(this).compareTo(TokenLine.of(other)) <= 0 ? this : other;
     }
 
-    String hashText() {
-        return HexFormat.of().formatHex(hash);
+    String line() {
+        return line;
     }
 
     @Override
     public boolean equals(Object other) {
-        return other instanceof Token token && info.equals(token.info) && Arrays.equals(hash, token.hash);
+        return this == other
+                || (other instanceof Token token && info.equals(token.info) && Arrays.equals(hash, token.hash));
     }
 
     @Override

@@ -35,13 +35,16 @@ public final class TokenLine {
     private TokenLine() {}
 
     public static String of(Token token) {
-        TokenInfo info = token.info();
+        return token.line();
+    }
+
+    static String format(TokenInfo info, byte[] hash) {
         TokenLimits limits = info.limits();
         return String.join(
                 "\t",
                 FORM,
                 info.id(),
-                token.hashText(),
+                HexFormat.of().formatHex(hash),
                 info.scopes().stream().sorted().map(Scope::toString).collect(Collectors.joining(",")),
                 String.valueOf(info.created().toEpochMilli()),
                 encoded(Stream.concat(

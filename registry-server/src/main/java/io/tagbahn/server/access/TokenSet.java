@@ -13,6 +13,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -26,22 +27,23 @@ public final class TokenSet {
      */
     public static final Duration RETENTION = Duration.ofDays(90);
 
-    public static final TokenSet EMPTY = new TokenSet(new TreeMap<>());
+    public static final TokenSet EMPTY = new TokenSet(new TreeMap<>(), Map.of());
 
     /** Sorted by id, so that all nodes paginate identically. */
     private final NavigableMap<String, Token> tokens;
 
     private final Map<String, Principal> principals = new HashMap<>();
-    private final String digest;
 
-    private TokenSet(NavigableMap<String, Token> tokens) {
+    /** Computed on demand: nodes compare digests less often than a script creates tokens. */
+    private volatile @Nullable String digest;
+
+    /** @param earlier the principals of the set that this one replaces, which are reused for unchanged tokens */
+    private TokenSet(NavigableMap<String, Token> tokens, Map<String, Principal> earlier) {
         this.tokens = tokens;
-        MessageDigest hash = TokenText.sha256();
         tokens.forEach((id, token) -> {
-            principals.put(id, new Principal(token));
-            hash.update((TokenLine.of(token) + "\n").getBytes(StandardCharsets.UTF_8));
+            Principal known = earlier.get(id);
+            principals.put(id, known != null && Objects.equals(token, known.token()) ? known : new Principal(token));
         });
-        this.digest = HexFormat.of().formatHex(hash.digest());
     }
 
     @Nullable
@@ -65,7 +67,14 @@ public final class TokenSet {
 
     /** Returns a digest that is equal on nodes with the same tokens. */
     public String digest() {
-        return digest;
+        String known = digest;
+        if (known == null) {
+            MessageDigest hash = TokenText.sha256();
+            tokens.values().forEach(token -> hash.update((token.line() + "\n").getBytes(StandardCharsets.UTF_8)));
+            known = HexFormat.of().formatHex(hash.digest());
+            digest = known;
+        }
+        return known;
     }
 
     /** Returns a page of the tokens whose ids sort after {@code id}. */
@@ -92,14 +101,14 @@ public final class TokenSet {
                 changed = true;
             }
         }
-        return changed ? new TokenSet(next) : this;
+        return changed ? new TokenSet(next, principals) : this;
     }
 
     /** Removes the tokens whose retention period has passed. Returns this set if there are none. */
     public TokenSet purge(Instant now) {
         TreeMap<String, Token> next = new TreeMap<>(tokens);
         next.values().removeIf(token -> isPurgeable(token, now));
-        return next.size() < tokens.size() ? new TokenSet(next) : this;
+        return next.size() < tokens.size() ? new TokenSet(next, principals) : this;
     }
 
     /**

@@ -37,6 +37,20 @@ class TokenSetTest {
     }
 
     @Test
+    void addingATokenDoesNotEncodeOrAnalyzeTheOthersAgain() {
+        Token first = token(TokenLimits.NONE, Optional.empty(), Optional.empty());
+        TokenSet before = TokenSet.EMPTY.with(List.of(first));
+        String line = TokenLine.of(first);
+
+        TokenSet after = before.with(List.of(token(TokenLimits.NONE, Optional.empty(), Optional.empty())));
+
+        assertThat(after.find(first.id())).isSameAs(before.find(first.id()));
+        assertThat(TokenLine.of(after.token(first.id()).orElseThrow())).isSameAs(line);
+        assertThat(after.digest()).isNotEqualTo(before.digest());
+        assertThat(after.with(List.of(first.revokedAt(NOW))).find(first.id())).isNotSameAs(before.find(first.id()));
+    }
+
+    @Test
     void tokenLineRoundTripsWithAnyText() {
         List<Token> tokens = List.of(
                 token(TokenLimits.NONE, Optional.empty(), Optional.empty()),
