@@ -4,7 +4,6 @@ package io.tagbahn.client;
 import io.tagbahn.concurrent.Scheduler;
 import io.tagbahn.model.CallContext;
 import io.tagbahn.model.Namespace;
-import io.tagbahn.model.RegistryException;
 import io.tagbahn.model.Unreachable;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -12,6 +11,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -85,11 +85,10 @@ final class ClientRuntime implements AutoCloseable {
         return new ClientRuntime(config, shared, Callbacks.supplied(executor, shared.dispatcher), Optional.of(this));
     }
 
-    private CallContext context() {
-        if (state == State.CLOSED) {
-            throw new Unreachable("the client is closed");
-        }
-        return config.context();
+    private CompletableFuture<CallContext> context(Duration timeout) {
+        return state == State.CLOSED
+                ? CompletableFuture.failedFuture(new Unreachable("the client is closed"))
+                : shared.contexts.next(config, timeout);
     }
 
     RegistryClientConfig config() {
@@ -200,22 +199,23 @@ final class ClientRuntime implements AutoCloseable {
         } finally {
             try {
                 stopService.run();
-            } catch (RuntimeException e) {
+            } catch (Throwable e) {
                 log.warn("cannot stop the service", e);
             }
             close();
         }
     }
 
+    /** Ignores interrupts, because a service is often stopped by one and must still leave the registry. */
     private void deregisterAll() {
         Duration timeout = config.lease().closeTimeout();
         try {
-            Failures.await(
-                    CompletableFuture.allOf(
-                            keepers.stream().map(each -> each.close(timeout)).toArray(CompletableFuture<?>[]::new)),
-                    timeout);
-        } catch (RegistryException e) {
-            log.warn("cannot deregister all instances; their leases will expire: {}", e.getMessage());
+            CompletableFuture.allOf(
+                            keepers.stream().map(each -> each.close(timeout)).toArray(CompletableFuture<?>[]::new))
+                    .orTimeout(timeout.plus(Failures.GRACE).toNanos(), TimeUnit.NANOSECONDS)
+                    .join();
+        } catch (CompletionException e) {
+            log.warn("cannot deregister all instances within {} ms; their leases will expire", timeout.toMillis());
         }
     }
 
@@ -231,7 +231,11 @@ final class ClientRuntime implements AutoCloseable {
         state = State.CLOSED;
         lineage().skip(1).forEach(runtime -> runtime.keepers.removeAll(keepers));
         if (parent.isEmpty()) {
+            boolean interrupted = Thread.interrupted(); // an interrupted thread cannot write the cache file
             shared.close();
+            if (interrupted) {
+                Thread.currentThread().interrupt();
+            }
         }
     }
 

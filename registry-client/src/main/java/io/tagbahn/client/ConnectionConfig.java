@@ -4,14 +4,15 @@ package io.tagbahn.client;
 import java.time.Duration;
 
 /**
- * Settings of the connections to registry nodes. Calls to a node share one connection, and long polls share a second
- * one. A value outside its range causes an {@link IllegalArgumentException}.
+ * Settings of the connections to registry nodes. Calls to a node share one connection, and long polls share as many
+ * others as they need. A value outside its range causes an {@link IllegalArgumentException}.
  *
  * @param connectTimeout time allowed to connect. A connection is also closed once a call has timed out and no byte has
  *     arrived for this long, because TCP could take a quarter of an hour to give up; 1 ms to 1 min, default 1 s
  * @param reconnectDelayMin initial delay before reconnecting; doubles with each failure; 1 ms to 1 min, default 50 ms
  * @param reconnectDelayMax cap on that delay; {@code reconnectDelayMin} to 1 min, default 1 s
- * @param callsPendingMax calls in flight per connection; 1 to 100,000, default 1,024
+ * @param callsPendingMax calls in flight per connection. Further calls wait within their deadline, and further watches use
+ *     another connection. It should not exceed the nodes' {@code rpc.calls-per-connection}; 1 to 100,000, default 1,024
  * @param frameBytesMax maximum size of a request or response in bytes; 1,024 to 268,435,456, default 16,384,000
  * @param compact whether to use Thrift's compact protocol instead of the binary protocol; default false
  */
@@ -47,6 +48,11 @@ public record ConnectionConfig(
 
     public ConnectionConfig withReconnectDelay(Duration newMin, Duration newMax) {
         return new ConnectionConfig(connectTimeout, newMin, newMax, callsPendingMax, frameBytesMax, compact);
+    }
+
+    public ConnectionConfig withCallsPendingMax(int newMax) {
+        return new ConnectionConfig(
+                connectTimeout, reconnectDelayMin, reconnectDelayMax, newMax, frameBytesMax, compact);
     }
 
     public ConnectionConfig withCompact(boolean newCompact) {

@@ -32,7 +32,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A complete result, even an empty one, replaces the cached result. A failure does not. A result that lacks cached
  * instances is merged with the cached result for {@code kept.refillTime} in two cases: if it may be incomplete, and
- * after an outage, because a restarted registry knows only the instances that have registered again. Trying a dead
+ * after an outage or a restart, because a restarted registry knows only the instances that have registered again. Trying a dead
  * instance is cheaper than having none to call. Results from different namespaces are never merged.
  *
  * <p>Refreshes run on a fixed interval, not on a miss: sooner after a failure, but never sooner if the registry is
@@ -108,6 +108,7 @@ final class DiscoveryCache {
     private boolean outage;
     private boolean inGracePeriod;
     private long recoveredAtNanos;
+    private OptionalLong restartNanos = OptionalLong.empty();
     private long version;
 
     DiscoveryCache(PollingContext polling, KeptConfig config, ClientCounters counters) {
@@ -140,7 +141,7 @@ final class DiscoveryCache {
     }
 
     private <A> CompletableFuture<A> fetch(LookupQuery<A> query) {
-        return polling.calls().read(query::send);
+        return polling.calls().lookup(query);
     }
 
     // ------------------------------------------------------------ background refresh
@@ -297,7 +298,9 @@ final class DiscoveryCache {
             }
             return Outcome.of(cause);
         }
-        outage |= !(cause instanceof Overloaded || cause instanceof RegistryFault);
+        outage |= !(cause instanceof Overloaded
+                || cause instanceof RegistryFault
+                || cause.getCause() instanceof LocalLimit);
         Entry<A> entry = entry(query);
         entry.failures++;
         if (entry.good.isEmpty()) {
@@ -318,6 +321,12 @@ final class DiscoveryCache {
     }
 
     private void recordAvailable(long now) {
+        OptionalLong restart = polling.calls().lastRestartNanos();
+        if (!restart.equals(restartNanos)) {
+            restartNanos = restart;
+            inGracePeriod = true;
+            recoveredAtNanos = restart.orElseThrow();
+        }
         if (outage) {
             outage = false;
             inGracePeriod = true;

@@ -2,6 +2,7 @@
 package io.tagbahn.client;
 
 import io.tagbahn.concurrent.Futures;
+import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.OutcomeUnknown;
 import io.tagbahn.model.Overloaded;
 import io.tagbahn.model.RegistryException;
@@ -20,7 +21,7 @@ import java.util.concurrent.TimeoutException;
 final class Failures {
 
     /** Calls complete by their deadline. If one is this much later, something is broken and the caller is released. */
-    private static final Duration GRACE = Duration.ofSeconds(1);
+    static final Duration GRACE = Duration.ofSeconds(1);
 
     private Failures() {}
 
@@ -31,9 +32,17 @@ final class Failures {
             return new Overloaded(
                     "the client's inference queue is full; retry later", Signal.RETRY_AFTER, Optional.empty());
         }
+        if (cause instanceof LocalLimit limit) {
+            return new Overloaded("not sent: " + limit.getMessage(), Signal.RETRY_AFTER, Optional.empty());
+        }
         return cause instanceof RegistryException known
                 ? known
                 : new RegistryFault("the call failed inside the client: " + Causes.describe(cause), cause);
+    }
+
+    /** Returns whether the registry rejected the request itself. A malformed token may be replaced by the next call. */
+    static boolean isInvalidRequest(RegistryException error) {
+        return error instanceof InvalidArgument invalid && !invalid.field().equals("token");
     }
 
     /**

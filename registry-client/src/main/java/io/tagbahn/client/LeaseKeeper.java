@@ -24,8 +24,10 @@ import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -72,6 +74,10 @@ final class LeaseKeeper {
     /** Active registrations. Any thread may add one; their state is confined to the timer thread. */
     private final Map<InstanceId, LeaseState> leases = new ConcurrentHashMap<>();
 
+    /** Deregistrations in flight, which closing waits for. */
+    private final Set<CompletionStage<Void>> deregistering = ConcurrentHashMap.newKeySet();
+
+    private boolean clampReported;
     private volatile boolean closed;
 
     LeaseKeeper(
@@ -98,6 +104,7 @@ final class LeaseKeeper {
      * @throws IllegalStateException if this client has already registered the instance, or has too many registrations
      */
     Registration keep(Instance instance, List<Tag> tags, RegistrationListener listener) {
+        Objects.requireNonNull(listener, "listener");
         Registration handle = new Registration(this, listener, new LeaseData(instance, tags, generations.next()));
         LeaseState lease = handle.lease();
         lease.await(lease.wanted.generation(), handle.firstResponse());
@@ -179,7 +186,7 @@ final class LeaseKeeper {
      */
     void abandon(LeaseState lease) {
         leases.remove(lease.handle.id(), lease);
-        CompletionStage<Void> deregistered = deregister(lease, closeTimeout());
+        CompletionStage<Void> deregistered = deregister(lease, writeTimeout());
         deregistered.whenComplete((nothing, error) -> {
             if (error != null) {
                 log.debug(
@@ -201,6 +208,7 @@ final class LeaseKeeper {
         boolean posted = post(() -> {
             heartbeat.stop();
             Queue<LeaseState> rest = new ArrayDeque<>(leases.values());
+            rest.forEach(this::markClosed);
             long deadlineNanos = nanos.getAsLong() + timeout.toNanos();
             int[] running = {0};
             endSome(rest, running, deadlineNanos, done);
@@ -216,7 +224,7 @@ final class LeaseKeeper {
             LeaseState lease = rest.remove();
             running[0]++;
             Duration left = Duration.ofNanos(Math.max(1, deadlineNanos - nanos.getAsLong()));
-            end(lease, left)
+            sendDeregistration(lease, left)
                     .whenComplete((nothing, error) -> post(() -> {
                         if (error != null) {
                             log.warn(
@@ -229,7 +237,7 @@ final class LeaseKeeper {
                     }));
         }
         if (rest.isEmpty() && running[0] == 0) {
-            done.complete(null);
+            Futures.all(List.copyOf(deregistering)).thenRun(() -> done.complete(null));
         }
     }
 
@@ -237,11 +245,22 @@ final class LeaseKeeper {
         if (lease.state.isFinal()) {
             return CompletableFuture.completedFuture(null);
         }
+        markClosed(lease);
+        return sendDeregistration(lease, timeout);
+    }
+
+    private void markClosed(LeaseState lease) {
         finish(lease, RegistrationState.CLOSED, new Unreachable("the registration was closed"));
+    }
+
+    private CompletionStage<Void> sendDeregistration(LeaseState lease, Duration timeout) {
+        if (lease.generationSent == 0) {
+            return CompletableFuture.completedFuture(null);
+        }
         // Use the highest generation sent, so that a request still in flight cannot resurrect the instance.
-        return lease.generationSent == 0
-                ? CompletableFuture.completedFuture(null)
-                : calls.deregister(new LeaseRef(lease.wanted.instance().id(), lease.generationSent), timeout);
+        CompletionStage<Void> call = calls.deregister(new LeaseRef(lease.handle.id(), lease.generationSent), timeout);
+        deregistering.add(call);
+        return call.whenComplete((nothing, error) -> deregistering.remove(call));
     }
 
     // ------------------------------------------------------------ registering
@@ -297,6 +316,14 @@ final class LeaseKeeper {
             send(lease);
         }
         heartbeat.soon(grant);
+        long requestedMillis = config.lease().duration().toMillis();
+        if (grant.lease().toMillis() != requestedMillis && !clampReported) {
+            clampReported = true;
+            log.warn(
+                    "lease.duration is {} ms, but the registry grants {} ms",
+                    requestedMillis,
+                    grant.lease().toMillis());
+        }
     }
 
     private void failed(LeaseState lease, LeaseData sent, RegistryException error) {
@@ -306,7 +333,7 @@ final class LeaseKeeper {
                 && invalid.field().equals("generation")
                 && lease.lowerGeneration(sent.generation())) {
             send(lease);
-        } else if (error instanceof InvalidArgument || error instanceof InvalidServiceName) {
+        } else if (Failures.isInvalidRequest(error) || error instanceof InvalidServiceName) {
             invalid(lease, sent, error);
         } else if (error instanceof Unauthorized && lease.accepted.isEmpty()) {
             refuse(lease, error);
@@ -431,9 +458,10 @@ final class LeaseKeeper {
             return;
         }
         lease.renewedAtNanos = sentAtNanos;
-        if (lease.state == RegistrationState.LOST) {
-            lease.state = RegistrationState.REGISTERED;
-            lease.publish();
+        boolean wasLost = lease.state == RegistrationState.LOST;
+        lease.state = RegistrationState.REGISTERED;
+        lease.publish();
+        if (wasLost) {
             lease.events.execute(() -> lease.listener.onReregistered(lease.handle));
         }
     }
@@ -497,6 +525,10 @@ final class LeaseKeeper {
 
     Callbacks callbacks() {
         return callbacks;
+    }
+
+    long nanos() {
+        return nanos.getAsLong();
     }
 
     Duration writeTimeout() {

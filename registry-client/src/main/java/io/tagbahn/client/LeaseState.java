@@ -130,6 +130,6 @@ final class LeaseState {
 
     /** Publishes the current state to the handle. */
     void publish() {
-        handle.publish(new Registration.View(wanted.instance(), wanted.tags(), state, grant));
+        handle.publish(new Registration.View(wanted.instance(), wanted.tags(), state, grant, renewedAtNanos));
     }
 }

@@ -20,7 +20,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -42,7 +41,6 @@ final class NodeListRefresher {
     private final NodePicker picker;
     private final List<HostPort> configured;
     private final NodesConfig config;
-    private final Supplier<CallContext> context;
     private final Function<HostPort, RegistryNode> connect;
     private final BooleanSupplier used;
     private final long order;
@@ -53,6 +51,8 @@ final class NodeListRefresher {
     private final Map<HostPort, String> configuredIds = new ConcurrentHashMap<>();
     private Map<String, Member> discovered = Map.of();
     private int failures;
+    /** The context in which the members were listed. */
+    private CallContext context = CallContext.NONE;
 
     /**
      * @param connect opens a temporary connection to verify a member's address
@@ -68,7 +68,6 @@ final class NodeListRefresher {
         this.picker = picker;
         this.configured = config.registries();
         this.config = config.nodes();
-        this.context = config::context;
         this.connect = connect;
         this.used = used;
         this.order = polling.random().nextLong();
@@ -95,7 +94,10 @@ final class NodeListRefresher {
             return;
         }
         CompletionStage<Void> learnt = polling.calls()
-                .call(timeout, Criticality.SHEDDABLE, RegistryNode::members)
+                .call(timeout, Criticality.SHEDDABLE, (node, sent) -> {
+                    context = sent;
+                    return node.members(sent);
+                })
                 .thenCompose(this::learn);
         learnt.whenComplete((done, error) -> {
             if (error == null) {
@@ -139,19 +141,7 @@ final class NodeListRefresher {
     }
 
     private CompletableFuture<Optional<String>> idAt(RegistryNode node) {
-        CallContext usual = context.get();
-        CallContext sent = new CallContext(
-                Optional.of(timeout),
-                Criticality.SHEDDABLE,
-                usual.caller(),
-                usual.traceParent(),
-                usual.token(),
-                0,
-                Optional.empty(),
-                usual.namespace(),
-                usual.fallback(),
-                false);
-        return node.status(sent)
+        return node.status(context.withDeadline(timeout).withAttempt(0))
                 .handle((status, error) -> error == null ? Optional.of(status.id()) : Optional.<String>empty())
                 .toCompletableFuture();
     }

@@ -80,6 +80,13 @@ final class NodePicker {
             }
         }
 
+        /** The attempt ended for a reason that says nothing about the node. */
+        void released() {
+            if (ended.compareAndSet(false, true)) {
+                known.ended();
+            }
+        }
+
         /** The node is overloaded; other nodes may not be. */
         void busy(Duration time) {
             if (ended.compareAndSet(false, true)) {
@@ -192,12 +199,23 @@ final class NodePicker {
     Pick pick(Collection<KnownNode> tried, Optional<KnownNode> preferred) {
         long now = nanos.getAsLong();
         KnownNode best = preferred
-                .filter(known -> nodes.contains(known) && isHealthy(known, tried, now))
+                .filter(known -> isUsable(known, tried, now))
                 .or(() -> toProbe(tried, now))
                 .or(() -> cheapest(tried, now))
                 .orElseGet(() -> fallback(tried, now));
         best.picked(turn.getAndIncrement());
         return new Pick(best, now);
+    }
+
+    /** Like {@link #pick}, but does not use a long poll as a probe, because it would take long to tell the outcome. */
+    Pick pickForPoll(Collection<KnownNode> tried, Optional<KnownNode> preferred) {
+        long now = nanos.getAsLong();
+        return pick(
+                tried, preferred.filter(known -> isUsable(known, tried, now)).or(() -> cheapest(tried, now)));
+    }
+
+    private boolean isUsable(KnownNode known, Collection<KnownNode> tried, long now) {
+        return nodes.contains(known) && isHealthy(known, tried, now);
     }
 
     /** Returns whether a healthy node has not been tried yet. */

@@ -30,7 +30,12 @@ public final class Registration implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(Registration.class);
 
     /** A snapshot of the newest data and the current state. */
-    record View(Instance instance, List<Tag> tags, RegistrationState state, Optional<LeaseGrant> grant) {}
+    record View(
+            Instance instance,
+            List<Tag> tags,
+            RegistrationState state,
+            Optional<LeaseGrant> grant,
+            long renewedAtNanos) {}
 
     private final LeaseKeeper keeper;
     private final LeaseState lease;
@@ -40,7 +45,7 @@ public final class Registration implements AutoCloseable {
 
     Registration(LeaseKeeper keeper, RegistrationListener listener, LeaseData data) {
         this.keeper = keeper;
-        this.view = new View(data.instance(), data.tags(), RegistrationState.REGISTERING, Optional.empty());
+        this.view = new View(data.instance(), data.tags(), RegistrationState.REGISTERING, Optional.empty(), 0);
         this.lease = new LeaseState(this, listener, keeper.callbacks().inOrder(), data);
     }
 
@@ -58,8 +63,13 @@ public final class Registration implements AutoCloseable {
         return view.tags();
     }
 
+    /** Returns the current state. It is {@code LOST} as soon as the lease has run out, for example during a pause. */
     public RegistrationState state() {
-        return view.state();
+        View now = view;
+        boolean expired = now.state() == RegistrationState.REGISTERED
+                && keeper.nanos() - now.renewedAtNanos()
+                        > now.grant().orElseThrow().lease().toNanos();
+        return expired ? RegistrationState.LOST : now.state();
     }
 
     /** Returns the most recent lease grant, or empty before the first one. */
@@ -151,6 +161,34 @@ public final class Registration implements AutoCloseable {
     @Override
     public String toString() {
         return id() + " " + state();
+    }
+
+    /** Waits for the first attempt. If that throws, the caller gets no handle, so the registration is abandoned. */
+    Registration acceptedOrAbandoned() {
+        try {
+            keeper.await(firstResponse);
+            return this;
+        } catch (RegistryException e) {
+            keeper.abandon(lease);
+            throw e;
+        }
+    }
+
+    /** Asynchronous version of {@link #acceptedOrAbandoned}. Cancelling the stage abandons the registration too. */
+    CompletionStage<Registration> acceptedOrAbandonedAsync() {
+        CompletionStage<Registration> stage = keeper.callbacks().on(firstResponse.handle((grant, error) -> {
+            if (error != null) {
+                keeper.abandon(lease); // before the stage fails, so that a continuation can register again
+                throw Failures.of(error);
+            }
+            return this;
+        }));
+        stage.whenComplete((handle, error) -> {
+            if (!equals(handle)) {
+                keeper.abandon(lease);
+            }
+        });
+        return stage;
     }
 
     LeaseState lease() {

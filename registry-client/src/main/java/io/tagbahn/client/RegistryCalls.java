@@ -4,6 +4,7 @@ package io.tagbahn.client;
 import io.tagbahn.client.resilience.AdaptiveThrottle;
 import io.tagbahn.client.resilience.Backoff;
 import io.tagbahn.client.resilience.RetryBudget;
+import io.tagbahn.concurrent.Futures;
 import io.tagbahn.concurrent.Scheduler;
 import io.tagbahn.model.CallContext;
 import io.tagbahn.model.Criticality;
@@ -20,6 +21,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -28,7 +30,6 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
-import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
 /**
@@ -59,9 +60,15 @@ final class RegistryCalls {
         private volatile Optional<KnownNode> node = Optional.empty();
     }
 
-    /** Distinguishes ordinary calls from long polls. */
+    /** Supplies the caller name, token, trace parent and namespace of each new call, within the timeout. */
+    interface ContextSource {
+        CompletableFuture<CallContext> next(Duration timeout);
+    }
+
+    /** Distinguishes ordinary calls from lookups and long polls, whose results wait for the {@link RestartDetector}. */
     private enum CallMode {
         AT_ONCE,
+        LOOKUP,
         ON_CHANGE
     }
 
@@ -82,7 +89,9 @@ final class RegistryCalls {
 
     private final NodePicker nodes;
     private final CallConfig config;
-    private final Supplier<CallContext> context;
+    private final ContextSource context;
+    private final RestartDetector restarts;
+    private final SharedLookups sharedLookups;
     private final Scheduler timer;
     private final LongSupplier nanos;
     private final RandomGenerator random;
@@ -100,11 +109,11 @@ final class RegistryCalls {
     private final AtomicInteger held;
     private final AtomicBoolean closed;
 
-    /** @param context supplies the caller name, token, trace parent and namespace of each new call */
     RegistryCalls(
             NodePicker nodes,
             CallConfig config,
-            Supplier<CallContext> context,
+            ContextSource context,
+            RestartDetector restarts,
             Scheduler timer,
             LongSupplier nanos,
             RandomGenerator random,
@@ -112,6 +121,8 @@ final class RegistryCalls {
         this.nodes = nodes;
         this.config = config;
         this.context = context;
+        this.restarts = restarts;
+        this.sharedLookups = new SharedLookups(timer);
         this.timer = timer;
         this.nanos = nanos;
         this.random = random;
@@ -127,10 +138,12 @@ final class RegistryCalls {
         throttles.put(Criticality.NORMAL, AdaptiveThrottle.tight(nanos, random));
     }
 
-    private RegistryCalls(RegistryCalls shared, Supplier<CallContext> context) {
+    private RegistryCalls(RegistryCalls shared, ContextSource context) {
         this.context = context;
         this.nodes = shared.nodes;
         this.config = shared.config;
+        this.restarts = shared.restarts;
+        this.sharedLookups = shared.sharedLookups;
         this.timer = shared.timer;
         this.nanos = shared.nanos;
         this.random = shared.random;
@@ -145,7 +158,7 @@ final class RegistryCalls {
     }
 
     /** Returns a sender of calls with another context. It shares this one's nodes, budgets and throttles. */
-    RegistryCalls withContext(Supplier<CallContext> newContext) {
+    RegistryCalls withContext(ContextSource newContext) {
         return new RegistryCalls(this, newContext);
     }
 
@@ -157,12 +170,33 @@ final class RegistryCalls {
         return call(config.writeTimeout(), Criticality.NORMAL, call);
     }
 
+    /** Returns when the client last noticed that the registry had restarted. */
+    OptionalLong lastRestartNanos() {
+        return restarts.lastRestartNanos();
+    }
+
+    /** Makes a read that may share its call with equal ones. */
+    <T> CompletableFuture<T> lookup(LookupQuery<T> query) {
+        Duration timeout = config.readTimeout();
+        return context.next(timeout)
+                .thenCompose(usual -> sharedLookups.lookup(query, usual.token(), () -> {
+                    Attempts<T> attempts = new Attempts<>(
+                            query::send,
+                            CallMode.LOOKUP,
+                            RetryScope.WITHIN_BUDGET,
+                            new NodeAffinity(),
+                            Criticality.NORMAL);
+                    attempts.start(usual, timeout);
+                    return attempts.result;
+                }));
+    }
+
     /** Makes a periodic background read that no caller waits for. */
     <T> CompletableFuture<T> refresh(NodeCall<T> call) {
         return call(
                 config.readTimeout(),
                 Criticality.NORMAL,
-                CallMode.AT_ONCE,
+                CallMode.LOOKUP,
                 RetryScope.WITHIN_SHARE,
                 new NodeAffinity(),
                 call);
@@ -173,7 +207,7 @@ final class RegistryCalls {
         return call(timeout, criticality, CallMode.AT_ONCE, RetryScope.WITHIN_BUDGET, new NodeAffinity(), call);
     }
 
-    /** Makes a long poll that is pinned to the node of the previous poll. */
+    /** Makes a long poll that is pinned to the node of the previous poll. Cancelling the future gives it up. */
     <T> CompletableFuture<T> longPoll(Duration timeout, NodeAffinity affinity, NodeCall<T> call) {
         return call(timeout, Criticality.NORMAL, CallMode.ON_CHANGE, RetryScope.WITHIN_BUDGET, affinity, call);
     }
@@ -185,28 +219,15 @@ final class RegistryCalls {
             RetryScope retryScope,
             NodeAffinity affinity,
             NodeCall<T> call) {
-        CallContext usual;
-        try {
-            usual = context.get();
-        } catch (RegistryException e) {
-            return CompletableFuture.failedFuture(e); // the token is invalid, or the client is closed
-        }
-        CallContext sent = new CallContext(
-                Optional.empty(),
-                criticality,
-                usual.caller(),
-                usual.traceParent(),
-                usual.token(),
-                0,
-                Optional.empty(),
-                usual.namespace(),
-                usual.fallback(),
-                usual.stale());
-        Attempts<T> attempts =
-                new Attempts<>(call, mode, retryScope, affinity, sent, nanos.getAsLong() + timeout.toNanos());
-        counters.calls.increment();
-        budget.called();
-        attempts.next();
+        Attempts<T> attempts = new Attempts<>(call, mode, retryScope, affinity, criticality);
+        CompletionStage<CallContext> next = context.next(timeout);
+        next.whenComplete((usual, error) -> {
+            if (error == null) {
+                attempts.start(usual, timeout);
+            } else {
+                attempts.result.completeExceptionally(Failures.of(error)); // no token, or the client is closed
+            }
+        });
         return attempts.result;
     }
 
@@ -223,10 +244,14 @@ final class RegistryCalls {
         private final CallMode mode;
         private final RetryScope retryScope;
         private final NodeAffinity affinity;
-        private final CallContext context;
-        private final long deadlineNanos;
+        private final Criticality criticality;
         private final List<KnownNode> tried = new ArrayList<>(2);
+        private CallContext context = CallContext.NONE;
+        private long deadlineNanos;
         private int made;
+        /** Attempts that a limit of this client kept from being sent. */
+        private int unsent;
+
         private int waits;
         private boolean isHeld;
         private boolean outcomeUnknown;
@@ -237,17 +262,36 @@ final class RegistryCalls {
                 CallMode mode,
                 RetryScope retryScope,
                 NodeAffinity affinity,
-                CallContext context,
-                long deadlineNanos) {
+                Criticality criticality) {
             this.call = call;
             this.mode = mode;
             this.retryScope = retryScope;
             this.affinity = affinity;
-            this.context = context;
-            this.deadlineNanos = deadlineNanos;
+            this.criticality = criticality;
         }
 
-        void next() {
+        void start(CallContext usual, Duration timeout) {
+            context = new CallContext(
+                    Optional.empty(),
+                    criticality,
+                    usual.caller(),
+                    usual.traceParent(),
+                    usual.token(),
+                    0,
+                    Optional.empty(),
+                    usual.namespace(),
+                    usual.fallback(),
+                    usual.stale());
+            deadlineNanos = nanos.getAsLong() + timeout.toNanos();
+            counters.calls.increment();
+            budget.called();
+            next();
+        }
+
+        private void next() {
+            if (result.isCancelled()) {
+                return;
+            }
             long leftNanos = deadlineNanos - nanos.getAsLong();
             if (closed.get()) {
                 fail(new Unreachable("the client is closed"));
@@ -268,7 +312,7 @@ final class RegistryCalls {
 
         /** Returns whether a retry-after window is active. If so, the call has been delayed or failed. */
         private boolean isHeldBack(long leftNanos) {
-            Optional<Duration> retryAfter = retryAfterWindows.left(context.criticality());
+            Optional<Duration> retryAfter = retryAfterWindows.left(criticality);
             if (retryAfter.isEmpty()) {
                 return false;
             }
@@ -294,12 +338,14 @@ final class RegistryCalls {
         }
 
         private boolean isThrottled() {
-            AdaptiveThrottle throttle = throttles.get(context.criticality());
+            AdaptiveThrottle throttle = throttles.get(criticality);
             return throttle != null && !throttle.admits();
         }
 
         private void send(long leftNanos) {
-            NodePicker.Pick pick = nodes.pick(tried, affinity.node);
+            NodePicker.Pick pick = mode == CallMode.ON_CHANGE
+                    ? nodes.pickForPoll(tried, affinity.node)
+                    : nodes.pick(tried, affinity.node);
             tried.add(pick.known());
             int attempt = made++;
             counters.attempts.increment();
@@ -314,12 +360,20 @@ final class RegistryCalls {
             } catch (RuntimeException e) {
                 stage = CompletableFuture.failedFuture(e);
             }
+            if (mode == CallMode.ON_CHANGE) {
+                Futures.cancelling(stage, result);
+            }
             stage.whenComplete((value, error) -> {
-                if (error == null) {
-                    accepted(pick);
+                if (result.isCancelled()) {
+                    pick.released();
+                } else if (error == null) {
                     affinity.node = Optional.of(pick.known());
-                    counters.succeeded.increment();
-                    result.complete(value);
+                    responded(pick, () -> result.complete(value));
+                } else if (Futures.cause(error) instanceof LocalLimit) {
+                    pick.released();
+                    unsent++;
+                    lastError = Optional.of(Failures.of(error));
+                    retry(lastError.get(), Optional.empty());
                 } else {
                     failed(pick, Failures.of(error));
                 }
@@ -336,15 +390,22 @@ final class RegistryCalls {
             return Duration.ofNanos(Math.max(share, NANOS_PER_MILLI));
         }
 
-        private void accepted(NodePicker.Pick pick) {
-            AdaptiveThrottle throttle = throttles.get(context.criticality());
+        private void responded(NodePicker.Pick pick, Runnable complete) {
+            AdaptiveThrottle throttle = throttles.get(criticality);
             if (throttle != null) {
                 throttle.accepted();
             }
-            if (mode == CallMode.AT_ONCE) {
-                pick.responded();
-            } else {
+            if (mode == CallMode.ON_CHANGE) {
                 pick.respondedUntimed();
+            } else {
+                pick.responded();
+            }
+            counters.succeeded.increment();
+            CompletionStage<Void> checked = restarts.responded();
+            if (mode == CallMode.AT_ONCE) {
+                complete.run();
+            } else {
+                checked.thenRun(complete);
             }
         }
 
@@ -354,7 +415,11 @@ final class RegistryCalls {
                 rejected(pick, overloaded);
             } else if (error instanceof OutcomeUnknown) {
                 outcomeUnknown = true;
-                pick.timedOut();
+                if (error.getCause() instanceof LocalLimit) {
+                    pick.released();
+                } else {
+                    pick.timedOut();
+                }
                 retry(error, Optional.empty());
             } else if (error instanceof Unreachable) {
                 pick.unavailable();
@@ -368,15 +433,13 @@ final class RegistryCalls {
                 pick.busy(BUSY_FOR);
                 retry(error, Optional.empty());
             } else {
-                accepted(pick);
-                counters.succeeded.increment();
-                result.completeExceptionally(error);
+                responded(pick, () -> result.completeExceptionally(error));
             }
         }
 
         private void rejected(NodePicker.Pick pick, Overloaded error) {
             counters.rejected.increment();
-            AdaptiveThrottle throttle = throttles.get(context.criticality());
+            AdaptiveThrottle throttle = throttles.get(criticality);
             if (throttle != null) {
                 throttle.rejected();
             }
@@ -389,7 +452,7 @@ final class RegistryCalls {
                     pick.respondedUntimed();
                     Duration retryAfter = error.retryAfter().orElse(BUSY_FOR);
                     if (throttle == null || !throttle.knowsItsShare()) {
-                        retryAfterWindows.open(context.criticality(), retryAfter);
+                        retryAfterWindows.open(criticality, retryAfter);
                     }
                     scheduleRetry(error, retryAfter.plus(backoff.pause(waits++, random)));
                 }
@@ -425,6 +488,11 @@ final class RegistryCalls {
         }
 
         private boolean takeRetry(RegistryException error) {
+            // Neither adds load: no node has seen the call, or a poll merely moves. All polls of a node move at once.
+            if (unsent == made
+                    || (mode == CallMode.ON_CHANGE && !(error instanceof Overloaded) && nodes.hasHealthy(tried))) {
+                return true;
+            }
             if (retryScope == RetryScope.WITHIN_SHARE && !nodes.hasHealthy(tried)) {
                 return false; // the refresh recurs anyway; save the budget for then
             }

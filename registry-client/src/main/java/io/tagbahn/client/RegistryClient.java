@@ -139,20 +139,20 @@ public final class RegistryClient implements AutoCloseable {
 
     /**
      * Registers an instance under its service name and tags, and keeps it registered until the registration or this
-     * client is closed. If this method throws, the client abandons the registration.
+     * client is closed. If this method throws, also because of an interrupt, the client abandons the registration.
      *
      * @throws RegistryException if the registry does not accept it within {@code call.writeTimeout}
      * @throws IllegalStateException if this client has already registered the instance, or has reached
      *     {@code lease.registrationsMax}
      */
     public Registration register(Instance instance, List<Tag> tags, RegistrationListener listener) {
-        return runtime.awaitWrite(registered(instance, tags, listener));
+        return keepRegistered(instance, tags, listener).acceptedOrAbandoned();
     }
 
-    /** Asynchronous version of {@link #register(Instance, List, RegistrationListener)}. */
+    /** Asynchronous version of {@link #register(Instance, List, RegistrationListener)}. Cancelling it abandons it. */
     public CompletionStage<Registration> registerAsync(
             Instance instance, List<Tag> tags, RegistrationListener listener) {
-        return runtime.callbacks().on(registered(instance, tags, listener));
+        return keepRegistered(instance, tags, listener).acceptedOrAbandonedAsync();
     }
 
     /**
@@ -188,19 +188,6 @@ public final class RegistryClient implements AutoCloseable {
                         runtime.config().call().writeTimeout(),
                         Criticality.CRITICAL,
                         (node, context) -> node.advertise(request, context));
-    }
-
-    private CompletableFuture<Registration> registered(
-            Instance instance, List<Tag> tags, RegistrationListener listener) {
-        LeaseKeeper keeper = runtime.keeper();
-        Registration registration = keeper.keep(instance, tags, listener);
-        return registration.firstResponse().handle((grant, error) -> {
-            if (error != null) {
-                keeper.abandon(registration.lease());
-                throw Failures.of(error);
-            }
-            return registration;
-        });
     }
 
     // ------------------------------------------------------------ discovery

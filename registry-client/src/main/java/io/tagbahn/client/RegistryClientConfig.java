@@ -113,9 +113,9 @@ public record RegistryClientConfig(
                 .toList();
     }
 
-    /** Returns the context of a new call, with the current token and trace parent. */
-    CallContext context() {
-        return context(caller, token.token(), trace.traceParent(), namespace, fallback);
+    /** Returns the context of a new call. */
+    CallContext context(Optional<String> currentToken, Optional<String> traceParent) {
+        return context(caller, currentToken, traceParent, namespace, fallback);
     }
 
     private static CallContext context(

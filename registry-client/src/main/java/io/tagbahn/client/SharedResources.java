@@ -11,11 +11,11 @@ import io.tagbahn.rpc.RpcClient;
 import io.tagbahn.rpc.RpcClientConfig;
 import io.tagbahn.rpc.RpcClientConfig.WhileDisconnected;
 import java.net.InetSocketAddress;
-import java.time.Duration;
 import java.time.InstantSource;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -32,6 +32,9 @@ final class SharedResources implements AutoCloseable {
     /** Larger cache files are neither read nor written. */
     private static final long CACHE_FILE_BYTES_MAX = 512L << 20;
 
+    /** Calls per node that may wait for {@code connection.callsPendingMax}. Further calls are rejected. */
+    private static final int CALLS_WAITING_MAX = 100_000;
+
     private static final long IDLE_SECONDS = 10;
 
     final RandomGenerator random;
@@ -44,6 +47,7 @@ final class SharedResources implements AutoCloseable {
     final ElasticExecutor dispatcher = new ElasticExecutor(NAME + "-dispatcher");
 
     final ThreadPoolExecutor inference;
+    final CallContexts contexts;
     final RegistryCalls calls;
     final DiscoveryCache cache;
 
@@ -52,6 +56,7 @@ final class SharedResources implements AutoCloseable {
     private final EventLoops loops;
     private final ClientCounters counters = new ClientCounters();
     private final NodePicker nodes;
+    private final RestartDetector restarts;
     private final Optional<DiscoveryCacheWriter> cacheWriter;
     private volatile boolean closed;
 
@@ -69,7 +74,17 @@ final class SharedResources implements AutoCloseable {
                 .forEach(address -> given.put(address, config.nodes().here().distanceTo(Locality.UNKNOWN)));
         this.nodes = new NodePicker(
                 given, this::node, config.call().avoidFailedFor(), config.call().avoidFailedMax(), nanos, random);
-        this.calls = new RegistryCalls(nodes, config.call(), config::context, timer, nanos, random, counters);
+        this.restarts = new RestartDetector(nodes, config.kept().refillTime(), nanos);
+        this.contexts = new CallContexts(config, timer, nanos);
+        this.calls = new RegistryCalls(
+                nodes,
+                config.call(),
+                timeout -> contexts.next(config, timeout),
+                restarts,
+                timer,
+                nanos,
+                random,
+                counters);
         PollingContext polling = new PollingContext(calls, timer, nanos, random, () -> closed);
         this.cache = new DiscoveryCache(polling, config.kept(), counters);
         this.cacheWriter = config.kept()
@@ -86,17 +101,25 @@ final class SharedResources implements AutoCloseable {
         }
     }
 
+    /** Returns whether this thread does a client's own work, which application code must not hold up. */
+    static boolean isOwnThread() {
+        String thread = Thread.currentThread().getName();
+        return thread.startsWith(NAME) && !thread.endsWith("-callbacks");
+    }
+
     private RegistryNode node(HostPort address) {
         return new ThriftNode(
                 address,
-                new ThriftConnection(connection(address), nanos),
-                new ThriftConnection(connection(address), nanos));
+                connection(address),
+                new LongPolls(() -> connection(address), config.connection().callsPendingMax(), timer));
     }
 
     /** Creates a connection that opens on the first call. */
-    private RpcClient connection(HostPort address) {
-        return RpcClient.create(
+    private ThriftConnection connection(HostPort address) {
+        RpcClient rpc = RpcClient.create(
                 loops, socketAddress(address), rpc(config.connection()), tls.map(each -> each.to(address)), random);
+        rpc.onConnectionLost(() -> restarts.connectionLost());
+        return new ThriftConnection(rpc, nanos);
     }
 
     private static InetSocketAddress socketAddress(HostPort address) {
@@ -111,19 +134,18 @@ final class SharedResources implements AutoCloseable {
     private static RpcClientConfig rpc(ConnectionConfig connection) {
         return RpcClientConfig.builder()
                 .connectTimeout(connection.connectTimeout())
-                .reconnectDelayMin(min(connection.reconnectDelayMin(), connection.reconnectDelayMax()))
+                .reconnectDelayMin(connection.reconnectDelayMin())
                 .reconnectDelayMax(connection.reconnectDelayMax())
                 // Fail fast, so that RegistryCalls can retry on another node immediately.
                 .whileDisconnected(WhileDisconnected.FAIL)
-                .callsPendingMax(connection.callsPendingMax())
+                .callsInFlightMax(connection.callsPendingMax())
+                .callsPendingMax(connection.callsPendingMax() + CALLS_WAITING_MAX)
+                // A burst of lookups must not cost a lease. A heartbeat may need the probe for namespaces.
+                .urgentMethods(Set.of("heartbeat", "listNamespaces", "status"))
                 .frameBytesMax(connection.frameBytesMax())
                 .stringBytesMax(connection.frameBytesMax())
                 .compact(connection.compact())
                 .build();
-    }
-
-    private static Duration min(Duration one, Duration other) {
-        return one.compareTo(other) <= 0 ? one : other;
     }
 
     private static ThreadPoolExecutor inferenceThread() {
@@ -150,6 +172,7 @@ final class SharedResources implements AutoCloseable {
         timer.close();
         cacheWriter.ifPresent(DiscoveryCacheWriter::close);
         inference.shutdown();
+        contexts.close();
         callbacks.release();
         dispatcher.release();
         loops.close();

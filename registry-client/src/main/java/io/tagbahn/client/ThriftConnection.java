@@ -5,6 +5,7 @@ import io.tagbahn.concurrent.Futures;
 import io.tagbahn.model.CallContext;
 import io.tagbahn.model.Namespace;
 import io.tagbahn.model.NotReady;
+import io.tagbahn.model.OutcomeUnknown;
 import io.tagbahn.model.Overloaded;
 import io.tagbahn.model.RegistryFault;
 import io.tagbahn.model.Unreachable;
@@ -106,12 +107,26 @@ final class ThriftConnection {
                 : new Unreachable("not sent: " + cause.getMessage(), cause);
     }
 
-    /** Reports too many pending calls as unreachable: the limit is this client's, and the registry is not overloaded. */
+    /** The registry reports overload in a result, so a failure with {@code Overloaded} is due to this client's limit. */
     private static <R> CompletionStage<R> sent(CompletionStage<R> call) {
-        return call.exceptionallyCompose(error -> CompletableFuture.failedFuture(
-                Futures.cause(error) instanceof Overloaded full
-                        ? new Unreachable("not sent: " + full.getMessage())
-                        : error));
+        return call.exceptionallyCompose(error -> {
+            Throwable cause = Futures.cause(error);
+            if (cause instanceof OutcomeUnknown && cause.getCause() instanceof Overloaded full) {
+                LocalLimit limit = limit(full);
+                return CompletableFuture.failedFuture(
+                        new OutcomeUnknown(cause.getMessage() + ": " + limit.getMessage(), limit));
+            }
+            return CompletableFuture.failedFuture(cause instanceof Overloaded full ? limit(full) : error);
+        });
+    }
+
+    private static LocalLimit limit(Overloaded full) {
+        return new LocalLimit(full.getMessage() + "; make fewer calls at once, or raise connection.callsPendingMax");
+    }
+
+    /** Closes the connection without waiting for that. */
+    void closeLater() {
+        rpc.closeLater();
     }
 
     void close() {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client;
 
+import io.tagbahn.concurrent.Futures;
 import io.tagbahn.model.CallContext;
 import io.tagbahn.model.Freshness;
 import io.tagbahn.model.HeartbeatResult;
@@ -52,16 +53,16 @@ final class ThriftNode implements RegistryNode {
 
     private final HostPort address;
     private final ThriftConnection rpc;
-    private final ThriftConnection longPolls;
+    private final LongPolls longPolls;
     private final SemanticNode semantics;
     private final AccessNode access;
 
     /**
      * @param rpc connection for ordinary calls
-     * @param longPolls connection for long polls, whose number and large responses would otherwise delay other calls,
+     * @param longPolls connections for long polls, whose number and large responses would otherwise delay other calls,
      *     especially heartbeats
      */
-    ThriftNode(HostPort address, ThriftConnection rpc, ThriftConnection longPolls) {
+    ThriftNode(HostPort address, ThriftConnection rpc, LongPolls longPolls) {
         this.address = address;
         this.rpc = rpc;
         this.longPolls = longPolls;
@@ -230,23 +231,19 @@ final class ThriftNode implements RegistryNode {
 
     <F extends TFieldIdEnum, R extends TBase<R, F>, A extends TBase<?, ?>, T> CompletionStage<T> call(
             String method, A arguments, Supplier<R> newResult, CallContext context, Function<R, T> value) {
-        return call(rpc, method, arguments, newResult, context, value);
+        return valueOf(rpc.call(method, arguments, newResult, context), value);
     }
 
-    /** Makes a long poll. */
+    /** Makes a long poll. Cancelling the stage gives the poll up. */
     <F extends TFieldIdEnum, R extends TBase<R, F>, A extends TBase<?, ?>, T> CompletionStage<T> longPoll(
             String method, A arguments, Supplier<R> newResult, CallContext context, Function<R, T> value) {
-        return call(longPolls, method, arguments, newResult, context, value);
+        CompletionStage<R> poll = longPolls.call(method, arguments, newResult, context);
+        return Futures.cancelling(poll, valueOf(poll, value));
     }
 
-    private static <F extends TFieldIdEnum, R extends TBase<R, F>, A extends TBase<?, ?>, T> CompletionStage<T> call(
-            ThriftConnection through,
-            String method,
-            A arguments,
-            Supplier<R> newResult,
-            CallContext context,
-            Function<R, T> value) {
-        return through.call(method, arguments, newResult, context).thenApply(result -> {
+    private static <F extends TFieldIdEnum, R extends TBase<R, F>, T> CompletionStage<T> valueOf(
+            CompletionStage<R> call, Function<R, T> value) {
+        return call.thenApply(result -> {
             throwError(result);
             return value.apply(result);
         });

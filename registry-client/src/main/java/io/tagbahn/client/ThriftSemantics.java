@@ -149,7 +149,8 @@ final class ThriftSemantics implements SemanticNode {
                                     ? Optional.of(fromWire(watched.query(), wire.getQuery()))
                                     : Optional.empty());
                 });
-        return poll.exceptionallyCompose(error -> CompletableFuture.failedFuture(unsupportedTarget(error)));
+        return Futures.cancelling(
+                poll, poll.exceptionallyCompose(error -> CompletableFuture.failedFuture(unsupportedTarget(error))));
     }
 
     /** An older node rejects a kind of target that it does not know. Another node may support it, so that is not final. */

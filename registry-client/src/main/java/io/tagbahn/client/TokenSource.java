@@ -4,6 +4,7 @@ package io.tagbahn.client;
 import io.tagbahn.model.CallContext;
 import io.tagbahn.model.Criticality;
 import io.tagbahn.model.InvalidArgument;
+import io.tagbahn.model.RegistryFault;
 import io.tagbahn.text.BadTextFile;
 import io.tagbahn.text.Causes;
 import io.tagbahn.text.TextFile;
@@ -13,6 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -29,6 +31,7 @@ public final class TokenSource {
 
     private static final Logger log = LoggerFactory.getLogger(TokenSource.class);
 
+    private static final String FIXED = "fixed";
     private static final int FILE_BYTES_MAX = 64 * 1024;
 
     private final String described;
@@ -46,16 +49,17 @@ public final class TokenSource {
      */
     public static TokenSource of(String token) {
         Optional<String> checked = Optional.of(checked(token));
-        return new TokenSource("fixed", () -> checked);
+        return new TokenSource(FIXED, () -> checked);
     }
 
     /**
-     * Returns a source backed by a supplier.
+     * Returns a source backed by a supplier. If the supplier throws, that call fails with {@link RegistryFault}; heartbeats
+     * and watches try again. While it blocks, they use the previous token.
      *
-     * @param tokens invoked for every call, so it should not block; may return empty
+     * @param tokens invoked for every call, so it should be fast; may return empty
      */
     public static TokenSource from(Supplier<Optional<String>> tokens) {
-        return new TokenSource("supplied", tokens);
+        return new TokenSource("supplied", Objects.requireNonNull(tokens, "tokens"));
     }
 
     /**
@@ -85,8 +89,21 @@ public final class TokenSource {
         return token;
     }
 
+    /** Returns whether the token never changes, so that reading it cannot block. */
+    boolean isFixed() {
+        return this == NONE || described.equals(FIXED);
+    }
+
+    /** @throws RegistryFault if the supplier fails */
     Optional<String> token() {
-        return tokens.get();
+        try {
+            return Objects.requireNonNull(tokens.get(), "it returned null instead of an Optional");
+        } catch (Throwable e) {
+            if (e instanceof InterruptedException) {
+                Thread.currentThread().interrupt();
+            }
+            throw new RegistryFault("not sent: the token supplier failed: " + Causes.describe(e), e);
+        }
     }
 
     /** Describes the source without revealing the token. */

@@ -5,7 +5,7 @@ import java.util.Optional;
 
 /**
  * Supplies the trace context of each call from the application's tracing library. It runs on the calling thread and
- * should not block. With OpenTelemetry:
+ * should not block. If it throws, the call is sent without a trace context. With OpenTelemetry:
  *
  * <pre>{@code
  * TraceSource trace = () -> {

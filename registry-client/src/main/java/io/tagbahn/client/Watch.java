@@ -2,11 +2,15 @@
 package io.tagbahn.client;
 
 import io.tagbahn.concurrent.Scheduler;
+import io.tagbahn.model.CallContext;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.RegistryException;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Future;
 import java.util.function.Function;
 
 /**
@@ -27,6 +31,8 @@ public final class Watch implements AutoCloseable {
     private final RegistryCalls.NodeAffinity affinity = new RegistryCalls.NodeAffinity();
     private volatile Optional<String> token = Optional.empty();
     private volatile boolean closed;
+    private volatile Future<?> poll = CompletableFuture.completedFuture(null);
+    private OptionalLong restartNanos = OptionalLong.empty();
     private int failures;
     private long respondedNanos;
 
@@ -35,6 +41,9 @@ public final class Watch implements AutoCloseable {
         void onUpdate(WatchUpdate answer);
 
         void onError(RegistryException error);
+
+        /** The registry has restarted, so the next updates may lack instances that are alive. */
+        default void onRestart() {}
 
         /** The watch was closed: deliver nothing more, not even pending updates. */
         default void closed() {}
@@ -58,7 +67,12 @@ public final class Watch implements AutoCloseable {
         return new Watch(polling, target, new Observer() {
                     @Override
                     public void onUpdate(WatchUpdate answer) {
-                        answerOf.apply(answer).ifPresent(latest::deliver);
+                        latest.deliver(answerOf.apply(answer));
+                    }
+
+                    @Override
+                    public void onRestart() {
+                        latest.noteRestart();
                     }
 
                     @Override
@@ -83,13 +97,18 @@ public final class Watch implements AutoCloseable {
         if (closed || polling.isClosed().getAsBoolean()) {
             return;
         }
-        CompletionStage<WatchUpdate> call = polling.calls()
+        CompletableFuture<WatchUpdate> call = polling.calls()
                 .longPoll(
                         WAIT.plus(SLACK).multipliedBy(2),
                         affinity,
-                        (node, context) -> node.semantics().watch(target, token, WAIT, context));
-        call.whenComplete((answer, error) -> {
-            if (closed) {
+                        (node, context) -> node.semantics().watch(target, token, waitOf(context), context));
+        poll = call;
+        if (closed) {
+            call.cancel(false); // close() may have missed this poll
+        }
+        CompletionStage<WatchUpdate> stage = call;
+        stage.whenComplete((answer, error) -> {
+            if (closed || polling.isClosed().getAsBoolean()) {
                 return;
             }
             if (error == null) {
@@ -100,11 +119,21 @@ public final class Watch implements AutoCloseable {
         });
     }
 
+    /** After a failure, the node is asked to respond at once, so that the recovery is known even if nothing has changed. */
+    private Duration waitOf(CallContext context) {
+        return failures > 0 || context.attempt() > 0 ? Duration.ZERO : WAIT;
+    }
+
     private void responded(WatchUpdate answer) {
         long nowNanos = polling.nanos().getAsLong();
         Duration pause = polling.pauseSince(respondedNanos);
         respondedNanos = nowNanos + pause.toNanos();
         failures = 0;
+        OptionalLong restart = polling.calls().lastRestartNanos();
+        if (token.isPresent() && !restart.equals(restartNanos)) {
+            observer.onRestart();
+        }
+        restartNanos = restart;
         token = Optional.of(answer.token());
         observer.onUpdate(answer);
         scheduleNext(pause);
@@ -114,7 +143,8 @@ public final class Watch implements AutoCloseable {
         observer.onError(error);
         // The client has parsed the pattern, so the node rejects it only while the concept's name does not resolve.
         // The same holds for the terms of a query.
-        if (error instanceof InvalidArgument invalid
+        if (Failures.isInvalidRequest(error)
+                && error instanceof InvalidArgument invalid
                 && !invalid.field().equals("pattern")
                 && !(target instanceof WatchedTarget.Query)) {
             closed = true; // a retry would fail the same way
@@ -127,10 +157,11 @@ public final class Watch implements AutoCloseable {
         closed |= !polling.after(pause, this::next);
     }
 
-    /** Stops the watch without waiting for the poll in flight. Idempotent. */
+    /** Stops the watch and gives up the poll in flight. Idempotent. */
     @Override
     public void close() {
         closed = true;
+        poll.cancel(false);
         observer.closed();
     }
 
@@ -142,6 +173,11 @@ public final class Watch implements AutoCloseable {
         private Optional<A> newest = Optional.empty();
 
         private Optional<RegistryException> failure = Optional.empty();
+        private boolean restarted;
+        private boolean undelivered;
+        /** Whether the listener was last told of a failure. Accessed by one delivery at a time. */
+        private boolean failureReported;
+
         private volatile boolean ended;
 
         Latest(Callbacks callbacks, Scheduler timer, WatchListener<A> listener) {
@@ -149,9 +185,16 @@ public final class Watch implements AutoCloseable {
             this.delivery = callbacks.coalesced(timer, this::deliverNewest);
         }
 
-        void deliver(A answer) {
+        /** Notes a restart, which is delivered before the next result. */
+        synchronized void noteRestart() {
+            restarted = true;
+        }
+
+        /** Queues a response, with its result if that has changed. */
+        void deliver(Optional<A> answer) {
             synchronized (this) {
-                newest = Optional.of(answer);
+                undelivered = true;
+                newest = answer.or(() -> newest);
                 failure = Optional.empty();
             }
             delivery.request();
@@ -160,6 +203,7 @@ public final class Watch implements AutoCloseable {
         /** Queues an error, which is delivered after any undelivered result. */
         void deliver(RegistryException error) {
             synchronized (this) {
+                undelivered = true;
                 failure = Optional.of(error);
             }
             delivery.request();
@@ -168,16 +212,33 @@ public final class Watch implements AutoCloseable {
         private void deliverNewest() {
             Optional<A> answer;
             Optional<RegistryException> error;
+            boolean restart;
             synchronized (this) {
+                if (!undelivered) {
+                    return;
+                }
+                undelivered = false;
                 answer = newest;
                 error = failure;
+                restart = restarted;
                 newest = Optional.empty();
                 failure = Optional.empty();
+                restarted = false;
             }
-            try {
-                answer.filter(each -> !ended).ifPresent(listener::changed);
-            } finally {
-                error.filter(each -> !ended).ifPresent(listener::failed);
+            if (restart) {
+                tell(listener::restarted);
+            }
+            if ((failureReported || restart) && error.isEmpty()) {
+                tell(listener::recovered);
+            }
+            answer.ifPresent(each -> tell(() -> listener.changed(each)));
+            error.ifPresent(each -> tell(() -> listener.failed(each)));
+            failureReported = error.isPresent();
+        }
+
+        private void tell(Runnable event) {
+            if (!ended) {
+                Callbacks.guarded(event);
             }
         }
 

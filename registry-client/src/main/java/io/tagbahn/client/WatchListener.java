@@ -2,6 +2,7 @@
 package io.tagbahn.client;
 
 import io.tagbahn.model.RegistryException;
+import io.tagbahn.model.Unreachable;
 
 /**
  * Receives the results of a {@link Watch} in order, one at a time, on a callback thread. A listener may block and may
@@ -19,4 +20,15 @@ public interface WatchListener<A> {
      * {@code InvalidArgument}, which ends it.
      */
     default void failed(RegistryException error) {}
+
+    /** Called when the registry responds again after a failure. Unless {@link #changed} follows, the last result holds. */
+    default void recovered() {}
+
+    /**
+     * Called when the registry has restarted. For about one lease, results may lack instances that are alive but have not
+     * registered again. By default, this is reported as a failure.
+     */
+    default void restarted() {
+        failed(new Unreachable("the connection was lost, and the registry seems to have restarted"));
+    }
 }

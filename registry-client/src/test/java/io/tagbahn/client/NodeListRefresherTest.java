@@ -66,8 +66,15 @@ class NodeListRefresherTest {
         all.registries().forEach(address -> addresses.put(address, 3));
         NodePicker picker = new NodePicker(
                 addresses, this::at, Duration.ofSeconds(2), Duration.ofSeconds(30), timer, random.split());
-        RegistryCalls guard =
-                new RegistryCalls(picker, all.call(), all::context, timer, timer, random.split(), new ClientCounters());
+        RegistryCalls guard = new RegistryCalls(
+                picker,
+                all.call(),
+                SimulatedClient.contextsOf(all),
+                new RestartDetector(picker, Duration.ZERO, timer),
+                timer,
+                timer,
+                random.split(),
+                new ClientCounters());
         PollingContext loops = new PollingContext(guard, timer, timer, random.split(), () -> false);
         // A verification connection is closed after use, which must not close the test's node.
         new NodeListRefresher(loops, picker, all, address -> new VerificationConnection(at(address)), () -> used)

@@ -9,6 +9,7 @@ import io.tagbahn.model.Tag;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
@@ -22,6 +23,7 @@ final class SimulatedClient {
     final NodePicker picker;
     boolean closed;
     final ClientCounters tally = new ClientCounters();
+    final RestartDetector restarts;
     final RegistryCalls guard;
     final LeaseKeeper keeper;
     final PollingContext loops;
@@ -56,11 +58,18 @@ final class SimulatedClient {
                 config.call().avoidFailedMax(),
                 timer,
                 random.split());
-        guard = new RegistryCalls(picker, config.call(), config::context, timer, timer, random.split(), tally);
+        restarts = new RestartDetector(picker, config.kept().refillTime(), timer);
+        guard = new RegistryCalls(
+                picker, config.call(), contextsOf(config), restarts, timer, timer, random.split(), tally);
         loops = new PollingContext(guard, timer, timer, random.split(), () -> closed);
         kept = new DiscoveryCache(loops, config.kept(), tally);
         keeper = new LeaseKeeper(
                 guard, config, timer, new Callbacks(new DirectExecutor()), timer, timer, random.split());
+    }
+
+    static RegistryCalls.ContextSource contextsOf(RegistryClientConfig config) {
+        return timeout ->
+                CompletableFuture.completedFuture(config.context(config.token().token(), Optional.empty()));
     }
 
     static Instance instance(String name, int port) {

@@ -2,6 +2,7 @@
 package io.tagbahn.concurrent;
 
 import java.util.List;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
@@ -31,6 +32,16 @@ public final class Futures {
         } else {
             future.completeExceptionally(error);
         }
+    }
+
+    /** Returns a stage that was derived from another, and makes its cancellation cancel that one too. */
+    public static <T> CompletionStage<T> cancelling(CompletionStage<?> source, CompletionStage<T> derived) {
+        derived.whenComplete((value, error) -> {
+            if (error instanceof CancellationException) {
+                source.toCompletableFuture().cancel(false);
+            }
+        });
+        return derived;
     }
 
     /** Returns the original failure, without any {@link CompletionException} or {@link ExecutionException} around it. */

@@ -13,19 +13,23 @@ import io.netty.channel.WriteBufferWaterMark;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
+import io.netty.util.concurrent.Future;
 import io.tagbahn.model.OutcomeUnknown;
 import io.tagbahn.model.RegistryException;
 import io.tagbahn.model.RegistryFault;
 import io.tagbahn.model.Unreachable;
 import io.tagbahn.net.HostLookup;
+import io.tagbahn.rpc.PendingCall.Turn;
 import io.tagbahn.rpc.codec.BufferProtocol;
 import io.tagbahn.rpc.codec.MessageLimits;
 import io.tagbahn.text.Causes;
+import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -64,6 +68,8 @@ final class ClientConnection {
     private final BufferProtocol protocol;
     private final Deadlines deadlines;
     private final HostLookup hostLookup;
+    private final ServerAddresses addresses = new ServerAddresses();
+    private final int inFlightMax;
     final Consumer<PendingCall<?>> expiry = this::expire;
     private final Queue<PendingCall<?>> submitted = new ConcurrentLinkedQueue<>();
     private final AtomicBoolean drainScheduled = new AtomicBoolean();
@@ -94,6 +100,7 @@ final class ClientConnection {
         this.hostLookup = hostLookup;
         this.deadlines = deadlines;
         loop = deadlines.loop();
+        inFlightMax = client.config().callsInFlightMax();
         form = client.config().form();
         limits = client.config().message();
         protocol = BufferProtocol.of(form.compact(), limits);
@@ -117,14 +124,18 @@ final class ClientConnection {
                 fail(call, new Unreachable("client of " + client.target() + " is closed"));
             } else {
                 deadlines.add(call);
-                waiting.add(call);
+                if (call.turn == Turn.FIRST) {
+                    waiting.addFirst(call);
+                } else {
+                    waiting.add(call);
+                }
             }
             call = submitted.poll();
         }
         pump();
     }
 
-    /** Writes waiting calls while the channel is writable. */
+    /** Writes waiting calls while the channel is writable and the limit on calls in flight allows. */
     private void pump() {
         if (waiting.isEmpty()) {
             return;
@@ -138,7 +149,7 @@ final class ClientConnection {
         ByteBuf batch = null;
         boolean any = false;
         PendingCall<?> call = waiting.first();
-        while (call != null && open.isWritable()) {
+        while (call != null && open.isWritable() && (inFlight.size() < inFlightMax || call.turn == Turn.FIRST)) {
             waiting.remove(call);
             if (batch == null) {
                 batch = open.alloc().directBuffer(BATCH_BYTES_FIRST);
@@ -280,11 +291,19 @@ final class ClientConnection {
     private void expire(PendingCall<?> call) {
         if (call.written) {
             inFlight.remove(call.sequenceId);
+            String what = "timed out waiting for the " + call.method + " response from " + client.target();
             fail(
                     call,
-                    new OutcomeUnknown(
-                            "timed out waiting for the " + call.method + " response from " + client.target()));
+                    call.turn == Turn.DELAYED
+                            ? new OutcomeUnknown(what, client.tooManyCalls(inFlightMax))
+                            : new OutcomeUnknown(what));
             closeIfSilent(call);
+            if (!waiting.isEmpty()) {
+                execute(this::pump);
+            }
+        } else if (call.turn == Turn.DELAYED && channel != null) {
+            waiting.remove(call);
+            fail(call, client.tooManyCalls(inFlightMax));
         } else {
             waiting.remove(call);
             fail(call, unreachable("timed out waiting for a connection to " + client.target() + " for " + call.method));
@@ -310,6 +329,7 @@ final class ClientConnection {
                     "closing connection to {}: nothing received for {} ms",
                     client.target(),
                     TimeUnit.NANOSECONDS.toMillis(silentNanos));
+            addresses.currentFailed();
             open.close();
         }
     }
@@ -327,11 +347,33 @@ final class ClientConnection {
             return;
         }
         connecting = true;
+        Future<List<InetSocketAddress>> resolved = hostLookup.getResolver(loop).resolveAll(client.address());
+        resolved.addListener(done -> {
+            if (resolved.isSuccess()) {
+                addresses.startRound(resolved.getNow());
+                connectTo(addresses.next());
+            } else {
+                connectFailed(resolved.cause());
+            }
+        });
+    }
+
+    private void connectTo(InetSocketAddress address) {
+        // Both the socket and the TLS handshake may report the same failure.
+        CompletableFuture<Throwable> failure = new CompletableFuture<>();
+        failure.thenAccept(cause -> {
+            addresses.currentFailed();
+            if (addresses.hasNext() && !closed) {
+                connectTo(addresses.next());
+            } else {
+                connectFailed(cause);
+            }
+        });
         RpcClientConfig config = client.config();
         new Bootstrap()
                 .group(loop)
                 .channel(NioSocketChannel.class)
-                .resolver(hostLookup)
+                .disableResolver()
                 .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, (int)
                         config.connectTimeout().toMillis())
                 .option(ChannelOption.TCP_NODELAY, true)
@@ -344,13 +386,13 @@ final class ClientConnection {
                         client.tls()
                                 .ifPresent(tls -> opening.pipeline()
                                         .addLast("tls", Handshakes.handler(tls, config.connectTimeout())));
-                        opening.pipeline().addLast("rpc", new Inbound(opening));
+                        opening.pipeline().addLast("rpc", new Inbound(opening, failure::complete));
                     }
                 })
-                .connect(client.address())
+                .connect(address)
                 .addListener(attempt -> {
                     if (!attempt.isSuccess()) {
-                        connectFailed(attempt.cause());
+                        failure.complete(attempt.cause());
                     }
                 });
     }
@@ -411,6 +453,9 @@ final class ClientConnection {
     private void lost(String why) {
         channel = null;
         client.connectionsLost.incrementAndGet();
+        if (!closed) {
+            client.lossListener.run();
+        }
         List<PendingCall<?>> lost = new ArrayList<>(inFlight.values());
         inFlight.clear();
         for (PendingCall<?> call : lost) {
@@ -465,12 +510,14 @@ final class ClientConnection {
     private final class Inbound extends ChannelInboundHandlerAdapter {
 
         private final Channel opened;
+        private final Consumer<Throwable> handshakeFailed;
         private final MessageFramer framer;
         private boolean counted;
         private boolean received;
         private String broken = "";
 
-        Inbound(Channel opened) {
+        Inbound(Channel opened, Consumer<Throwable> handshakeFailed) {
+            this.handshakeFailed = handshakeFailed;
             this.opened = opened;
             framer = new MessageFramer(opened.alloc(), limits, form);
         }
@@ -500,7 +547,7 @@ final class ClientConnection {
                         failure = refused;
                     }
                 }
-                connectFailed(
+                handshakeFailed.accept(
                         failure instanceof SSLException tls
                                 ? new SSLException(Handshakes.describe(tls), tls)
                                 : new SSLException(

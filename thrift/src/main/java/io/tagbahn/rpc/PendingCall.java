@@ -14,6 +14,15 @@ final class PendingCall<R extends TBase<?, ?>> extends CompletableFuture<R> {
 
     static final long ANY_CONNECTION = -1;
 
+    /** How the limit on calls in flight affects a call. */
+    enum Turn {
+        IN_ORDER,
+        /** The limit had been reached, so the call spends part of its time waiting. */
+        DELAYED,
+        /** The limit had been reached, but the call is urgent and exempt. */
+        FIRST
+    }
+
     final String method;
     final TBase<?, ?> arguments;
     final Supplier<R> newResult;
@@ -23,6 +32,9 @@ final class PendingCall<R extends TBase<?, ?>> extends CompletableFuture<R> {
 
     /** The only connection that the call may be written to. Set before the call is submitted. */
     long connectionId = ANY_CONNECTION;
+
+    /** Set before the call is submitted. */
+    Turn turn = Turn.IN_ORDER;
 
     boolean written;
     int sequenceId;

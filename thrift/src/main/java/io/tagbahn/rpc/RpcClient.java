@@ -7,6 +7,7 @@ import io.tagbahn.model.Unreachable;
 import io.tagbahn.net.Addresses;
 import io.tagbahn.net.EventLoops;
 import io.tagbahn.net.TlsProvider;
+import io.tagbahn.rpc.PendingCall.Turn;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Optional;
@@ -27,7 +28,8 @@ import org.slf4j.LoggerFactory;
 /**
  * A Thrift client for one address that multiplexes calls over its connections. Thread-safe.
  *
- * <p>It connects on demand, and reconnects with exponential backoff and jitter. It never sends a call twice.
+ * <p>It connects on demand, and reconnects with exponential backoff and jitter. It tries every address of a host name. It
+ * never sends a call twice.
  */
 public final class RpcClient implements AutoCloseable {
 
@@ -42,6 +44,8 @@ public final class RpcClient implements AutoCloseable {
     final AtomicInteger connectionsOpen = new AtomicInteger();
 
     final AtomicLong connectionsLost = new AtomicLong();
+
+    volatile Runnable lossListener = () -> {};
 
     private final InetSocketAddress address;
     private final RpcClientConfig config;
@@ -97,6 +101,11 @@ public final class RpcClient implements AutoCloseable {
         return address;
     }
 
+    /** Sets a task that runs on the event loop when a connection is lost, before its calls fail. Closing is not a loss. */
+    public void onConnectionLost(Runnable listener) {
+        lossListener = listener;
+    }
+
     /** Returns the address for messages. */
     String target() {
         return Addresses.format(address);
@@ -123,7 +132,8 @@ public final class RpcClient implements AutoCloseable {
      * <p>The stage completes with the result struct, which may contain a declared exception. It fails with
      * {@link Unreachable} if the call was not sent, with {@link io.tagbahn.model.OutcomeUnknown} if it was sent but
      * timed out or lost its connection, with {@link Overloaded} if too many calls are pending, and with
-     * {@link io.tagbahn.model.RegistryFault} if the response is an application exception or cannot be decoded.
+     * {@link io.tagbahn.model.RegistryFault} if the response is an application exception or cannot be decoded. If a
+     * call times out after it had to wait its turn, the cause of its {@code OutcomeUnknown} is {@code Overloaded}.
      *
      * <p>The stage completes on an event loop, so continuations must not block. Cancelling the future discards the
      * response.
@@ -168,12 +178,12 @@ public final class RpcClient implements AutoCloseable {
         if (deadline.isNegative() || deadline.isZero()) {
             return CompletableFuture.failedFuture(new Unreachable("no time left for " + method));
         }
-        if (pending.incrementAndGet() > config.callsPendingMax()) {
+        int pendingNow = pending.incrementAndGet();
+        boolean crowded = pendingNow > Math.min(config.callsInFlightMax(), config.callsPendingMax());
+        boolean urgent = crowded && config.urgentMethods().contains(method);
+        if (pendingNow > config.callsPendingMax() && !urgent) {
             pending.decrementAndGet();
-            return CompletableFuture.failedFuture(new Overloaded(
-                    config.callsPendingMax() + " calls to " + address + " are pending",
-                    Signal.TRY_ELSEWHERE,
-                    Optional.empty()));
+            return CompletableFuture.failedFuture(tooManyCalls(config.callsPendingMax()));
         }
         int index = connections.length == 1 ? 0 : Math.floorMod(turn.getAndIncrement(), connections.length);
         ClientConnection connection = connections[index];
@@ -181,8 +191,13 @@ public final class RpcClient implements AutoCloseable {
         PendingCall<R> call = new PendingCall<>(
                 method, arguments, newResult, nowNanos + deadline.toNanos(), connection.expiry, ended);
         call.connectionId = connectionId;
+        call.turn = urgent ? Turn.FIRST : crowded ? Turn.DELAYED : Turn.IN_ORDER;
         connection.submit(call);
         return call;
+    }
+
+    Overloaded tooManyCalls(int limit) {
+        return new Overloaded(limit + " calls to " + target() + " are pending", Signal.TRY_ELSEWHERE, Optional.empty());
     }
 
     RpcClientConfig config() {
@@ -200,6 +215,14 @@ public final class RpcClient implements AutoCloseable {
     long randomBelow(long bound) {
         synchronized (random) {
             return random.nextLong(bound);
+        }
+    }
+
+    /** Like {@link #close}, but never waits. */
+    public void closeLater() {
+        closed = true;
+        for (ClientConnection connection : connections) {
+            connection.close(() -> {});
         }
     }
 

@@ -3,6 +3,7 @@ package io.tagbahn.rpc;
 
 import io.tagbahn.rpc.codec.MessageLimits;
 import java.time.Duration;
+import java.util.Set;
 
 /**
  * Connection settings and limits of an {@link RpcClient}.
@@ -13,6 +14,8 @@ import java.time.Duration;
  * @param reconnectDelayMax cap on that bound
  * @param whileDisconnected how calls behave while there is no connection
  * @param callsPendingMax maximum number of unfinished calls; more are rejected
+ * @param callsInFlightMax maximum number of calls that a connection has sent and that are unanswered; more wait their turn
+ * @param urgentMethods methods whose calls never wait behind others
  * @param frameBytesMax maximum size of a message, in or out
  * @param stringBytesMax maximum size of an incoming string or binary value
  * @param containerEntriesMax maximum total entries of the lists, sets and maps in an incoming message
@@ -28,6 +31,8 @@ public record RpcClientConfig(
         Duration reconnectDelayMax,
         WhileDisconnected whileDisconnected,
         int callsPendingMax,
+        int callsInFlightMax,
+        Set<String> urgentMethods,
         int frameBytesMax,
         int stringBytesMax,
         int containerEntriesMax,
@@ -54,6 +59,8 @@ public record RpcClientConfig(
                     + reconnectDelayMax + "), got " + reconnectDelayMin);
         }
         RpcLimits.check("callsPendingMax", callsPendingMax, 1, 1 << 24);
+        RpcLimits.check("callsInFlightMax", callsInFlightMax, 1, 1 << 24);
+        urgentMethods = Set.copyOf(urgentMethods);
         RpcLimits.check("frameBytesMax", frameBytesMax, 64, RpcLimits.FRAME_BYTES_MAX);
         RpcLimits.check("stringBytesMax", stringBytesMax, 1, RpcLimits.FRAME_BYTES_MAX);
         RpcLimits.check("containerEntriesMax", containerEntriesMax, 1, RpcLimits.FRAME_BYTES_MAX);
@@ -80,6 +87,8 @@ public record RpcClientConfig(
                 .reconnectDelayMax(reconnectDelayMax)
                 .whileDisconnected(whileDisconnected)
                 .callsPendingMax(callsPendingMax)
+                .callsInFlightMax(callsInFlightMax)
+                .urgentMethods(urgentMethods)
                 .frameBytesMax(frameBytesMax)
                 .stringBytesMax(stringBytesMax)
                 .containerEntriesMax(containerEntriesMax)
@@ -106,6 +115,8 @@ public record RpcClientConfig(
         private Duration reconnectDelayMax = Duration.ofSeconds(2);
         private WhileDisconnected whileDisconnected = WhileDisconnected.WAIT;
         private int callsPendingMax = 10_000;
+        private int callsInFlightMax = 1 << 24;
+        private Set<String> urgentMethods = Set.of();
         private int frameBytesMax = 16_384_000;
         private int stringBytesMax = 16_384_000;
         private int containerEntriesMax = 1_000_000;
@@ -143,6 +154,16 @@ public record RpcClientConfig(
 
         public Builder callsPendingMax(int value) {
             callsPendingMax = value;
+            return this;
+        }
+
+        public Builder callsInFlightMax(int value) {
+            callsInFlightMax = value;
+            return this;
+        }
+
+        public Builder urgentMethods(Set<String> value) {
+            urgentMethods = value;
             return this;
         }
 
@@ -190,6 +211,8 @@ public record RpcClientConfig(
                     reconnectDelayMax,
                     whileDisconnected,
                     callsPendingMax,
+                    callsInFlightMax,
+                    urgentMethods,
                     frameBytesMax,
                     stringBytesMax,
                     containerEntriesMax,

@@ -29,6 +29,17 @@ final class WaitingCalls {
         last = call;
     }
 
+    void addFirst(PendingCall<?> call) {
+        PendingCall<?> start = first;
+        if (start == null) {
+            last = call;
+        } else {
+            start.previousWaiting = call;
+            call.nextWaiting = start;
+        }
+        first = call;
+    }
+
     void remove(PendingCall<?> call) {
         PendingCall<?> previous = call.previousWaiting;
         PendingCall<?> next = call.nextWaiting;

@@ -200,6 +200,11 @@ public final class Caller implements AutoCloseable {
         }
 
         @Override
+        public void restarted() {
+            context.roster().restarted();
+        }
+
+        @Override
         public void unavailable(RegistryException why) {
             if (why instanceof Unreachable || why instanceof OutcomeUnknown || why instanceof NotReady) {
                 context.roster().outage();

@@ -28,6 +28,12 @@ interface HostFeed extends AutoCloseable {
 
         /** Called when a request to the registry fails. */
         default void unavailable(RegistryException why) {}
+
+        /** Called when the registry responds again. */
+        default void recovered() {}
+
+        /** Called before the first list from a registry that has restarted. */
+        default void restarted() {}
     }
 
     /** Starts the feed. Call it only once. */

@@ -146,6 +146,11 @@ final class HostRoster {
         recovery.recordFailure(nanos.getAsLong());
     }
 
+    /** Like {@link #outage}, for a registry that is known to have restarted. */
+    synchronized void restarted() {
+        recovery.recordRestart(nanos.getAsLong());
+    }
+
     /** Removes hosts that were kept although the registry no longer lists them. */
     synchronized void withdraw(Set<InstanceId> ids) {
         List<Instance> kept = tracked.values().stream()

@@ -78,6 +78,10 @@ final class InstanceListGuard {
         recovery.recordFailure(nowNanos);
     }
 
+    void restarted(long nowNanos) {
+        recovery.recordRestart(nowNanos);
+    }
+
     /** Returns the effective list, or empty before the first response. */
     Optional<List<Instance>> effective(long nowNanos) {
         settle(nowNanos);

@@ -126,6 +126,18 @@ public final class InstanceWatch implements AutoCloseable {
             }
 
             @Override
+            public void recovered() {
+                error = Optional.empty();
+            }
+
+            @Override
+            public void restarted() {
+                synchronized (guard) {
+                    guard.restarted(nanos.getAsLong());
+                }
+            }
+
+            @Override
             public void unavailable(RegistryException why) {
                 synchronized (guard) {
                     guard.unavailable(nanos.getAsLong());

@@ -27,6 +27,11 @@ final class RecoveryWindow {
         lastFailure = nowNanos;
     }
 
+    /** Starts the grace period, however briefly the registry was gone. */
+    void recordRestart(long nowNanos) {
+        end = OptionalLong.of(nowNanos + lengthNanos);
+    }
+
     /**
      * Records a list from the registry. A registry that recovers with no changes sends none, so a list that arrives
      * much later is an ordinary change.

@@ -88,6 +88,17 @@ final class RegistryFeed implements HostFeed {
             missing.unavailable();
             receiver.unavailable(why);
         }
+
+        @Override
+        public void recovered() {
+            receiver.recovered();
+        }
+
+        @Override
+        public void restarted() {
+            missing.unavailable();
+            receiver.restarted();
+        }
     }
 
     private Watch tags(List<String> tags, Sink sink) {
@@ -126,6 +137,16 @@ final class RegistryFeed implements HostFeed {
                 received = true;
                 failureLog.answered();
                 deliver.accept(answer, !answer.mayBeIncomplete());
+            }
+
+            @Override
+            public void recovered() {
+                sink.recovered();
+            }
+
+            @Override
+            public void restarted() {
+                sink.restarted();
             }
 
             @Override
