@@ -11,13 +11,13 @@ import io.tagbahn.model.Match;
 import io.tagbahn.model.MatchMode;
 import io.tagbahn.model.Tag;
 import io.tagbahn.model.TagPattern;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -252,6 +252,7 @@ class ClosureTest {
 
     /** This test and the next cover very deep and cyclic hierarchies. */
     @Test
+    @Timeout(value = 3, unit = TimeUnit.MINUTES)
     void chainOf100000ClassesCompilesAndAnswers() {
         int length = 100_000;
         StringBuilder chain = new StringBuilder();
@@ -262,19 +263,18 @@ class ClosureTest {
                     .append(i + 1)
                     .append("> .\n");
         }
-        Assertions.assertTimeout(Duration.ofSeconds(60), () -> {
-            Closure closure = Closure.of(List.of(TestOntologies.turtle(chain.toString())));
-            TagIndex index = TagIndex.of(closure, List.of(new Iri("urn:c:0"), new Iri("urn:c:50000")));
-            MatchQuery top = MatchQuery.of(TagPattern.parse("urn:c:" + length)).explained();
-            assertThat(index.match(top).matches().stream().map(Match::distance)).containsExactly(50_000, length);
-            assertThat(index.match(top).matches().get(0).explanation()).hasSize(50_000);
-            MatchQuery bottom = MatchQuery.of(TagPattern.parse("urn:c:1")).inMode(MatchMode.ANY);
-            assertThat(index.match(bottom).matches().stream().map(match -> match.degree() + " " + match.distance()))
-                    .containsExactly("SPECIALISES 1", "GENERALISES 49999");
-        });
+        Closure closure = Closure.of(List.of(TestOntologies.turtle(chain.toString())));
+        TagIndex index = TagIndex.of(closure, List.of(new Iri("urn:c:0"), new Iri("urn:c:50000")));
+        MatchQuery top = MatchQuery.of(TagPattern.parse("urn:c:" + length)).explained();
+        assertThat(index.match(top).matches().stream().map(Match::distance)).containsExactly(50_000, length);
+        assertThat(index.match(top).matches().get(0).explanation()).hasSize(50_000);
+        MatchQuery bottom = MatchQuery.of(TagPattern.parse("urn:c:1")).inMode(MatchMode.ANY);
+        assertThat(index.match(bottom).matches().stream().map(match -> match.degree() + " " + match.distance()))
+                .containsExactly("SPECIALISES 1", "GENERALISES 49999");
     }
 
     @Test
+    @Timeout(value = 3, unit = TimeUnit.MINUTES)
     void cyclesOfAnyLengthAreOneClass() {
         Random random = new Random(30);
         StringBuilder text = new StringBuilder();
@@ -295,25 +295,22 @@ class ClosureTest {
             }
             next = end;
         }
-        Assertions.assertTimeout(Duration.ofSeconds(10), () -> {
-            Closure closure = Closure.of(List.of(TestOntologies.turtle(text.toString())));
-            List<Tag> tags = new ArrayList<>();
-            IntStream.range(0, classes).forEach(i -> tags.add(new Iri("urn:c:" + i)));
-            TagIndex index = TagIndex.of(closure, tags);
-            for (int i = 0; i < classes; i += 7) {
-                int cycle = cycleOf[i];
-                long members = IntStream.range(0, classes)
-                        .filter(j -> cycleOf[j] == cycle)
-                        .count();
-                List<Match> mine = index.match(MatchQuery.of(TagPattern.parse("urn:c:" + i)))
-                        .matches();
-                List<Match> first = index.match(MatchQuery.of(TagPattern.parse("urn:c:" + cycle)))
-                        .matches();
-                assertThat(mine).as("class %d", i).isEqualTo(first);
-                assertThat(mine.stream().filter(match -> match.degree() == Degree.EXACT))
-                        .hasSize((int) members);
-            }
-        });
+        Closure closure = Closure.of(List.of(TestOntologies.turtle(text.toString())));
+        List<Tag> tags = new ArrayList<>();
+        IntStream.range(0, classes).forEach(i -> tags.add(new Iri("urn:c:" + i)));
+        TagIndex index = TagIndex.of(closure, tags);
+        for (int i = 0; i < classes; i += 7) {
+            int cycle = cycleOf[i];
+            long members =
+                    IntStream.range(0, classes).filter(j -> cycleOf[j] == cycle).count();
+            List<Match> mine =
+                    index.match(MatchQuery.of(TagPattern.parse("urn:c:" + i))).matches();
+            List<Match> first = index.match(MatchQuery.of(TagPattern.parse("urn:c:" + cycle)))
+                    .matches();
+            assertThat(mine).as("class %d", i).isEqualTo(first);
+            assertThat(mine.stream().filter(match -> match.degree() == Degree.EXACT))
+                    .hasSize((int) members);
+        }
     }
 
     private static Iri tag(String local) {

@@ -8,12 +8,15 @@ import io.tagbahn.net.EventLoops;
 import io.tagbahn.net.LoopTimes;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import org.apache.thrift.TSerializable;
 import org.apache.thrift.protocol.TMessageType;
 import org.junit.jupiter.api.Test;
@@ -26,6 +29,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 class AdmissionHookTest {
 
     private static final long SETTLED_MILLIS = 500;
+    private static final Duration IDLE = Duration.ofSeconds(5);
 
     private final List<String> seen = Collections.synchronizedList(new ArrayList<>());
     private final List<Long> waits = Collections.synchronizedList(new ArrayList<>());
@@ -61,8 +65,18 @@ class AdmissionHookTest {
     private final class Gated implements AutoCloseable {
 
         private final TestService service = new TestService();
-        private final EventLoops loops = EventLoops.start("gate-test", 1, System::nanoTime);
+        private final AtomicLong skippedNanos = new AtomicLong();
+        private final EventLoops loops = EventLoops.start("gate-test", 1, () -> System.nanoTime() + skippedNanos.get());
         private final RpcServer server;
+
+        /** Moves the loop's clock forward by {@link #IDLE} while the loop waits for I/O. */
+        void idle() throws Exception {
+            Thread loop = loops.group().next().submit(Thread::currentThread).get();
+            await().until(() -> Arrays.stream(loop.getStackTrace())
+                    .anyMatch(frame -> frame.getClassName().equals("sun.nio.ch.SelectorImpl")
+                            && frame.getMethodName().equals("select")));
+            skippedNanos.addAndGet(IDLE.toNanos());
+        }
 
         Gated(String refused) {
             server = RpcServer.start(
@@ -154,13 +168,13 @@ class AdmissionHookTest {
         try (Gated gated = new Gated("none");
                 RawClient raw = new RawClient(gated.server.address())) {
             for (int i = 0; i < 5; i++) {
-                await().pollDelay(java.time.Duration.ofMillis(100)).until(() -> true);
+                gated.idle();
                 raw.send(RawClient.owners(form, i, "x"));
                 assertThat(raw.receive(form).owner()).isEqualTo("x");
             }
         }
         // The first call on a connection may find the loop busy accepting it.
-        assertThat(waits.subList(1, waits.size())).allMatch(nanos -> nanos < TimeUnit.MILLISECONDS.toNanos(80));
+        assertThat(waits.subList(1, waits.size())).allMatch(nanos -> nanos < IDLE.toNanos());
     }
 
     @Test
@@ -197,11 +211,11 @@ class AdmissionHookTest {
             LoopTimes times = gated.loops.times(gated.loops.group().next());
             // A loop that is woken was idle until then.
             for (int i = 0; i < 10; i++) {
-                await().pollDelay(java.time.Duration.ofMillis(30)).until(() -> true);
+                gated.idle();
                 gated.loops.group().next().submit(() -> {}).get();
             }
             long slept = gated.loops.group().next().submit(times::idleNanos).get();
-            assertThat(slept).isGreaterThan(TimeUnit.MILLISECONDS.toNanos(200));
+            assertThat(slept).isGreaterThan(IDLE.multipliedBy(9).toNanos());
         }
     }
 }

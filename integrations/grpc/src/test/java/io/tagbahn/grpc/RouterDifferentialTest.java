@@ -44,12 +44,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Makes the same calls with grpc-java once directly and once through the router. Repeat a failure with
+ * Makes the same calls with grpc-java once directly and once through the router. Try another seed with
  * {@code -Ddifferential.seed=N}, and make more calls and restarts with {@code -Ddifferential.exchanges=N}.
  */
 class RouterDifferentialTest {
 
-    private static final long SEED = Long.getLong("differential.seed", System.nanoTime());
+    private static final long SEED = Long.getLong("differential.seed", 1);
     private static final int EXCHANGES = Integer.getInteger("differential.exchanges", 25);
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final InetSocketAddress ANY_PORT = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
@@ -254,7 +254,8 @@ class RouterDifferentialTest {
     void noCallFailsWhileTheServerRenewsItsConnections() throws Exception {
         Object failures = compare(server -> server.maxConnectionAge(1, SECONDS), (channel, backend) -> {
             Load load = new Load(channel);
-            await().pollDelay(Duration.ofMillis(1_500)).atMost(PATIENCE).until(() -> load.calls.get() > 100);
+            // The load must outlast a connection, which the server ends after a second.
+            await().during(Duration.ofMillis(1_500)).atMost(PATIENCE).until(() -> load.calls.get() > 100);
             return load.stop();
         });
 

@@ -10,6 +10,11 @@ import io.tagbahn.model.TokenLimits;
 import io.tagbahn.model.TokenRequest;
 import io.tagbahn.model.Unauthorized;
 import io.tagbahn.semantics.Closure;
+import java.lang.management.ManagementFactory;
+import java.lang.management.ThreadMXBean;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -140,22 +145,31 @@ class AccessTest {
                 .noneMatch(written -> written.contains(secret));
     }
 
+    /** Compares CPU time within one run, so that neither a slow nor a busy machine changes the result. */
     @Test
-    void hundredThousandChecksCostLittle() {
+    void checkCostsAboutAsMuchAsOneHash() throws NoSuchAlgorithmException {
         for (int i = 0; i < 1_000; i++) {
             made(Optional.empty());
         }
-        Optional<String> shown = Optional.of(made(Optional.empty()).text().reveal());
-        long bestNanos = Long.MAX_VALUE;
-        for (int round = 0; round < 5; round++) {
-            long startNanos = System.nanoTime();
-            for (int i = 0; i < 100_000; i++) {
-                assertHas(access.caller(shown));
-            }
-            bestNanos = Math.min(bestNanos, System.nanoTime() - startNanos);
-        }
+        String text = made(Optional.empty()).text().reveal();
+        MessageDigest sha256 = MessageDigest.getInstance("SHA-256");
+        long checkNanos = leastCpuNanos(() -> assertHas(access.caller(Optional.of(text))));
+        long hashNanos = leastCpuNanos(() -> sha256.digest(text.getBytes(StandardCharsets.UTF_8)));
         // Far above the real cost, and far below that of a deliberately slow hash.
-        assertThat(bestNanos / 100_000).as("nanoseconds of a check").isLessThan(20_000);
+        assertThat(checkNanos).isLessThan(100 * hashNanos);
+    }
+
+    private static long leastCpuNanos(Runnable work) {
+        ThreadMXBean threads = ManagementFactory.getThreadMXBean();
+        long leastNanos = Long.MAX_VALUE;
+        for (int round = 0; round < 3; round++) {
+            long startNanos = threads.getCurrentThreadCpuTime();
+            for (int i = 0; i < 20_000; i++) {
+                work.run();
+            }
+            leastNanos = Math.min(leastNanos, threads.getCurrentThreadCpuTime() - startNanos);
+        }
+        return leastNanos;
     }
 
     private static void assertHas(Principal caller) {

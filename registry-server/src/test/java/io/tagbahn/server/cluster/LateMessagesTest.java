@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** Messages that arrive very late, and nodes that return long after they were declared dead. */
@@ -42,10 +43,18 @@ class LateMessagesTest {
         return "http://example.org/#" + i;
     }
 
+    /** Registers an instance, which must take less than 100 ms of virtual time. */
     private WriteResult register(String node, int i) {
+        CompletableFuture<WriteResult> answer = beginRegistering(node, i);
+        cluster.run(Duration.ofMillis(100));
+        assertThat(answer).isDone();
+        return answer.join();
+    }
+
+    private CompletableFuture<WriteResult> beginRegistering(String node, int i) {
         Instance instance =
                 Instance.of(new ServiceName("s"), HostPort.parse("10.0.0.1:80")).withId(id(i));
-        CompletableFuture<WriteResult> answer = cluster.node(node)
+        return cluster.node(node)
                 .cluster
                 .coordinator()
                 .register(
@@ -57,8 +66,33 @@ class LateMessagesTest {
                                 OptionalLong.empty())),
                         cluster.deadline())
                 .toCompletableFuture();
-        cluster.run(Duration.ofMillis(100));
-        return answer.join();
+    }
+
+    @Test
+    void unresponsiveMemberSlowsNothingOnceDetected() {
+        cluster.startAll(4);
+        Cluster n0 = cluster.node("n0").cluster;
+        cluster.node("n3").process.pause(Duration.ofSeconds(12));
+        List<CompletableFuture<?>> calls = new ArrayList<>();
+        IntStream.range(0, INSTANCES).forEach(i -> calls.add(beginRegistering("n0", i)));
+        assertThat(cluster.runUntil(
+                        () -> n0.context()
+                                .peers()
+                                .get("n3", n0.view())
+                                .orElseThrow()
+                                .isStalled(),
+                        Duration.ofSeconds(5)))
+                .isTrue();
+
+        calls.clear();
+        for (int i = 0; i < INSTANCES; i++) {
+            calls.add(beginRegistering("n0", INSTANCES + i));
+            calls.add(n0.find(List.of(entry(i)), cluster.deadline()).toCompletableFuture());
+        }
+        cluster.run(Duration.ofMillis(20));
+
+        assertThat(n0.view().reachable()).containsKey("n3");
+        assertThat(calls).allSatisfy(call -> assertThat(call).isCompleted());
     }
 
     @Test

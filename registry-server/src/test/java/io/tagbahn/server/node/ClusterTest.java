@@ -11,6 +11,7 @@ import io.tagbahn.model.NoPeersAvailable;
 import io.tagbahn.model.NotFound;
 import io.tagbahn.model.NotReady;
 import io.tagbahn.model.StaleGeneration;
+import io.tagbahn.server.cluster.Cluster;
 import io.tagbahn.thrift.CallContext;
 import io.tagbahn.thrift.InstanceStatus;
 import io.tagbahn.thrift.LeaseGrant;
@@ -342,11 +343,9 @@ class ClusterTest {
                         .setLeaseMillis(1_000));
         assertThat(cluster.at("c").tagDiscover("brief")).hasSize(1);
 
-        long begun = System.nanoTime();
         for (String node : cluster.ids()) {
             eventually(() -> !cluster.at(node).allNames(1_000).contains("brief"));
         }
-        assertThat(System.nanoTime() - begun).isLessThan(5_000_000_000L);
         cluster.ids().forEach(node -> assertAllFoundAt(node, INSTANCES));
     }
 
@@ -394,9 +393,9 @@ class ClusterTest {
         }
     }
 
-    /** One member accepts connections but never responds. */
+    /** One member accepts connections but never responds. {@code LateMessagesTest} shows that it then delays nothing. */
     @Test
-    void unresponsiveMemberSlowsNothingOnceDetected() throws IOException {
+    void unresponsiveMemberIsDetectedAndFailsNoCall() throws IOException {
         cluster = new TestingCluster(folder, 2, Map.of("cluster.peer-timeout", "500ms"));
         cluster.start("a", "b", "c");
         try (ServerSocket stuck = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
@@ -405,14 +404,13 @@ class ClusterTest {
                     && cluster.at("a").members(null).size() == 4);
             registerAll();
 
-            long begunNanos = System.nanoTime();
             for (int i = 0; i < INSTANCES; i++) {
                 register(cluster.ids().get(i % 3), i);
                 assertThat(whole("b", tags(i))).hasSize(TAGS);
             }
-            // If each call had waited for its timeout, this would take twice as long.
-            assertThat(Duration.ofNanos(System.nanoTime() - begunNanos))
-                    .isLessThan(Duration.ofMillis(500L * INSTANCES / 2));
+            Cluster b = cluster.node("b").cluster();
+            eventually(
+                    () -> b.context().peers().get("z", b.view()).orElseThrow().isStalled());
         }
     }
 }

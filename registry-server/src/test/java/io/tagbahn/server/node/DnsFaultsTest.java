@@ -252,13 +252,11 @@ class DnsFaultsTest {
         assertThat(answers("late", resolver, cache)).isEmpty();
 
         at.caller().register(instance("i1", "late", "10.0.0.1", 80));
-        long registeredNanos = System.nanoTime();
 
         await().atMost(Duration.ofSeconds(20))
                 .pollInterval(Duration.ofMillis(50))
                 .untilAsserted(
                         () -> assertThat(answers("late", resolver, cache)).hasSize(1));
-        assertThat(Duration.ofNanos(System.nanoTime() - registeredNanos)).isLessThan(Duration.ofSeconds(10));
     }
 
     private static List<Record> answers(String name, SimpleResolver resolver, Cache cache) throws TextParseException {

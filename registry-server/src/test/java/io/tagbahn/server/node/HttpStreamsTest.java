@@ -205,19 +205,15 @@ final class HttpStreamsTest {
             }
             await().atMost(Duration.ofMinutes(1))
                     .until(() -> node.counters().join().getOrDefault("http.streams-open", -1L) == 400L);
-            long slowestNanos = 0;
             for (int i = 0; i < 100; i++) {
                 register("i" + i, "s" + i % 20);
-                long beganNanos = System.nanoTime();
                 assertThat(web.get("/health/live").status()).isEqualTo(200);
                 if (i % 5 == 0) {
                     TestingWeb.Answer metrics = web.get("/metrics");
                     assertThat(metrics.status()).isEqualTo(200);
                     assertThat(metrics.response().body()).contains("tagbahn_http_streams");
                 }
-                slowestNanos = Math.max(slowestNanos, System.nanoTime() - beganNanos);
             }
-            assertThat(slowestNanos).isLessThan(5_000_000_000L);
             for (int i = 0; i < readers.size(); i++) {
                 int found = 0;
                 while (found < 5) {

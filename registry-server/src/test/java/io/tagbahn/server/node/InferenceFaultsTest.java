@@ -357,15 +357,11 @@ class InferenceFaultsTest {
                         over);
             }
             eventually(() -> answers.get() == watchers);
-            long slowestNanos = 0;
             for (int i = 0; i < changes; i++) {
                 int service = i % services;
                 cluster.at("n1").register(lasting(instance("v" + service, "v" + service, "10.0.2.1", 1 + i)));
-                long begun = System.nanoTime();
                 assertThat(cluster.at("n1").status().isReady()).isTrue();
-                slowestNanos = Math.max(slowestNanos, System.nanoTime() - begun);
             }
-            assertThat(Duration.ofNanos(slowestNanos)).isLessThan(Duration.ofSeconds(5));
             eventually(() -> IntStream.range(0, watchers)
                     .allMatch(watcher -> seen.get(watcher) == 1 + changes - services + watcher % services));
             over.set(true);

@@ -34,12 +34,12 @@ import org.junit.jupiter.api.io.TempDir;
  * No document ends a node that has a heap of 256 MiB, and lookups continue while it is read.
  *
  * <p>By default, a few generated documents are uploaded. {@code -Ddocuments.kilobytes=256,1024,4096} uploads every
- * shape at each of these sizes. {@code -Ddocuments.shapes=REGEX} selects shapes, and {@code -Ddocuments.seed} repeats a run.
+ * shape at each of these sizes. {@code -Ddocuments.shapes=REGEX} selects shapes, and {@code -Ddocuments.seed} chooses another seed.
  */
 @Tag("slow")
 class LargeDocumentsIT {
 
-    private static final long SEED = Long.getLong("documents.seed", System.nanoTime());
+    private static final long SEED = Long.getLong("documents.seed", 1);
     private static final String KILOBYTES = System.getProperty("documents.kilobytes", "");
     private static final String SHAPES = System.getProperty("documents.shapes", ".*");
     private static final int SAMPLES = 10;

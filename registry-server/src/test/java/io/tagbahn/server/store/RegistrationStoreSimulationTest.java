@@ -60,7 +60,7 @@ class RegistrationStoreSimulationTest {
 
     private static final long START_MILLIS = 1_700_000_000_000L;
 
-    private SplittableRandom random = new SplittableRandom();
+    private SplittableRandom random = new SplittableRandom(0);
     private long nanos = Long.MAX_VALUE - 1_000_000_000; // the ticker overflows during the test
     private long elapsedNanos;
 

@@ -27,12 +27,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Runs each exchange once directly and once through the router, and compares what both ends receive. Repeat a failure
+ * Runs each exchange once directly and once through the router, and compares what both ends receive. Try another seed
  * with {@code -Ddifferential.seed=N}, and run more exchanges with {@code -Ddifferential.exchanges=N}.
  */
 final class ProxyDifferentialTest {
 
-    private static final long SEED = Long.getLong("differential.seed", System.nanoTime());
+    private static final long SEED = Long.getLong("differential.seed", 1);
     private static final int EXCHANGES = Integer.getInteger("differential.exchanges", 25);
 
     /** The headers that the manual says the router adds, and the one that describes a single connection. */

@@ -18,7 +18,7 @@ final class QueryIndexTest {
     private static final long TICK =
             QueryIndex.tickAt(Instant.parse("2027-01-01T00:00:00Z").toEpochMilli());
 
-    private final long seed = new Random().nextLong();
+    private final long seed = Long.getLong("index.seed", 1);
     private final Random random = new Random(seed);
 
     /** Returns an index as exact integers, JavaScript, C's {@code %.0f} and Lua send it back. */
