@@ -3,9 +3,13 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.LocalDateTime;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
@@ -22,11 +26,17 @@ import org.objectweb.asm.tree.ClassNode;
  */
 final class Signatures {
 
+    // Almost all public types of this module and of this package are internal, so they are not reported.
+    private static final String SERVER = "registry-server";
+    private static final String RPC = "io.tagbahn.rpc.";
+
     private static final int VISIBLE = Opcodes.ACC_PUBLIC | Opcodes.ACC_PROTECTED;
     private static final LocalDateTime ENTRY_TIME = LocalDateTime.of(2000, 1, 1, 0, 0);
 
     public static void main(String[] args) throws IOException {
         Map<String, Map<String, byte[]>> modules = new TreeMap<>();
+        Set<Path> listed = new HashSet<>();
+        Set<Path> packages = new TreeSet<>();
         for (String line : Files.readAllLines(Path.of(args[0]))) {
             if (line.isBlank() || line.startsWith("#")) {
                 continue;
@@ -36,6 +46,10 @@ final class Signatures {
             Map<String, byte[]> stubs = modules.computeIfAbsent(words[0], module -> new TreeMap<>());
             for (Path file : classFiles(classes, words[1])) {
                 ClassNode type = read(file);
+                listed.add(file);
+                if (!words[0].equals(SERVER) && !words[1].startsWith(RPC)) {
+                    packages.add(file.getParent());
+                }
                 if (isVisible(type, classes)) {
                     stubs.put(type.name + ".class", stub(type, line.endsWith(" name-only")));
                 }
@@ -46,18 +60,34 @@ final class Signatures {
             write(jar, module.getValue());
             System.out.println(jar.getFileName() + ": " + module.getValue().size() + " types");
         }
+        for (Path directory : packages) {
+            printUnlisted(directory, listed);
+        }
     }
 
-    /** The files of a package, or of a class and its nested classes. */
-    private static List<Path> classFiles(Path classes, String pattern) throws IOException {
-        int dot = pattern.lastIndexOf('.');
-        String simpleName = pattern.substring(dot + 1);
-        String fileName = (simpleName.equals("*") ? ".+" : simpleName + "(\\$.+)?") + "\\.class";
-        try (Stream<Path> files = Files.list(classes.resolve(pattern.substring(0, dot).replace('.', '/')))) {
+    private static void printUnlisted(Path directory, Set<Path> listed) throws IOException {
+        try (Stream<Path> files = Files.list(directory)) {
+            for (Path file : files.sorted().toList()) {
+                if (file.getFileName().toString().matches("\\w+\\.class") && !listed.contains(file)) {
+                    ClassNode type = read(file);
+                    if ((type.access & VISIBLE) != 0) {
+                        System.out.println("public, but not released: " + type.name.replace('/', '.'));
+                    }
+                }
+            }
+        }
+    }
+
+    /** The files of a class and its nested classes. */
+    private static List<Path> classFiles(Path classes, String className) throws IOException {
+        int dot = className.lastIndexOf('.');
+        String simpleName = className.substring(dot + 1);
+        String fileName = Pattern.quote(simpleName) + "(\\$.+)?\\.class";
+        try (Stream<Path> files = Files.list(classes.resolve(className.substring(0, dot).replace('.', '/')))) {
             List<Path> found = files.filter(file -> file.getFileName().toString().matches(fileName))
                     .toList();
             if (found.isEmpty()) {
-                throw new IOException("no class in " + classes + " matches " + pattern);
+                throw new IOException("no class in " + classes + " is named " + className);
             }
             return found;
         }

@@ -46,7 +46,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A data directory and a client cache file that a release wrote (with compatibility/record-data) open without loss. */
 @ParameterizedClass
-@ValueSource(strings = {"4b4e41d", "37a0be0"})
+@ValueSource(strings = {"4b4e41d", "37a0be0", "f1ad5ac"})
 final class ReleasedDataTest {
 
     private static final String SHOP = "http://example.org/shop";
@@ -63,14 +63,8 @@ final class ReleasedDataTest {
     @Test
     void dataDirectoryOpensWithoutLoss(@TempDir Path folder) throws IOException {
         Path data = folder.resolve("data");
-        copy(fixture.resolve("data"), data);
-        try (Node peer = start(folder.resolve("peer"))) {
-            // The recorded peer is long gone. Another node takes its place, at whichever port is free.
-            String peerPort = ":" + peer.memberAddress().orElseThrow().port();
-            Files.writeString(
-                    data.resolve("peers"),
-                    Files.readString(data.resolve("peers")).replaceAll(":\\d+", peerPort));
-            try (Node node = start(data);
+        try (Node peer = ReleasedNodes.startPeer(fixture, folder.resolve("peer"))) {
+            try (Node node = ReleasedNodes.startBeside(peer, fixture, data);
                     RegistryClient operator = connect(node, "operator")) {
                 assertThat(node.id()).isEqualTo("released-1");
                 eventually(() -> assertRejoined(operator, peer));
@@ -223,38 +217,10 @@ final class ReleasedDataTest {
     }
 
     private String token(String name) throws IOException {
-        return Files.readString(fixture.resolve("tokens/" + name + ".token")).strip();
-    }
-
-    private static Node start(Path data) {
-        return Node.start(NodeConfig.parse(Map.of(
-                "node.data-dir",
-                data.toString(),
-                "node.listen",
-                "127.0.0.1:0",
-                "node.drain",
-                "0s",
-                "cluster.listen",
-                "127.0.0.1:0",
-                "cluster.plain",
-                "true",
-                "http.listen",
-                "127.0.0.1:0",
-                "health.checks",
-                "false",
-                "access.mode",
-                "tokens")));
+        return ReleasedNodes.token(fixture, name);
     }
 
     private static void eventually(ThrowingRunnable assertion) {
         await().atMost(Duration.ofMinutes(1)).ignoreExceptions().untilAsserted(assertion);
-    }
-
-    private static void copy(Path from, Path to) throws IOException {
-        try (Stream<Path> files = Files.walk(from)) {
-            for (Path file : files.toList()) {
-                Files.copy(file, to.resolve(from.relativize(file)));
-            }
-        }
     }
 }
