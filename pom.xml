@@ -100,6 +100,8 @@
     <skipITs>${skipTests}</skipITs>
     <javadoc.doclint>all,-missing</javadoc.doclint>
 
+    <!-- Tests spend about half of their time waiting for sockets and timers, so four JVMs keep two cores busy. -->
+    <test.forks>4</test.forks>
     <test.heap>1g</test.heap>
     <!--
       Tests end before the C2 compiler would pay off. Every buffer is checked for leaks, but only its allocation is recorded;
@@ -467,8 +469,7 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>3.6.1</version>
           <configuration>
-            <!-- Tests spend much of their time waiting for sockets. -->
-            <forkCount>2</forkCount>
+            <forkCount>${test.forks}</forkCount>
             <argLine>${test.jvmArgs}</argLine>
             <groups>${test.groups}</groups>
             <excludedGroups>${test.excludedGroups}</excludedGroups>
@@ -625,6 +626,7 @@
       <id>slow</id>
       <properties>
         <test.groups>slow</test.groups>
+        <test.forks>2</test.forks>
         <test.excludedGroups/>
       </properties>
     </profile>

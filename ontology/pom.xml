@@ -16,6 +16,8 @@
 
   <properties>
     <module.name>io.tagbahn.ontology</module.name>
+    <!-- These tests wait for nothing, so more JVMs would only repeat the start-up. -->
+    <test.forks>2</test.forks>
   </properties>
 
   <dependencies>

@@ -17,6 +17,8 @@
 
   <properties>
     <module.name>io.tagbahn.history</module.name>
+    <!-- These tests wait for nothing, so more JVMs would only repeat the start-up. -->
+    <test.forks>1</test.forks>
     <!-- Not published. -->
     <maven.deploy.skip>true</maven.deploy.skip>
     <maven.javadoc.skip>true</maven.javadoc.skip>

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.cluster;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tagbahn.history.Report;
@@ -18,7 +19,10 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 class HistorySimulationTest {
 
-    private static final int SEEDS = 8;
+    /** The default build runs this seed, and the slow suite runs the others. */
+    private static final long FIRST_SEED = 1;
+
+    private static final int SEEDS = 7;
     private static final long HINT_FOR_RESTARTED_NODE = 446;
     private static final long RESTART_MISSED_BY_GOSSIP = 1909;
     private static final long HINT_FOR_ANOTHER_RING = 368;
@@ -28,7 +32,7 @@ class HistorySimulationTest {
     private static final long DELETION_THROUGH_A_STALE_NODE = 47;
 
     static LongStream seeds() {
-        long first = Long.getLong("cluster.seed", 0);
+        long first = Long.getLong("cluster.seed", FIRST_SEED);
         return LongStream.concat(
                 LongStream.rangeClosed(first + 1, first + Long.getLong("cluster.seeds", SEEDS)),
                 LongStream.of(
@@ -41,6 +45,15 @@ class HistorySimulationTest {
                         DELETION_THROUGH_A_STALE_NODE));
     }
 
+    @Test
+    void oneSeedOfEachScenarioCausesNoViolation() {
+        randomFaultsCauseNoViolation(FIRST_SEED);
+        restartsOfTheWholeClusterCauseNoViolation(FIRST_SEED);
+        twoNodesKilledTogetherCauseNoViolation(3);
+        nodeThatServesRequestsWhileItLeavesCausesNoViolation(FIRST_SEED);
+    }
+
+    @Tag("slow")
     @ParameterizedTest(name = "seed {0}")
     @MethodSource("seeds")
     void randomFaultsCauseNoViolation(long seed) {
@@ -53,6 +66,7 @@ class HistorySimulationTest {
         assertThat(scenario.workload.cacheHits()).isPositive();
     }
 
+    @Tag("slow")
     @ParameterizedTest(name = "seed {0}")
     @MethodSource("seeds")
     void restartsOfTheWholeClusterCauseNoViolation(long seed) {
@@ -76,8 +90,9 @@ class HistorySimulationTest {
     }
 
     /** The last node to join sends no writes to the owners on earlier rings, who become owners again after the kill. */
+    @Tag("slow")
     @ParameterizedTest(name = "seed {0}")
-    @ValueSource(longs = {3, 6, 13, 14})
+    @ValueSource(longs = {6, 13, 14})
     void twoNodesKilledTogetherCauseNoViolation(long seed) {
         HistoryScenario scenario = new HistoryScenario(seed, 3);
         scenario.start();
@@ -94,8 +109,9 @@ class HistorySimulationTest {
     }
 
     /** The other nodes stop sending it writes as soon as they hear that it has left. */
+    @Tag("slow")
     @ParameterizedTest(name = "seed {0}")
-    @ValueSource(longs = {1, 2, 3})
+    @ValueSource(longs = {2, 3})
     void nodeThatServesRequestsWhileItLeavesCausesNoViolation(long seed) {
         HistoryScenario scenario = new HistoryScenario(seed, 3);
         scenario.start();

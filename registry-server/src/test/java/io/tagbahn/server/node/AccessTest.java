@@ -70,6 +70,7 @@ class AccessTest {
 
     private final List<AutoCloseable> opened = new ArrayList<>();
     private @Nullable GossipingNodes nodes;
+    private @Nullable String operatorToken;
 
     @AfterEach
     void close() throws Exception {
@@ -91,6 +92,9 @@ class AccessTest {
     private Node node(String id, String... seeds) {
         Map<String, String> settings = new LinkedHashMap<>(TOKENS);
         settings.put("cluster.seeds", String.join(",", seeds));
+        if (seeds.length == 0) {
+            operatorToken = bootstrap(id); // a running node would need up to a second to find it
+        }
         return nodes().start(id, "127.0.0.1:0", settings);
     }
 
@@ -112,9 +116,7 @@ class AccessTest {
     }
 
     private AccessCaller operator(Node node) {
-        AccessCaller operator = caller(node, bootstrap(node.id()));
-        await().atMost(Duration.ofSeconds(10)).until(() -> holds(operator));
-        return operator;
+        return caller(node, operatorToken);
     }
 
     private static boolean holds(AccessCaller caller) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.node;
 
+import org.junit.jupiter.api.extension.RegisterExtension;
 import static io.tagbahn.server.node.TestingCaller.instance;
 import static io.tagbahn.server.node.TestingCluster.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -53,6 +54,12 @@ class ClusterTest {
     private static final int INSTANCES = 30;
     private static final int TAGS = 12;
 
+    @RegisterExtension
+    static final SharedClusters SHARED = new SharedClusters();
+
+    @TempDir
+    private static Path sharedFolder;
+
     @TempDir
     private Path folder;
 
@@ -60,7 +67,9 @@ class ClusterTest {
 
     @AfterEach
     void stop() {
-        cluster.close();
+        if (!SHARED.contains(cluster)) {
+            cluster.close();
+        }
     }
 
     private void start(int replicas, String... ids) {
@@ -148,7 +157,7 @@ class ClusterTest {
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 3})
     void registrationIsImmediatelyVisibleOnEveryNode(int replicas) {
-        start(replicas, "a", "b", "c", "d", "e");
+        cluster = SHARED.empty(sharedFolder, replicas, "a", "b", "c", "d", "e");
 
         for (int i = 0; i < INSTANCES; i++) {
             LeaseGrant grant = register(cluster.ids().get(i % 5), i);
@@ -240,7 +249,7 @@ class ClusterTest {
 
     @Test
     void everyNodeRejectsAReusedGenerationEvenWithTheSameData() {
-        start(2, "a", "b", "c", "d", "e");
+        cluster = SHARED.empty(sharedFolder, 2, "a", "b", "c", "d", "e");
         LeaseGrant grant = register("a", 0);
         var instance = instance("i0", "service0", "10.0.0.1", 80);
 
@@ -260,7 +269,7 @@ class ClusterTest {
 
     @Test
     void partsOfOneGenerationMergeAcrossNodes() {
-        start(2, "a", "b", "c", "d", "e");
+        cluster = SHARED.empty(sharedFolder, 2, "a", "b", "c", "d", "e");
         var instance = instance("i", "s", "10.0.0.1", 80);
         long generation = cluster.at("a").register(instance, "t0").getGeneration();
         TreeSet<String> expected = new TreeSet<>(Set.of("s", "t0"));
@@ -284,7 +293,7 @@ class ClusterTest {
 
     @Test
     void partsWithoutAGenerationThatArriveTogetherAreAllKept() {
-        start(2, "a", "b", "c", "d", "e");
+        cluster = SHARED.empty(sharedFolder, 2, "a", "b", "c", "d", "e");
         var instance = instance("i", "s", "10.0.0.1", 80);
         cluster.at("a").register(instance, "t0");
         List<CompletableFuture<LeaseGrant>> parts = new ArrayList<>();
@@ -301,7 +310,7 @@ class ClusterTest {
 
     @Test
     void tagsAreAddedAndRemovedThroughAnyNode() {
-        start(2, "a", "b", "c", "d", "e");
+        cluster = SHARED.empty(sharedFolder, 2, "a", "b", "c", "d", "e");
         var instance = instance("i", "s", "10.0.0.1", 80);
         cluster.at("a").register(instance, "one", "two");
         cluster.at("b").register(new RegisterQuery(instance, List.of("three")).setMode(RegisterMode.ADD));

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.node;
 
+import org.junit.jupiter.api.extension.RegisterExtension;
 import static io.tagbahn.server.node.TestingCaller.instance;
 import static io.tagbahn.server.node.TestingCluster.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -54,6 +55,12 @@ class InferenceTest {
     private static final String EX = OBRAS + "#";
     private static final String QUESTION = statement("Obra", "temUmGenero", "Terror");
 
+    @RegisterExtension
+    static final SharedClusters SHARED = new SharedClusters();
+
+    @TempDir
+    private static Path sharedFolder;
+
     @TempDir
     private Path folder;
 
@@ -61,7 +68,9 @@ class InferenceTest {
 
     @AfterEach
     void stop() {
-        cluster.close();
+        if (!SHARED.contains(cluster)) {
+            cluster.close();
+        }
     }
 
     private void start(int replicas, String... ids) {
@@ -126,7 +135,7 @@ class InferenceTest {
     @ParameterizedTest
     @ValueSource(ints = {1, 3})
     void caseStudyIsAnsweredByTheRegistry(int nodes) {
-        start(1, ids(nodes));
+        cluster = SHARED.empty(sharedFolder, 1, ids(nodes));
         OntologyReceipt receipt = cluster.at("n1").putOntology(OBRAS, caseStudy());
         assertThat(receipt.getInfo().getConcepts()).isPositive();
         registerCaseStudy();
@@ -156,7 +165,7 @@ class InferenceTest {
     @ParameterizedTest
     @ValueSource(ints = {1, 3})
     void answersFollowOntologiesAndRegistrations(int nodes) {
-        start(1, ids(nodes));
+        cluster = SHARED.empty(sharedFolder, 1, ids(nodes));
         cluster.at("n1").putOntology(OBRAS, caseStudy());
         registerCaseStudy();
         String last = "n" + nodes;
@@ -199,7 +208,7 @@ class InferenceTest {
 
     @Test
     void documentIsReturnedUnchanged() throws IOException {
-        start(1, "n1", "n2", "n3");
+        cluster = SHARED.empty(sharedFolder, 1, "n1", "n2", "n3");
         String document = caseStudy();
         cluster.at("n1").putOntology(OBRAS, document);
         for (String node : cluster.ids()) {
@@ -240,7 +249,7 @@ class InferenceTest {
 
     @Test
     void concurrentPutsAtTwoNodesConverge() {
-        start(1, "n1", "n2", "n3");
+        cluster = SHARED.empty(sharedFolder, 1, "n1", "n2", "n3");
         for (int round = 0; round < 5; round++) {
             List<CompletableFuture<OntologyReceipt>> puts = new ArrayList<>();
             for (String node : cluster.ids()) {
@@ -325,7 +334,7 @@ class InferenceTest {
 
     @Test
     void limitNearAndModesAreHonoured() {
-        start(1, "n1", "n2", "n3");
+        cluster = SHARED.empty(sharedFolder, 1, "n1", "n2", "n3");
         cluster.at("n1").putOntology(OBRAS, caseStudy());
         for (int i = 0; i < 9; i++) {
             io.tagbahn.thrift.Instance instance = instance("i" + i, "art", "10.0.0." + (i + 1), 80);
@@ -352,7 +361,7 @@ class InferenceTest {
 
     @Test
     void registrationReturnsTagWarnings() {
-        start(1, "n1", "n2", "n3");
+        cluster = SHARED.empty(sharedFolder, 1, "n1", "n2", "n3");
         assertThat(warnings("before", EX + "Obraa")).isEmpty();
         cluster.at("n1").putOntology(OBRAS, caseStudy());
         assertThat(warnings("a", EX + "Livro", statement("Livro", "temUmGenero", "Terror")))
@@ -397,7 +406,7 @@ class InferenceTest {
 
     @Test
     void queryWithoutMatchesReturnsSuggestions() {
-        start(1, "n1", "n2", "n3");
+        cluster = SHARED.empty(sharedFolder, 1, "n1", "n2", "n3");
         cluster.at("n1").putOntology(OBRAS, caseStudy());
         registerCaseStudy();
         SemanticResult misspelt = whole("n3", EX + "Oubra");
@@ -414,7 +423,7 @@ class InferenceTest {
 
     @Test
     void receiptListsDocumentWarnings() {
-        start(1, "n1");
+        cluster = SHARED.empty(sharedFolder, 1, "n1");
         cluster.at("n1").register(instance("i", "odd", "10.0.0.1", 80), EX + "Nowhere");
         String document = "@prefix : <" + EX + "> . @prefix owl: <http://www.w3.org/2002/07/owl#> ."
                 + " @prefix rdfs: <http://www.w3.org/2000/01/rdf-schema#> ."

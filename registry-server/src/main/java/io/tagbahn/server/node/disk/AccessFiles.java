@@ -55,10 +55,11 @@ public final class AccessFiles implements TokenStore, AutoCloseable {
         }
     }
 
-    /** Starts polling the inbox and the certificates. */
+    /** Starts polling the inbox and the certificates. Tokens that are already in the inbox are valid on return. */
     @SuppressWarnings("FutureReturnValueIgnored") // the task ends with its executor
     public void start(TokenInbox.Importer importer) {
-        executor.scheduleWithFixedDelay(() -> poll(importer), 0, POLL.toMillis(), TimeUnit.MILLISECONDS);
+        poll(importer);
+        executor.scheduleWithFixedDelay(() -> poll(importer), POLL.toMillis(), POLL.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     private void poll(TokenInbox.Importer importer) {
