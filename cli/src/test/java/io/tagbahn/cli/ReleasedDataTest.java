@@ -19,7 +19,6 @@ import io.tagbahn.model.TokenInfo;
 import io.tagbahn.model.TokenLimits;
 import io.tagbahn.model.Unauthorized;
 import io.tagbahn.server.node.Node;
-import io.tagbahn.server.node.NodeConfig;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -36,7 +35,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Stream;
 import org.assertj.core.groups.Tuple;
 import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.Test;
@@ -53,6 +51,12 @@ final class ReleasedDataTest {
     private static final String GENRE = "<urn:book> <urn:hasGenre> <urn:horror>";
     private static final String BOOK_IS_A_PRODUCT =
             "<" + SHOP + "#Book> <http://www.w3.org/2000/01/rdf-schema#subClassOf> <" + SHOP + "#Product>";
+
+    /** The version that each release reported for the ontologies that it stored. */
+    private static final Map<String, String> ONTOLOGY_VERSIONS = Map.of(
+            "4b4e41d", "ad17aee64499815c529c5e16f703911c",
+            "37a0be0", "f1a347e19f71de758739effbc1651966",
+            "f1ad5ac", "f6f727bb207ce5f14ed4b9cf174bd652");
 
     private final Path fixture;
 
@@ -148,7 +152,7 @@ final class ReleasedDataTest {
         assertThatThrownBy(() -> operator.ontologies().get(new Iri("http://example.org/removed")))
                 .isInstanceOf(NotFound.class);
         assertThat(operator.status().ontologyVersion())
-                .isEqualTo(isFirstRelease() ? "ad17aee64499815c529c5e16f703911c" : "f1a347e19f71de758739effbc1651966");
+                .isEqualTo(ONTOLOGY_VERSIONS.get(fixture.getFileName().toString()));
     }
 
     /** Revoked and expired tokens are forgotten after 90 days, so they need not be listed. */

@@ -35,6 +35,10 @@ final class ReleasedNamespacesTest {
                     .isNotZero();
             try (Node node = ReleasedNodes.startBeside(peer, fixture, folder.resolve("data"))) {
                 await().untilAsserted(() -> assertRecordedState(node));
+                await().untilAsserted(() -> assertThat(
+                                succeed(node, "team", "discover wallet").out())
+                        .as("the check has passed since the registration")
+                        .contains("192.0.2.40:80"));
             }
         }
     }
@@ -48,8 +52,14 @@ final class ReleasedNamespacesTest {
         }
         try (Node node = ReleasedNodes.start(folder)) {
             await().untilAsserted(() -> succeed(node, "inbox", "token list"));
-            assertThat(succeed(node, "inbox", "snapshot restore", fixture.resolve("namespaces.zip").toString()).err())
-                    .contains("4 namespaces, 3 ontologies, 5 tokens, 5 status overrides and 13 persistent registrations");
+            assertThat(succeed(
+                                    node,
+                                    "inbox",
+                                    "snapshot restore",
+                                    fixture.resolve("namespaces.zip").toString())
+                            .err())
+                    .contains(
+                            "4 namespaces, 3 ontologies, 5 tokens, 5 status overrides and 13 persistent registrations");
 
             await().untilAsserted(() -> assertRecordedState(node));
         }
@@ -57,8 +67,8 @@ final class ReleasedNamespacesTest {
 
     private void assertRecordedState(Node node) throws IOException {
         for (String namespace : List.of("shared", "copies", "prod")) {
-            assertThat(Released.withoutExportMarks(
-                            succeed(node, "operator", "export --namespace", namespace).out()))
+            assertThat(Released.withoutExportMarks(succeed(node, "operator", "export --namespace", namespace)
+                            .out()))
                     .isEqualTo(Files.readString(fixture.resolve("export-" + namespace + ".yaml")));
         }
         assertThat(succeed(node, "operator", "namespace list").out())
@@ -73,14 +83,12 @@ final class ReleasedNamespacesTest {
                 .doesNotContain("192.0.2.32");
         assertThat(succeed(node, "team", "discover postgres").out()).contains("192.0.2.20:5432");
         assertThat(succeed(node, "team", "discover books").out()).contains("books-1@192-0-2-1");
-        assertThat(succeed(node, "team", "discover wallet").out())
-                .as("the check has passed since the registration")
-                .contains("192.0.2.40:80");
 
         String register = "register --once --address 192.0.2.33:80 --name";
         succeed(node, "team", register, "cards", "--tag", "https://shop.example/ns#storage");
         assertThat(run(node, "team", register, "wallet").err()).contains("may not");
-        assertThat(run(node, "team", "discover books --namespace default").err()).contains("may not");
+        assertThat(run(node, "team", "discover books --namespace default").err())
+                .contains("may not");
     }
 
     private Outcome succeed(Node node, String token, String command, String... more) throws IOException {
@@ -93,6 +101,7 @@ final class ReleasedNamespacesTest {
         return new TestingRun()
                 .with("TAGBAHN_REGISTRY", node.advertised().toString())
                 .with("TAGBAHN_TOKEN", ReleasedNodes.token(fixture, token))
-                .run(Stream.concat(Stream.of(command.split(" ")), Stream.of(more)).toArray(String[]::new));
+                .run(Stream.concat(Stream.of(command.split(" ")), Stream.of(more))
+                        .toArray(String[]::new));
     }
 }

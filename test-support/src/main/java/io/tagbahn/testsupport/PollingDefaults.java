@@ -23,6 +23,6 @@ public final class PollingDefaults implements LauncherSessionListener {
         Awaitility.setDefaultPollDelay(Duration.ZERO);
         Awaitility.setDefaultPollInterval(
                 (polls, previous) -> Duration.ofMillis(Math.min(INTERVAL_MILLIS_MAX, polls * INTERVAL_STEP_MILLIS)));
-        Awaitility.setDefaultTimeout(Duration.ofMinutes(1));
+        Awaitility.setDefaultTimeout(Duration.ofSeconds(30));
     }
 }

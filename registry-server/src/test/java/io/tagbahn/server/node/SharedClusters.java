@@ -32,7 +32,8 @@ final class SharedClusters implements AfterAllCallback {
         TestingWeb web = new TestingWeb(cluster.node(ids[0]).httpAddress().orElseThrow());
         for (JsonNode listed : web.get("/v1/instances").json().path("instances")) {
             String id = listed.findPath("id").asText();
-            assertThat(web.delete("/v1/instances/" + TestingWeb.encoded(id)).status()).isBetween(200, 204);
+            assertThat(web.delete("/v1/instances/" + TestingWeb.encoded(id)).status())
+                    .isBetween(200, 204);
         }
         for (String id : List.of(ids)) {
             TestingCluster.eventually(() -> cluster.at(id).allNames(1_000).isEmpty()
