@@ -22,6 +22,7 @@ import io.tagbahn.model.RegistryException;
 import io.tagbahn.model.ServiceName;
 import io.tagbahn.model.Tag;
 import io.tagbahn.model.TagPeers;
+import io.tagbahn.rpc.Libraries;
 import io.tagbahn.semantics.MatchQuery;
 import java.time.Duration;
 import java.util.List;
@@ -75,8 +76,11 @@ public final class RegistryClient implements AutoCloseable {
     /**
      * Creates a client with the given configuration. Connections open on first use, so the registry need not be running
      * yet.
+     *
+     * @throws IllegalStateException if the artifact {@code tagbahn-registry-client} finds a Netty or libthrift that is too old
      */
     public static RegistryClient connect(RegistryClientConfig config) {
+        Libraries.require();
         return new RegistryClient(ClientRuntime.start(config, Optional.empty()));
     }
 
@@ -86,6 +90,7 @@ public final class RegistryClient implements AutoCloseable {
      */
     public static RegistryClient connect(RegistryClientConfig config, Executor callbackExecutor) {
         Objects.requireNonNull(callbackExecutor, "callbackExecutor");
+        Libraries.require();
         return new RegistryClient(ClientRuntime.start(config, Optional.of(callbackExecutor)));
     }
 
