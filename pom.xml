@@ -42,6 +42,8 @@
     <module>bench/history</module>
     <module>registry-server</module>
     <module>registry-client</module>
+    <module>client-shaded</module>
+    <module>junit</module>
     <module>router</module>
     <module>importer</module>
     <module>bench</module>
@@ -130,6 +132,16 @@
       <dependency>
         <groupId>io.tagbahn</groupId>
         <artifactId>tagbahn-registry-client</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.tagbahn</groupId>
+        <artifactId>tagbahn-client</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.tagbahn</groupId>
+        <artifactId>tagbahn-junit</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -33,6 +33,16 @@
       </dependency>
       <dependency>
         <groupId>io.tagbahn</groupId>
+        <artifactId>tagbahn-client</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.tagbahn</groupId>
+        <artifactId>tagbahn-junit</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.tagbahn</groupId>
         <artifactId>tagbahn-registry-server</artifactId>
         <version>${project.version}</version>
       </dependency>

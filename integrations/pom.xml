@@ -70,8 +70,8 @@
         <scope>import</scope>
       </dependency>
       <!--
-        Imported before Spring Boot's BOM, so that they take precedence: the client needs Netty 4.2, and the embedded test
-        node needs its own versions of the metrics, tracing and JSON libraries.
+        Imported before Spring Boot's BOM, so that they take precedence: the nodes of the module "testing" need Netty 4.2 and
+        their own versions of the metrics, tracing and JSON libraries. The projects in "applications" override nothing.
       -->
       <dependency>
         <groupId>com.fasterxml.jackson</groupId>

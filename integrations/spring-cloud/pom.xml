@@ -21,7 +21,24 @@
   <dependencies>
     <dependency>
       <groupId>io.tagbahn</groupId>
+      <artifactId>tagbahn-client</artifactId>
+    </dependency>
+    <!-- Applications may rely on inheriting the generated Thrift types, which do not need Netty. -->
+    <dependency>
+      <groupId>io.tagbahn</groupId>
+      <artifactId>tagbahn-thrift</artifactId>
+      <exclusions>
+        <exclusion>
+          <groupId>io.netty</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <!-- The classes of tagbahn-client, for builds that end before that jar is packaged. -->
+    <dependency>
+      <groupId>io.tagbahn</groupId>
       <artifactId>tagbahn-registry-client</artifactId>
+      <scope>provided</scope>
     </dependency>
     <dependency>
       <groupId>org.springframework.boot</groupId>
