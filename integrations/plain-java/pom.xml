@@ -25,12 +25,17 @@
   <dependencies>
     <dependency>
       <groupId>io.tagbahn</groupId>
-      <artifactId>tagbahn-registry-client</artifactId>
+      <artifactId>tagbahn-client</artifactId>
     </dependency>
     <dependency>
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-simple</artifactId>
       <scope>runtime</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.tagbahn</groupId>
+      <artifactId>tagbahn-junit</artifactId>
+      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>io.tagbahn</groupId>

@@ -46,7 +46,7 @@
     </dependency>
     <dependency>
       <groupId>io.tagbahn</groupId>
-      <artifactId>tagbahn-integrations-testing</artifactId>
+      <artifactId>tagbahn-junit</artifactId>
       <scope>test</scope>
     </dependency>
   </dependencies>

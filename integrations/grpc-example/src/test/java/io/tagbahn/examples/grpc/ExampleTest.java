@@ -3,22 +3,20 @@ package io.tagbahn.examples.grpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tagbahn.client.RegistryClient;
-import io.tagbahn.testing.RegistryCluster;
-import java.nio.file.Path;
+import io.tagbahn.junit.TagbahnExtension;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 class ExampleTest {
 
+    @RegisterExtension
+    final TagbahnExtension tagbahn = new TagbahnExtension();
+
     /** Any failed call ends the example. */
     @Test
-    void theExampleRunsToItsEndAndLeavesNothingBehind(@TempDir Path folder) throws Exception {
-        try (RegistryCluster cluster = RegistryCluster.start(folder, 1);
-                RegistryClient registry = RegistryClient.connect(cluster.addresses())) {
-            Example.main(new String[] {cluster.addresses()});
+    void theExampleRunsToItsEndAndLeavesNothingBehind() throws Exception {
+        Example.main(new String[] {tagbahn.address()});
 
-            assertThat(registry.allNames().names()).isEmpty();
-        }
+        assertThat(tagbahn.client().allNames().names()).isEmpty();
     }
 }

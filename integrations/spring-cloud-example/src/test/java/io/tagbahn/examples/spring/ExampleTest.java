@@ -3,27 +3,20 @@ package io.tagbahn.examples.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tagbahn.client.RegistryClient;
-import io.tagbahn.testing.RegistryCluster;
-import java.nio.file.Path;
+import io.tagbahn.junit.TagbahnExtension;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 class ExampleTest {
 
-    /** The in-process node adds part of OpenTelemetry, which Spring Boot would mistake for the application's. */
-    private static final String WITHOUT_TELEMETRY = "--spring.autoconfigure.exclude="
-            + "org.springframework.boot.actuate.autoconfigure.logging.OpenTelemetryLoggingAutoConfiguration,"
-            + "org.springframework.boot.actuate.autoconfigure.opentelemetry.OpenTelemetryAutoConfiguration";
+    @RegisterExtension
+    final TagbahnExtension tagbahn = new TagbahnExtension();
 
     /** Any failed call ends the example. */
     @Test
-    void theExampleRunsToItsEndAndLeavesNothingBehind(@TempDir Path folder) throws Exception {
-        try (RegistryCluster cluster = RegistryCluster.start(folder, 1);
-                RegistryClient registry = RegistryClient.connect(cluster.addresses())) {
-            Example.main(new String[] {"--tagbahn.registries=" + cluster.addresses(), WITHOUT_TELEMETRY});
+    void theExampleRunsToItsEndAndLeavesNothingBehind() {
+        Example.main(new String[] {"--tagbahn.registries=" + tagbahn.address()});
 
-            assertThat(registry.allNames().names()).isEmpty();
-        }
+        assertThat(tagbahn.client().allNames().names()).isEmpty();
     }
 }
