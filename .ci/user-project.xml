@@ -23,7 +23,14 @@
   <dependencies>
     <dependency>
       <groupId>io.tagbahn</groupId>
-      <artifactId>tagbahn-registry-client</artifactId>
+      <artifactId>tagbahn-client</artifactId>
+      <!-- The example needs no inference in the client. This leaves neither Netty nor libthrift on the class path. -->
+      <exclusions>
+        <exclusion>
+          <groupId>org.apache.jena</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
   </dependencies>
   <build>

@@ -25,6 +25,7 @@
         <include>integrations/python/**</include>
         <include>integrations/plain-java/src/main/**</include>
         <include>integrations/*-example/src/main/**</include>
+        <include>integrations/applications/*/src/**</include>
         <include>thrift/src/main/thrift/registry.thrift</include>
         <include>thrift/src/main/thrift/tagbahn.thrift</include>
       </includes>
