@@ -39,8 +39,8 @@ final class TestRegistry implements AutoCloseable {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(10);
 
     private final Path directory;
-    private final Map<String, String> settings = new HashMap<>(Map.of(
-            LISTEN, HOST + ":0", HTTP_LISTEN, HOST + ":0", "cluster.listen", HOST + ":0", "node.drain", "0ms"));
+    private final Map<String, String> settings = new HashMap<>(
+            Map.of(LISTEN, HOST + ":0", HTTP_LISTEN, HOST + ":0", "cluster.listen", HOST + ":0", "node.drain", "0ms"));
     private final RegistryClient client;
     private @Nullable IsolatedNode node;
 
@@ -101,7 +101,8 @@ final class TestRegistry implements AutoCloseable {
         IsolatedNode started = IsolatedNode.start(settings);
         node = started;
         settings.put(LISTEN, HOST + ":" + started.address().getPort());
-        settings.put(HTTP_LISTEN, HOST + ":" + started.httpAddress().orElseThrow().getPort());
+        settings.put(
+                HTTP_LISTEN, HOST + ":" + started.httpAddress().orElseThrow().getPort());
     }
 
     /** Asks through the client, so that this also waits for the client to reconnect. */

@@ -65,8 +65,10 @@ class OlderLibrariesIT {
         try (URLClassLoader loader =
                 new URLClassLoader(urls.toArray(URL[]::new), ClassLoader.getPlatformClassLoader())) {
             @SuppressWarnings("unchecked")
-            Function<String, String> application = (Function<String, String>)
-                    loader.loadClass(Application.class.getName()).getConstructor().newInstance();
+            Function<String, String> application =
+                    (Function<String, String>) loader.loadClass(Application.class.getName())
+                            .getConstructor()
+                            .newInstance();
             return application.apply(tagbahn.address());
         }
     }

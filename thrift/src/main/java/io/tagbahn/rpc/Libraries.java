@@ -36,7 +36,8 @@ public final class Libraries {
 
     private static IllegalStateException conflict(String library, Throwable cause) {
         return new IllegalStateException(
-                "tagbahn-registry-client needs " + library + " or newer, but the class path has an older version or none;"
+                "tagbahn-registry-client needs " + library
+                        + " or newer, but the class path has an older version or none;"
                         + " replace that dependency with io.tagbahn:tagbahn-client, which brings its own copy",
                 cause);
     }

@@ -26,7 +26,9 @@ public class Cards {
     private final RegistryClient registry;
     private final Caller payment;
 
-    Cards(@ConfigProperty(name = "tagbahn.registry") String address, @ConfigProperty(name = "quarkus.http.port") int port) {
+    Cards(
+            @ConfigProperty(name = "tagbahn.registry") String address,
+            @ConfigProperty(name = "quarkus.http.port") int port) {
         registry = RegistryClient.connect(address);
         registry.register("cards", "127.0.0.1:" + port);
         payment = Caller.of(registry, CallTarget.concept("payment"));

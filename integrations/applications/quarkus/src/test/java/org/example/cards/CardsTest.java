@@ -26,14 +26,20 @@ class CardsTest {
         try (RegistryClient registry = RegistryClient.connect(address)) {
             assertEquals(1, registry.semanticDiscover("payment").instances().size());
             // Inference in the client runs Jena on the library versions that Quarkus manages.
-            assertEquals(1, SemanticIndex.over(registry).discover("https://shop.example/ns#payment").instances().size());
+            assertEquals(
+                    1,
+                    SemanticIndex.over(registry)
+                            .discover("https://shop.example/ns#payment")
+                            .instances()
+                            .size());
         }
     }
 
     /** Quarkus starts before JUnit's callbacks, so it has to start the node itself. */
     public static class Registry implements QuarkusTestResourceLifecycleManager {
 
-        private final TagbahnExtension tagbahn = new TagbahnExtension().withTaxonomy(Path.of("../../../examples/shop/shop.yaml"));
+        private final TagbahnExtension tagbahn =
+                new TagbahnExtension().withTaxonomy(Path.of("../../../examples/shop/shop.yaml"));
 
         @Override
         public Map<String, String> start() {

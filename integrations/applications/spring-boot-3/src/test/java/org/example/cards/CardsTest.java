@@ -21,7 +21,8 @@ import org.springframework.test.context.DynamicPropertySource;
 class CardsTest {
 
     @RegisterExtension
-    static final TagbahnExtension tagbahn = new TagbahnExtension().withTaxonomy(Path.of("../../../examples/shop/shop.yaml"));
+    static final TagbahnExtension tagbahn =
+            new TagbahnExtension().withTaxonomy(Path.of("../../../examples/shop/shop.yaml"));
 
     @DynamicPropertySource
     static void registry(DynamicPropertyRegistry properties) {
@@ -30,9 +31,14 @@ class CardsTest {
 
     @Test
     void checkoutKeepsWorkingWhileTheRegistryIsDown(@Autowired Cards cards) {
-        await().atMost(Duration.ofSeconds(60)).ignoreExceptions().until(() -> cards.checkout().block(), "paid by card"::equals);
+        await().atMost(Duration.ofSeconds(60))
+                .ignoreExceptions()
+                .until(() -> cards.checkout().block(), "paid by card"::equals);
         // Inference in the client runs Jena on the library versions that Spring Boot manages.
-        assertThat(SemanticIndex.over(tagbahn.client()).discover("https://shop.example/ns#payment").instances()).hasSize(1);
+        assertThat(SemanticIndex.over(tagbahn.client())
+                        .discover("https://shop.example/ns#payment")
+                        .instances())
+                .hasSize(1);
 
         tagbahn.stop();
 

@@ -27,7 +27,8 @@ public final class Cards implements AutoCloseable {
     Cards(String registryAddress, int port) {
         registry = RegistryClient.connect(registryAddress);
         payment = Caller.of(registry, CallTarget.concept("payment"));
-        HttpServer server = await(vertx.createHttpServer().requestHandler(this::handle).listen(port, "127.0.0.1"));
+        HttpServer server =
+                await(vertx.createHttpServer().requestHandler(this::handle).listen(port, "127.0.0.1"));
         registry.register("cards", "127.0.0.1:" + server.actualPort());
     }
 

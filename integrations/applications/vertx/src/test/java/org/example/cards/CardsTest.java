@@ -21,7 +21,12 @@ class CardsTest {
         try (Cards cards = new Cards(tagbahn.address(), 0)) {
             assertEquals(1, registry.semanticDiscover("payment").instances().size());
             // Inference in the client runs Jena, which also depends on libthrift, on the application's version.
-            assertEquals(1, SemanticIndex.over(registry).discover("https://shop.example/ns#payment").instances().size());
+            assertEquals(
+                    1,
+                    SemanticIndex.over(registry)
+                            .discover("https://shop.example/ns#payment")
+                            .instances()
+                            .size());
         }
         assertEquals(List.of(), registry.allNames().names());
     }
