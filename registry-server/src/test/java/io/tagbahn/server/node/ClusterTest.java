@@ -405,7 +405,8 @@ class ClusterTest {
     /** One member accepts connections but never responds. {@code LateMessagesTest} shows that it then delays nothing. */
     @Test
     void unresponsiveMemberIsDetectedAndFailsNoCall() throws IOException {
-        cluster = new TestingCluster(folder, 2, Map.of("cluster.peer-timeout", "500ms"));
+        // A node takes a stall of almost this length for a pause, so it must be longer than a garbage collection.
+        cluster = new TestingCluster(folder, 2, Map.of("cluster.peer-timeout", "2s"));
         cluster.start("a", "b", "c");
         try (ServerSocket stuck = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
             cluster.believeIn("z", HostPort.parse("127.0.0.1:" + stuck.getLocalPort()));

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.node;
 
+import io.tagbahn.model.NotReady;
 import io.tagbahn.model.Overloaded;
 import io.tagbahn.model.RegistryException;
 import io.tagbahn.model.Signal;
@@ -62,8 +63,8 @@ import org.apache.thrift.TFieldIdEnum;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A blocking Thrift caller that uses generated types over a real connection. It retries after the delay that a busy
- * node requests, which is common on a slow machine.
+ * A blocking Thrift caller that uses generated types over a real connection. It retries after the delay that a node
+ * requests when it is busy or its JVM has stalled, both of which are common on a slow machine.
  */
 final class TestingCaller implements AutoCloseable {
 
@@ -119,6 +120,10 @@ final class TestingCaller implements AutoCloseable {
 
     /** The delay before a rejected call may be retried; empty if a retry cannot help. */
     static Optional<Duration> again(RegistryException error) {
+        if (error instanceof NotReady refusal
+                && String.valueOf(refusal.getMessage()).contains("paused or cut off")) {
+            return refusal.retryAfter();
+        }
         return error instanceof Overloaded busy && busy.signal() != Signal.STOP
                 ? Optional.of(busy.retryAfter().orElse(ASK_AGAIN))
                 : Optional.empty();
