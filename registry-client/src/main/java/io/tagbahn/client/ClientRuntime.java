@@ -66,6 +66,7 @@ final class ClientRuntime implements AutoCloseable {
 
     /** The composition root: the only place where the client gets the system clock and a random source. */
     static ClientRuntime start(RegistryClientConfig config, Optional<Executor> callbackExecutor) {
+        ConfigConflicts.check(config);
         SharedResources shared = new SharedResources(config, InstantSource.system(), System::nanoTime, new Random());
         Callbacks callbacks = callbackExecutor
                 .map(executor -> Callbacks.supplied(executor, shared.dispatcher))

@@ -39,6 +39,8 @@ final class NodeTls {
     private SSLContext context;
     private String stamps;
     private long nextNanos;
+    /** The setting whose file is being read, for error messages. */
+    private String reading = "tls";
 
     /** @throws UncheckedIOException if a file is unreadable or invalid */
     NodeTls(TlsConfig config, LongSupplier nanos) {
@@ -49,7 +51,7 @@ final class NodeTls {
             this.context = read();
         } catch (BadPem e) {
             String message = String.valueOf(e.getMessage());
-            throw new UncheckedIOException(message, new IOException(message, e));
+            throw new UncheckedIOException(reading + ": " + message, new IOException(message, e));
         }
         this.nextNanos = nanos.getAsLong() + RELOAD_CHECK_NANOS;
     }
@@ -65,10 +67,12 @@ final class NodeTls {
     }
 
     private Optional<TrustManager[]> trusted() throws BadPem, GeneralSecurityException, IOException {
-        return config.authorities().isEmpty()
-                ? Optional.empty() // the JVM's default trust store
-                : Optional.of(
-                        Pem.trustManagers(Pem.certificates(config.authorities().get(), REMEDY)));
+        if (config.authorities().isEmpty()) {
+            return Optional.empty(); // the JVM's default trust store
+        }
+        reading = "tls.authorities";
+        return Optional.of(
+                Pem.trustManagers(Pem.certificates(config.authorities().get(), REMEDY)));
     }
 
     private Optional<KeyManager[]> own() throws BadPem, GeneralSecurityException, IOException {
@@ -76,7 +80,9 @@ final class NodeTls {
             return Optional.empty();
         }
         Path file = config.certificate().get();
+        reading = "tls.certificate";
         List<X509Certificate> chain = Pem.chain(file, REMEDY);
+        reading = "tls.key";
         return Optional.of(Pem.keyManagers(
                 Pem.privateKey(config.key().orElseThrow(), chain.get(0).getPublicKey(), file, REMEDY), chain));
     }

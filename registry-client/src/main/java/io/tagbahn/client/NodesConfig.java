@@ -3,6 +3,7 @@ package io.tagbahn.client;
 
 import io.tagbahn.model.Locality;
 import java.time.Duration;
+import java.util.Objects;
 
 /**
  * Settings that select the registry nodes to call. A value outside its range causes an
@@ -18,6 +19,7 @@ import java.time.Duration;
 public record NodesConfig(Locality here, boolean following, Duration refreshEvery, int nodesMax) {
 
     public NodesConfig {
+        Objects.requireNonNull(here, "nodes.here");
         Ranges.check("nodes.refreshEvery", refreshEvery, Duration.ofSeconds(1), Duration.ofHours(1));
         Ranges.check("nodes.nodesMax", nodesMax, 1, 64);
     }

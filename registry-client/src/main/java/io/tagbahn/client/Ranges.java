@@ -2,6 +2,7 @@
 package io.tagbahn.client;
 
 import java.time.Duration;
+import java.util.Objects;
 
 /** Validates configuration values. Errors name the key, the allowed range and the value. */
 final class Ranges {
@@ -9,6 +10,7 @@ final class Ranges {
     private Ranges() {}
 
     static void check(String key, Duration value, Duration min, Duration max) {
+        Objects.requireNonNull(value, key);
         if (value.compareTo(min) < 0 || value.compareTo(max) > 0) {
             throw new IllegalArgumentException(key + " must be between " + min + " and " + max + ", got " + value);
         }

@@ -78,6 +78,7 @@ public final class RegistryClient implements AutoCloseable {
      * yet.
      *
      * @throws IllegalStateException if the artifact {@code tagbahn-registry-client} finds a Netty or libthrift that is too old
+     * @throws IllegalArgumentException if a setting could have no effect; the message names it
      */
     public static RegistryClient connect(RegistryClientConfig config) {
         Libraries.require();

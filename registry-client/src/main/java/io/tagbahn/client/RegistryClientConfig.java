@@ -4,10 +4,12 @@ package io.tagbahn.client;
 import io.tagbahn.model.CallContext;
 import io.tagbahn.model.Criticality;
 import io.tagbahn.model.HostPort;
+import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Namespace;
 import java.util.Arrays;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 
 /**
@@ -48,8 +50,16 @@ public record RegistryClientConfig(
 
     private static final int REGISTRIES_MAX = 64;
 
-    /** @throws io.tagbahn.model.InvalidArgument if the caller name is invalid */
+    /** @throws InvalidArgument if the caller name is invalid */
     public RegistryClientConfig {
+        Objects.requireNonNull(token, "token");
+        Objects.requireNonNull(call, "call");
+        Objects.requireNonNull(lease, "lease");
+        Objects.requireNonNull(connection, "connection");
+        Objects.requireNonNull(inference, "inference");
+        Objects.requireNonNull(nodes, "nodes");
+        Objects.requireNonNull(kept, "kept");
+        Objects.requireNonNull(trace, "trace");
         registries = List.copyOf(new LinkedHashSet<>(registries));
         Ranges.check("number of registries", registries.size(), 1, REGISTRIES_MAX);
         context(caller, Optional.empty(), Optional.empty(), namespace, fallback); // validates the name
@@ -103,7 +113,7 @@ public record RegistryClientConfig(
     /**
      * Parses comma-separated addresses such as {@code node1:21300,node2:21300}.
      *
-     * @throws io.tagbahn.model.InvalidArgument if an address is invalid
+     * @throws InvalidArgument if an address is invalid
      */
     public static List<HostPort> parseRegistries(String... registries) {
         return Arrays.stream(registries)
@@ -155,7 +165,11 @@ public record RegistryClientConfig(
     }
 
     public RegistryClientConfig withRegistries(String... newRegistries) {
-        return withRegistries(parseRegistries(newRegistries));
+        try {
+            return withRegistries(parseRegistries(newRegistries));
+        } catch (InvalidArgument e) {
+            throw e.within("registries");
+        }
     }
 
     public RegistryClientConfig withCaller(String newCaller) {
@@ -178,7 +192,7 @@ public record RegistryClientConfig(
     /**
      * Returns a copy that sends this token with every call.
      *
-     * @throws io.tagbahn.model.InvalidArgument if the token is malformed
+     * @throws InvalidArgument if the token is malformed
      */
     public RegistryClientConfig withToken(String newToken) {
         return withToken(TokenSource.of(newToken));
@@ -342,7 +356,7 @@ public record RegistryClientConfig(
     /**
      * Returns a copy that registers and looks up in this namespace.
      *
-     * @throws io.tagbahn.model.InvalidArgument if the name is not a lower-case DNS label
+     * @throws InvalidArgument if the name is not a lower-case DNS label
      */
     public RegistryClientConfig withNamespace(String newNamespace) {
         return withNamespace(new Namespace(newNamespace));

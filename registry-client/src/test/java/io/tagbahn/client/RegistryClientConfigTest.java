@@ -7,11 +7,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.tagbahn.model.HostPort;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Locality;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class RegistryClientConfigTest {
 
@@ -108,6 +111,31 @@ class RegistryClientConfigTest {
                                 .mapToObj(i -> HostPort.parse("a:" + i))
                                 .toList()));
         assertThatThrownBy(() -> RegistryClientConfig.defaults().withCaller("")).isInstanceOf(InvalidArgument.class);
+    }
+
+    @Test
+    @SuppressWarnings("NullAway") // simulates a user error
+    void wrongSettingFailsAtConnectAndIsNamed(@TempDir Path folder) {
+        RegistryClientConfig config = RegistryClientConfig.defaults().withRegistries("127.0.0.1:1");
+        KeptConfig none = config.kept().none();
+        Path missing = folder.resolve("missing");
+        failsAtConnect("kept.file needs a cache", () -> config.withKept(none.withFile(missing)));
+        failsAtConnect(
+                "kept.refreshEvery needs a cache", () -> config.withKept(none.withRefreshEvery(Duration.ofSeconds(1))));
+        failsAtConnect(
+                "kept.bytesMax is 0", () -> config.withKept(none.withMax(10, 0).withFile(missing)));
+        failsAtConnect(
+                "kept.file must be a file", () -> config.withKept(config.kept().withFile(folder)));
+        failsAtConnect("tls.authorities", () -> config.withTls(TlsConfig.trusting(missing)));
+        failsAtConnect(
+                "tls.certificate", () -> config.withTls(TlsConfig.defaults().withCertificate(missing, missing)));
+        failsAtConnect("registries", () -> config.withRegistries("node1:21300,node2"));
+        failsAtConnect("lease", () -> config.withLease(null));
+        failsAtConnect("trace", () -> config.withTrace(null));
+    }
+
+    private static void failsAtConnect(String message, Supplier<RegistryClientConfig> config) {
+        assertThatThrownBy(() -> RegistryClient.connect(config.get()).close()).hasMessageContaining(message);
     }
 
     private static void refused(String message, ThrowingCallable call) {

@@ -28,6 +28,8 @@ import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Calls a service through client-side load balancing. It watches the service's instances ("hosts") in the registry,
@@ -44,6 +46,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Caller implements AutoCloseable {
 
+    private static final Logger log = LoggerFactory.getLogger(Caller.class);
     private static final Duration SWEEP = Duration.ofSeconds(1);
     private static final RandomGenerator RANDOM =
             () -> ThreadLocalRandom.current().nextLong();
@@ -124,6 +127,9 @@ public final class Caller implements AutoCloseable {
         Objects.requireNonNull(config, "config");
         Objects.requireNonNull(kinds, "kinds");
         Objects.requireNonNull(listener, "listener");
+        if (config.attemptTimeout().isPresent() && config.retry().attemptsMax() == 1) {
+            log.warn("attemptTimeout has no effect, because retry.attemptsMax is 1; set timeout instead");
+        }
         ThreadScheduler timer = new ThreadScheduler("tagbahn-caller", ThreadScheduler.OnClose.DRAIN);
         ElasticExecutor threads = new ElasticExecutor("tagbahn-caller-callbacks");
         Executor callbacks = task -> {
