@@ -10,15 +10,17 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** A link to a server that can be cut and restored. */
+/** A link to a server that can be cut, frozen and restored. */
 final class TcpProxy implements AutoCloseable {
 
     private final InetSocketAddress target;
     private final ServerSocket server;
     private final Set<Socket> sockets = ConcurrentHashMap.newKeySet();
     private volatile boolean cut;
+    private volatile CompletableFuture<Void> thawed = CompletableFuture.completedFuture(null);
 
     TcpProxy(InetSocketAddress target) throws IOException {
         this.target = target;
@@ -36,8 +38,16 @@ final class TcpProxy implements AutoCloseable {
         sockets.forEach(TcpProxy::close);
     }
 
+    /** Holds back all bytes but keeps accepting connections, as the kernel does for a stopped process. */
+    void freeze() {
+        if (thawed.isDone()) {
+            thawed = new CompletableFuture<>();
+        }
+    }
+
     void restore() {
         cut = false;
+        thawed.complete(null);
     }
 
     private void accept() {
@@ -49,7 +59,7 @@ final class TcpProxy implements AutoCloseable {
                     close(inbound);
                     continue;
                 }
-                Socket outbound = new Socket(target.getAddress(), target.getPort());
+                Socket outbound = connectFor(inbound);
                 sockets.add(outbound);
                 start(() -> copy(inbound, outbound));
                 start(() -> copy(outbound, inbound));
@@ -59,12 +69,22 @@ final class TcpProxy implements AutoCloseable {
         }
     }
 
+    private Socket connectFor(Socket inbound) throws IOException {
+        try {
+            return new Socket(target.getAddress(), target.getPort());
+        } catch (IOException e) {
+            close(inbound);
+            throw e;
+        }
+    }
+
     private void copy(Socket from, Socket to) {
         byte[] buffer = new byte[16 * 1024];
         try {
             InputStream in = from.getInputStream();
             OutputStream out = to.getOutputStream();
             for (int count = in.read(buffer); count >= 0; count = in.read(buffer)) {
+                thawed.join();
                 out.write(buffer, 0, count);
                 out.flush();
             }
@@ -94,5 +114,6 @@ final class TcpProxy implements AutoCloseable {
     public void close() throws IOException {
         server.close();
         cut();
+        thawed.complete(null);
     }
 }
