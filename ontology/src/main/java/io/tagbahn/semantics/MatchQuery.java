@@ -4,6 +4,7 @@ package io.tagbahn.semantics;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.MatchMode;
 import io.tagbahn.model.TagPattern;
+import java.util.Optional;
 
 /**
  * A semantic query against a {@link TagIndex}.
@@ -57,5 +58,12 @@ public record MatchQuery(TagPattern pattern, MatchMode mode, boolean subjects, b
 
     public MatchQuery limitedTo(int most) {
         return new MatchQuery(pattern, mode, subjects, explain, most);
+    }
+
+    /** Returns the diagnostic that marks a result with this many matches as possibly cut off by the limit. */
+    public Optional<String> limitDiagnostic(int matches) {
+        return matches < limit
+                ? Optional.empty()
+                : Optional.of("the result has reached its limit of " + limit + " tags, so more may match");
     }
 }

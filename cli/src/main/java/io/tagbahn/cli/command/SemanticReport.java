@@ -44,9 +44,10 @@ final class SemanticReport {
                         match.instances()))
                 .toList();
         List<String> diagnostics = new ArrayList<>(answer.diagnostics());
-        if (found.size() == query.limit()) {
-            diagnostics.add("more than " + query.limit() + " tags match; only the best are listed");
-        }
+        // A node of an earlier release does not say that it has reached the limit.
+        query.limitDiagnostic(found.size())
+                .filter(diagnostic -> !diagnostics.contains(diagnostic))
+                .ifPresent(diagnostics::add);
         return new DiscoveryReport(found, answer.degradedReason(), diagnostics);
     }
 }

@@ -108,6 +108,14 @@ public final class ClusterInference {
      */
     public CompletionStage<SemanticLookupResult> match(
             MatchQuery query, Selector selector, Visibility visibility, long deadlineNanos) {
+        return matchUpToLimit(query, selector, visibility, deadlineNanos)
+                .thenApply(result -> query.limitDiagnostic(result.found().size())
+                        .map(result::withDiagnostic)
+                        .orElse(result));
+    }
+
+    private CompletionStage<SemanticLookupResult> matchUpToLimit(
+            MatchQuery query, Selector selector, Visibility visibility, long deadlineNanos) {
         if (!selector.isNone()) {
             return matchAndFilter(query, selector, visibility, deadlineNanos);
         }

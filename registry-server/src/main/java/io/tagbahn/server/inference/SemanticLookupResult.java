@@ -5,6 +5,7 @@ import io.tagbahn.model.Degradable;
 import io.tagbahn.model.DegradedReason;
 import io.tagbahn.model.Match;
 import io.tagbahn.server.store.InstanceView;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 
@@ -26,4 +27,10 @@ public record SemanticLookupResult(
 
     /** A matching tag and its instances, of which there is at least one. */
     public record Found(Match match, List<InstanceView> peers) {}
+
+    SemanticLookupResult withDiagnostic(String diagnostic) {
+        List<String> all = new ArrayList<>(diagnostics);
+        all.add(diagnostic);
+        return new SemanticLookupResult(found, ontologyVersion, degradedReason, all, by);
+    }
 }
