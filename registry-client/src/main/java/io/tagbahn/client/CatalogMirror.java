@@ -3,6 +3,7 @@ package io.tagbahn.client;
 
 import io.tagbahn.model.CatalogPage;
 import io.tagbahn.model.RegistryException;
+import io.tagbahn.model.RegistryFault;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -24,11 +25,17 @@ final class CatalogMirror {
     interface Listener {
         /** Returns a stage that completes when the listener is ready for the next change. */
         CompletionStage<Void> changed(List<String> added, List<String> removed);
+
+        /** Called after {@link CatalogMirror#failure} has changed. Must not block. */
+        default void failureChanged() {}
     }
 
     private static final Duration WAIT = Duration.ofSeconds(30);
     private static final Duration PAGE = Duration.ofSeconds(10);
     private static final Duration RETRY_DELAY = Duration.ofMillis(100);
+    /** The pause after the token was denied the catalog. Nodes log and count each denial. */
+    private static final Duration DENIED_PAUSE = Duration.ofMinutes(5);
+
     private static final CompletionStage<Void> NOTHING = CompletableFuture.completedFuture(null);
     private static final Logger log = LoggerFactory.getLogger(CatalogMirror.class);
 
@@ -40,6 +47,7 @@ final class CatalogMirror {
     private Optional<Set<String>> loading = Optional.empty();
 
     private Optional<String> token = Optional.empty();
+    private volatile Optional<RegistryException> failure = Optional.empty();
     private int failures;
     private long respondedNanos;
     private volatile boolean closed;
@@ -60,6 +68,18 @@ final class CatalogMirror {
         return entries.contains(entry);
     }
 
+    /** Returns why the entries are not being kept current, if they are not. Thread-safe. */
+    Optional<RegistryException> failure() {
+        return failure;
+    }
+
+    private void setFailure(Optional<RegistryException> newFailure) {
+        if (failure.isPresent() || newFailure.isPresent()) {
+            failure = newFailure;
+            listener.failureChanged();
+        }
+    }
+
     private void read(Duration wait) {
         if (closed || polling.isClosed().getAsBoolean()) {
             return;
@@ -78,7 +98,12 @@ final class CatalogMirror {
                 long nowNanos = polling.nanos().getAsLong();
                 Duration pause = page.more() ? Duration.ZERO : polling.pauseSince(respondedNanos);
                 respondedNanos = nowNanos + pause.toNanos();
-                applyPage(page).whenComplete((done, failed) -> scheduleRead(pause, page.more() ? Duration.ZERO : WAIT));
+                applyPage(page).whenComplete((done, failed) -> {
+                    if (!page.more() && !closed) {
+                        setFailure(Optional.empty());
+                    }
+                    scheduleRead(pause, page.more() ? Duration.ZERO : WAIT);
+                });
             } else {
                 retryAfterFailure(Failures.of(error));
             }
@@ -87,7 +112,8 @@ final class CatalogMirror {
 
     private void retryAfterFailure(RegistryException error) {
         log.debug("cannot update the catalog mirror: {}", error.getMessage());
-        scheduleRead(polling.pauseAfter(failures++), Duration.ZERO);
+        setFailure(Optional.of(error));
+        scheduleRead(Fallbacks.isNotAllowed(error) ? DENIED_PAUSE : polling.pauseAfter(failures++), Duration.ZERO);
     }
 
     private void scheduleRead(Duration pause, Duration wait) {
@@ -123,10 +149,9 @@ final class CatalogMirror {
             Set<String> snapshot = loading.get();
             snapshot.addAll(page.added());
             if (snapshot.size() > entriesMax) {
-                log.error(
-                        "stopped mirroring the catalog: the registry has more than {} "
-                                + "entries; raise inference.entriesMax",
-                        entriesMax);
+                RegistryFault tooMany = EntryPages.tooMany(entriesMax);
+                log.error("stopped mirroring the catalog: {}", tooMany.getMessage());
+                setFailure(Optional.of(tooMany));
                 closed = true;
             } else if (!page.more()) {
                 loading = Optional.empty();

@@ -42,6 +42,9 @@ final class ClientRuntime implements AutoCloseable {
     /** The keepers of this client and of its views that have been used. */
     private final Set<LeaseKeeper> keepers = ConcurrentHashMap.newKeySet();
 
+    /** What to stop when this client closes, including what was started on its views. */
+    private final Set<Runnable> closeActions = ConcurrentHashMap.newKeySet();
+
     private volatile State state = State.OPEN;
     private final AtomicReference<@Nullable Thread> hook = new AtomicReference<>();
     private volatile Runnable shutdownAction = this::close;
@@ -122,6 +125,23 @@ final class ClientRuntime implements AutoCloseable {
             return CompletableFuture.failedFuture(new Unreachable("the client is closed"));
         }
         return shared.cache.lookup(ScopedQuery.of(config.namespace(), config.fallback(), query));
+    }
+
+    /** Returns an empty cache, for results that the registry's own inference would not give. */
+    DiscoveryCache newCache() {
+        return shared.newCache();
+    }
+
+    /** Runs an action, which must remove itself, when this client or one of its parents closes. */
+    void addCloseAction(Runnable action) {
+        lineage().forEach(runtime -> runtime.closeActions.add(action));
+        if (isClosed()) {
+            action.run();
+        }
+    }
+
+    void removeCloseAction(Runnable action) {
+        lineage().forEach(runtime -> runtime.closeActions.remove(action));
     }
 
     LeaseKeeper keeper() {
@@ -228,6 +248,7 @@ final class ClientRuntime implements AutoCloseable {
         }
         state = State.DEREGISTERING;
         unhook();
+        closeActions.forEach(Runnable::run);
         deregisterAll();
         state = State.CLOSED;
         lineage().skip(1).forEach(runtime -> runtime.keepers.removeAll(keepers));

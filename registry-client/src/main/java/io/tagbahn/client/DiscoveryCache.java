@@ -123,11 +123,22 @@ final class DiscoveryCache {
             return fetch(query);
         }
         if (config.refreshEvery().isZero()) {
-            return fetch(query)
-                    .handle((result, error) -> applyResponse(query, result, error))
-                    .thenCompose(this::toFuture);
+            return resolve(query, fetch(query));
         }
         return fromMemory(query);
+    }
+
+    /** Caches a response to a query, or substitutes the cached result for it. */
+    <A> CompletableFuture<A> resolve(LookupQuery<A> query, CompletableFuture<A> response) {
+        return config.entriesMax() == 0
+                ? response
+                : response.handle((result, error) -> applyResponse(query, result, error))
+                        .thenCompose(this::toFuture);
+    }
+
+    /** Counts a stale result that was served. */
+    void countStale(Duration age) {
+        counters.staleAnswers.increment();
     }
 
     private <A> CompletableFuture<A> toFuture(Outcome<A> outcome) {
@@ -298,9 +309,7 @@ final class DiscoveryCache {
             }
             return Outcome.of(cause);
         }
-        outage |= !(cause instanceof Overloaded
-                || cause instanceof RegistryFault
-                || cause.getCause() instanceof LocalLimit);
+        recordFailure(cause);
         Entry<A> entry = entry(query);
         entry.failures++;
         if (entry.good.isEmpty()) {
@@ -310,6 +319,21 @@ final class DiscoveryCache {
             return Outcome.of(cause);
         }
         return serveStale(entry, now);
+    }
+
+    /** Notes a failed call, and returns whether the last good result may be served instead. */
+    synchronized boolean recordFailure(RegistryException cause) {
+        outage |= isOutage(cause)
+                && !(cause instanceof Overloaded
+                        || cause instanceof RegistryFault
+                        || cause.getCause() instanceof LocalLimit);
+        return isOutage(cause);
+    }
+
+    /** Notes that the registry has responded, and returns whether its results may still lack live instances. */
+    synchronized boolean isInGracePeriod() {
+        recordAvailable(polling.nanos().getAsLong());
+        return inGracePeriod;
     }
 
     private static boolean isOutage(RegistryException cause) {

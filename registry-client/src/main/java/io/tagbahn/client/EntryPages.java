@@ -34,6 +34,10 @@ final class EntryPages {
         return new EntryPages(calls, prefix, entriesMax, deadline).from(Optional.empty());
     }
 
+    static RegistryFault tooMany(int entriesMax) {
+        return new RegistryFault("the registry lists more than " + entriesMax + " entries; raise inference.entriesMax");
+    }
+
     private CompletableFuture<NamesPage> from(Optional<String> cursor) {
         return calls.call(
                         deadline.ofCall(),
@@ -43,8 +47,7 @@ final class EntryPages {
                     names.addAll(page.names());
                     reason = reason.worst(page.degradedReason());
                     if (names.size() > entriesMax) {
-                        return CompletableFuture.failedFuture(new RegistryFault(
-                                "the registry lists more than " + entriesMax + " entries; raise inference.entriesMax"));
+                        return CompletableFuture.failedFuture(tooMany(entriesMax));
                     }
                     if (page.nextCursor().isEmpty()) {
                         return CompletableFuture.completedFuture(new NamesPage(names, Optional.empty(), reason));

@@ -3,119 +3,72 @@ package io.tagbahn.client;
 
 import io.tagbahn.model.DegradedReason;
 import io.tagbahn.model.Freshness;
-import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.RegistryException;
-import io.tagbahn.model.TagPeers;
 import io.tagbahn.semantics.MatchQuery;
-import io.tagbahn.semantics.MatchResult;
-import io.tagbahn.semantics.TagIndex;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the result of one semantic query up to date: infers the matching tags from the mirrored catalog and watches
- * their instances.
+ * Keeps the result of one query of a {@link SemanticCopy} up to date. It treats an outage as the {@link DiscoveryCache}
+ * does: the last good result is served as stale, and missing instances are retained during the grace period.
  *
- * <p>Updated by one thread; readable from any thread.
+ * <p>Updated on the copy's thread; readable from any thread.
  */
 final class LiveQuery {
 
+    /** How often a result with retained instances is checked for the end of the grace period. */
+    private static final Duration RECHECK = Duration.ofMillis(250);
+
     private static final Logger log = LoggerFactory.getLogger(LiveQuery.class);
 
+    private sealed interface State {}
+
+    /** The first result has not arrived yet. */
+    private record Loading() implements State {}
+
+    private record Current(SemanticAnswer answer) implements State {}
+
+    /** @param sinceNanos when the copy learned that the result may no longer be current */
+    private record Stale(SemanticAnswer answer, long sinceNanos) implements State {}
+
+    /** The copy cannot answer the query, and has no result that it may serve instead. */
+    private record Failed() implements State {}
+
     private final ClientRuntime runtime;
-    private final MatchQuery query;
-    private final ExecutorService thread;
+    private final LookupQuery.Semantic lookup;
+    private final RegistryCopy data;
+    private final DiscoveryCache outages;
     private final CoalescingTask refreshing;
-    private final CompletableFuture<SemanticAnswer> first = new CompletableFuture<>();
-    private volatile @Nullable SemanticAnswer answer;
-    /** The error that prevents watching this query, if any. */
-    private volatile @Nullable RegistryException refusal;
-
+    private final CompletableFuture<Void> loaded = new CompletableFuture<>();
+    private volatile State state = new Loading();
     private volatile long usedNanos;
-    private volatile boolean closed;
+    private volatile boolean isRecheckScheduled;
 
-    // Confined to the update thread.
-    private List<String> tags = List.of();
-    private volatile List<Part> parts = List.of();
-    private MatchResult result = new MatchResult(List.of(), List.of(), List.of());
-    private String ontologyVersion = "";
+    /** The last result that was not merged with an earlier one. Confined to the copy's thread. */
+    private @Nullable SemanticAnswer good;
 
-    /** @param index supplies the current tag index */
-    LiveQuery(ClientRuntime runtime, MatchQuery query, ExecutorService thread, Supplier<TagIndex> index) {
+    /** @param outages tracks the outages and grace periods of the whole copy */
+    LiveQuery(
+            ClientRuntime runtime,
+            MatchQuery query,
+            RegistryCopy data,
+            DiscoveryCache outages,
+            ExecutorService thread) {
+        this.outages = outages;
         this.runtime = runtime;
-        this.query = query;
-        this.thread = thread;
-        this.refreshing = new CoalescingTask(thread, runtime.timer(), () -> refresh(index.get()));
+        this.lookup = new LookupQuery.Semantic(query, Optional.empty());
+        this.data = data;
+        this.refreshing = new CoalescingTask(thread, runtime.timer(), this::refresh);
         this.usedNanos = runtime.nanos().getAsLong();
     }
 
-    /** A batch of the matching tags, and the watch on their instances. */
-    private final class Part implements Watch.Observer {
-        private final Watch watch;
-        private final CoalescingTask combining = new CoalescingTask(thread, runtime.timer(), this::take);
-        private volatile @Nullable TagPeers arrived;
-        private volatile @Nullable RegistryException refused;
-        /** When the registry last responded, and whether it has been unavailable since. */
-        private volatile long respondedNanos = runtime.nanos().getAsLong();
-
-        private volatile boolean unavailable;
-        private @Nullable TagPeers peers;
-
-        Part(List<String> of) {
-            this.watch = new Watch(runtime.polling(), new WatchedTarget.Tags(of), this);
-        }
-
-        @Override
-        public void onUpdate(WatchUpdate watched) {
-            respondedNanos = runtime.nanos().getAsLong();
-            unavailable = false;
-            watched.tags().ifPresent(now -> {
-                arrived = now;
-                combining.request();
-            });
-        }
-
-        @Override
-        public void onError(RegistryException error) {
-            if (error instanceof InvalidArgument) {
-                refused = error;
-                combining.request();
-            } else {
-                unavailable = true;
-            }
-        }
-
-        @Override
-        public void closed() {
-            combining.end();
-        }
-
-        /** Runs on the update thread. */
-        private void take() {
-            RegistryException rejection = refused;
-            if (closed || !parts.contains(this)) {
-                return;
-            }
-            if (rejection == null) {
-                peers = arrived;
-                combine();
-            } else {
-                refuse(rejection); // too large for one response: this query is executed on every call instead
-            }
-        }
-    }
-
     MatchQuery query() {
-        return query;
+        return lookup.query();
     }
 
     /** Returns when the result was last read. */
@@ -123,35 +76,22 @@ final class LiveQuery {
         return usedNanos;
     }
 
-    /** Returns the current result, if there is one. */
+    /** Completes when there is a result or a failure, or when the query is closed. */
+    CompletableFuture<Void> loaded() {
+        return loaded;
+    }
+
+    /** Returns the result, if there is one. */
     Optional<SemanticAnswer> answer() {
         long now = runtime.nanos().getAsLong();
         usedNanos = now;
-        return Optional.ofNullable(answer).map(known -> aged(known, now));
-    }
-
-    /** Marks the result stale, with its age, if the registry is unavailable to confirm it. */
-    private SemanticAnswer aged(SemanticAnswer known, long now) {
-        long staleNanos = parts.stream()
-                .filter(part -> part.unavailable)
-                .mapToLong(part -> now - part.respondedNanos)
-                .max()
-                .orElse(-1);
-        return staleNanos < 0
-                ? known
-                : known.aged(DegradedReason.INCOMPLETE, new Freshness(Duration.ofNanos(staleNanos), true));
-    }
-
-    /** Returns the current result, or a future for the first one. */
-    CompletableFuture<SemanticAnswer> first() {
-        RegistryException rejection = refusal;
-        SemanticAnswer known = answer;
-        return rejection != null
-                ? CompletableFuture.failedFuture(rejection)
-                : known == null
-                        ? first
-                        : CompletableFuture.completedFuture(
-                                aged(known, runtime.nanos().getAsLong()));
+        State known = state;
+        if (known instanceof Stale stale) {
+            Freshness freshness = new Freshness(Duration.ofNanos(Math.max(0, now - stale.sinceNanos())), true);
+            outages.countStale(freshness.age());
+            return Optional.of(stale.answer().aged(DegradedReason.INCOMPLETE, freshness));
+        }
+        return known instanceof Current current ? Optional.of(current.answer()) : Optional.empty();
     }
 
     /** Schedules a refresh. */
@@ -159,65 +99,54 @@ final class LiveQuery {
         refreshing.request();
     }
 
-    /** Repeats the inference, on the update thread. A failure affects only this query. */
-    void refresh(TagIndex index) {
+    /** Keeps the previous state while data is on its way. A failure affects only this query. */
+    private void refresh() {
         try {
-            if (!closed) {
-                infer(index);
-            }
-        } catch (InvalidArgument e) {
-            refuse(e); // the concept's name does not resolve at the moment
+            data.answer(query()).ifPresent(this::answered);
         } catch (RuntimeException e) {
-            log.warn("cannot update the result of a semantic query", e);
-            refuse(Failures.of(e));
+            log.debug("cannot update the result of a semantic query", e);
+            failed(Failures.of(e));
+        }
+        if (!(state instanceof Loading)) {
+            loaded.complete(null);
         }
     }
 
-    private void refuse(RegistryException why) {
-        refusal = why;
-        answer = null;
-        first.completeExceptionally(why);
+    private void answered(SemanticAnswer answer) {
+        SemanticAnswer before = good;
+        long sinceNanos = staleSinceNanos();
+        boolean isYoung = runtime.nanos().getAsLong() - sinceNanos
+                < runtime.config().kept().refillTime().toNanos();
+        boolean isSuspect = outages.isInGracePeriod() || (answer.mayBeIncomplete() && isYoung);
+        if (before == null || !isSuspect || lookup.hasMoved(answer, before) || lookup.covers(answer, before)) {
+            good = answer;
+            state = new Current(answer);
+            return;
+        }
+        state = new Stale(lookup.merge(answer, before), sinceNanos);
+        if (!isRecheckScheduled) {
+            isRecheckScheduled = true;
+            runtime.polling().after(RECHECK, () -> {
+                isRecheckScheduled = false;
+                refreshSoon();
+            });
+        }
     }
 
-    private void infer(TagIndex index) {
-        result = index.match(query);
-        ontologyVersion = index.closure().version();
-        List<String> matching = SemanticIndex.tags(result);
-        if (!matching.equals(tags) || parts.isEmpty()) {
-            tags = matching;
-            parts.forEach(part -> part.watch.close());
-            List<Part> fresh = new ArrayList<>();
-            if (!matching.isEmpty()) {
-                TagHosts.parts(runtime, matching).forEach(some -> fresh.add(new Part(some)));
-            }
-            parts = fresh;
-            fresh.forEach(part -> part.watch.start());
-        }
-        if (parts.stream().allMatch(part -> part.refused == null)) {
-            refusal = null;
-        }
-        combine();
+    private void failed(RegistryException error) {
+        SemanticAnswer before = good;
+        boolean isOutage = outages.recordFailure(error);
+        state = isOutage && before != null ? new Stale(before, staleSinceNanos()) : new Failed();
     }
 
-    private void combine() {
-        TagPeers all = new TagPeers(Map.of(), false);
-        for (Part part : parts) {
-            TagPeers peers = part.peers;
-            if (peers == null) {
-                return; // keep the previous result until every batch has arrived
-            }
-            all = TagHosts.union(all, peers);
-        }
-        SemanticAnswer now = SemanticIndex.answer(result, all, ontologyVersion, DegradedReason.NONE);
-        if (refusal == null) {
-            answer = now;
-            first.complete(now);
-        }
+    private long staleSinceNanos() {
+        return state instanceof Stale stale
+                ? stale.sinceNanos()
+                : runtime.nanos().getAsLong();
     }
 
     void close() {
-        closed = true;
         refreshing.end();
-        parts.forEach(part -> part.watch.close());
+        loaded.complete(null);
     }
 }

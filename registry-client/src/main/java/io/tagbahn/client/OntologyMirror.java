@@ -1,198 +1,196 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client;
 
+import io.tagbahn.concurrent.Futures;
+import io.tagbahn.concurrent.Threads;
 import io.tagbahn.model.InvalidArgument;
+import io.tagbahn.model.OntologyDocument;
 import io.tagbahn.model.OntologyInfo;
+import io.tagbahn.model.RegistryException;
 import io.tagbahn.semantics.Closure;
 import io.tagbahn.semantics.Ontology;
+import io.tagbahn.semantics.OntologyParser;
 import io.tagbahn.semantics.OntologyScope;
+import io.tagbahn.semantics.RdfFormat;
 import io.tagbahn.semantics.Reasoning;
 import io.tagbahn.semantics.ReasoningLimits;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executor;
-import java.util.function.Consumer;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Polls the registry's ontologies and compiles each new version. Fetches only the documents that have changed. */
-final class OntologyMirror {
+/**
+ * Follows the registry's ontologies, and compiles each version once. Fetches only the documents that have changed.
+ * Thread-safe.
+ */
+final class OntologyMirror implements OntologySource {
 
     private static final Logger log = LoggerFactory.getLogger(OntologyMirror.class);
-
-    private static final Duration SOON = Duration.ofMillis(200);
-    /** How often to poll again if the documents do not yield the registry's version, before using them anyway. */
-    private static final int MISMATCHES_MAX = 10;
 
     private static final Duration REASONING_RETRY = Duration.ofMinutes(5);
 
     private final ClientRuntime runtime;
     private final RegistryOntologies registry;
-    private final Duration interval;
-    private final Executor compiling;
     private final Optional<Reasoning> reasoning;
-    private final Consumer<Closure> listener;
-    private final Consumer<InvalidArgument> failureListener;
+
+    /** Parses documents and waits for the reasoner. Its queue holds one task, because updates run one at a time. */
+    private final ThreadPoolExecutor compiler = new ThreadPoolExecutor(
+            0, 1, 1, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), Threads.daemon("tagbahn-client-ontologies"));
+
+    /** The last update, and the version that the registry reported before it. Guarded by this. */
+    private CompletableFuture<Compiled> update = CompletableFuture.completedFuture(Compiled.NONE);
+
+    private String requestedVersion = "";
+
+    // Written by one update at a time.
+    private Map<String, Ontology> documents = Map.of();
+    private String reportedVersion = "";
+    private OntologyScope scope = OntologyScope.EVERYTHING;
+    /** The version that the documents yield. It differs from the reported one while a change reaches the nodes. */
+    private volatile Optional<String> documentsVersion = Optional.empty();
     /** When to run the reasoner again after it reached its time limit; a busy machine may have been the cause. */
     private volatile OptionalLong retryNanos = OptionalLong.empty();
 
-    private Map<String, Ontology> known = new HashMap<>();
-    private OntologyScope scope = OntologyScope.EVERYTHING;
-    private volatile Optional<String> version = Optional.empty();
-    private int mismatches;
-    /** The documents of the last compilation, and the version that the registry reported with them. */
-    private Map<String, Ontology> seen = new HashMap<>();
+    private volatile Compiled latest = Compiled.NONE;
 
-    private String seenVersion = "";
-    private volatile boolean closed;
-
-    /**
-     * @param compiling parses and compiles documents, and calls the listeners
-     * @param listener receives each new closure; called again at the next poll if it throws
-     * @param failureListener called instead of the listener if the reasoner fails on a version
-     */
-    OntologyMirror(
-            ClientRuntime runtime,
-            Duration interval,
-            Executor compiling,
-            Optional<Reasoning> reasoning,
-            Consumer<Closure> listener,
-            Consumer<InvalidArgument> failureListener) {
-        this.reasoning = reasoning;
-        this.failureListener = failureListener;
+    OntologyMirror(ClientRuntime runtime, Optional<Reasoning> reasoning) {
         this.runtime = runtime;
         this.registry = new RegistryOntologies(runtime);
-        this.interval = interval;
-        this.compiling = compiling;
-        this.listener = listener;
+        this.reasoning = reasoning;
     }
 
-    void start() {
-        poll();
+    @Override
+    public CompletableFuture<Compiled> current() {
+        return runtime.calls().read(RegistryNode::status).thenCompose(status -> compiled(status.ontologyVersion()));
     }
 
-    private void poll() {
-        if (closed || runtime.isClosed()) {
-            return;
-        }
-        if (retryNanos.isPresent() && runtime.nanos().getAsLong() - retryNanos.getAsLong() >= 0) {
-            retryNanos = OptionalLong.empty();
-            version = Optional.empty();
-        }
-        CompletionStage<Boolean> polled = runtime.calls()
-                .read((node, context) -> node.status(context))
-                .thenCompose(status -> version.equals(Optional.of(status.ontologyVersion()))
-                        ? CompletableFuture.completedFuture(true)
-                        : fetch(status.ontologyVersion()));
-        polled.whenComplete((done, error) -> {
-            if (error != null) {
-                log.debug("cannot poll the registry's ontologies", error);
+    @Override
+    public Compiled latest() {
+        return latest;
+    }
+
+    @Override
+    public boolean infersLikeTheRegistry() {
+        return reasoning.isEmpty();
+    }
+
+    private CompletableFuture<Compiled> compiled(String reported) {
+        CompletableFuture<Void> start = new CompletableFuture<>();
+        CompletableFuture<Compiled> next;
+        synchronized (this) {
+            if (!update.isDone() && reported.equals(requestedVersion)) {
+                return update;
             }
-            pollAfter(error == null && !done ? SOON : interval);
-        });
+            if (update.isDone() && documentsVersion.equals(Optional.of(reported)) && !isRetryDue()) {
+                return CompletableFuture.completedFuture(latest);
+            }
+            next = Futures.all(List.of(update, start)).toCompletableFuture().thenCompose(done -> fetch(reported));
+            update = next;
+            requestedVersion = reported;
+        }
+        start.complete(null); // outside the lock, because a call runs the application's token source
+        return next;
     }
 
-    private void pollAfter(Duration pause) {
-        closed |= !runtime.polling().after(pause, this::poll);
+    private boolean isRetryDue() {
+        OptionalLong due = retryNanos;
+        return due.isPresent() && runtime.nanos().getAsLong() - due.getAsLong() >= 0;
     }
 
-    /** @param reported the ontology version that the registry infers with */
-    private CompletionStage<Boolean> fetch(String reported) {
+    private CompletableFuture<Compiled> fetch(String reported) {
         return registry.listing()
                 .thenCompose(this::fetch)
-                .thenApplyAsync(ontologies -> compileVersion(ontologies, reported), compiling);
-    }
-
-    private static boolean isKnown(Map<String, Ontology> known, OntologyInfo info) {
-        Ontology ontology = known.get(info.iri().value());
-        return ontology != null && ontology.contentHash().equals(info.contentHash());
-    }
-
-    private CompletableFuture<List<Ontology>> fetch(List<OntologyInfo> infos) {
-        Map<String, Ontology> before = known;
-        CompletableFuture<List<Ontology>> all = CompletableFuture.completedFuture(new ArrayList<>());
-        for (OntologyInfo info : infos) {
-            all = all.thenCompose(list -> {
-                Ontology ontology = before.get(info.iri().value());
-                if (ontology != null && isKnown(before, info)) {
-                    list.add(ontology);
-                    return CompletableFuture.completedFuture(list);
-                }
-                return registry.getting(info.iri())
-                        .thenApplyAsync(
-                                document -> {
-                                    Ontology parsed = SemanticIndex.parse(document);
-                                    // A reasoner needs all triples.
-                                    list.add(reasoning.isPresent() ? parsed : parsed.condensed());
-                                    return list;
-                                },
-                                compiling);
-            });
-        }
-        return all;
-    }
-
-    /**
-     * Compiles and publishes the documents. The scope is a setting of the registry, so it is deduced: it is the scope
-     * under which the documents yield the reported version.
-     *
-     * @return false if no scope yields that version, because the documents changed meanwhile or differ between nodes
-     */
-    private boolean compileVersion(List<Ontology> ontologies, String reported) {
-        Map<String, Ontology> now = new HashMap<>();
-        ontologies.forEach(ontology -> now.put(ontology.iri().value(), ontology));
-        boolean isSeen = reported.equals(seenVersion) && now.equals(seen) && version.isPresent();
-        known = now;
-        seen = now;
-        seenVersion = reported;
-        if (isSeen) {
-            return true; // The nodes disagree, and compiling again would not help.
-        }
-        try {
-            Closure closure = Closure.of(ontologies, scope);
-            for (OntologyScope other : OntologyScope.values()) {
-                if (!closure.version().equals(reported) && other != scope) {
-                    Closure candidate = Closure.of(ontologies, other);
-                    if (candidate.version().equals(reported)) {
-                        closure = candidate;
-                        scope = other;
+                .thenAcceptAsync(fetched -> compile(fetched, reported), compiler)
+                .handle((done, error) -> {
+                    if (error != null) {
+                        RegistryException cause = Failures.of(error);
+                        if (!(cause instanceof InvalidArgument invalid && Failures.isInvalidRequest(invalid))) {
+                            throw cause;
+                        }
+                        failed(invalid, reported);
                     }
+                    return latest;
+                });
+    }
+
+    private CompletableFuture<Map<String, Ontology>> fetch(List<OntologyInfo> infos) {
+        Map<String, Ontology> fetched = new HashMap<>();
+        CompletableFuture<Void> all = CompletableFuture.completedFuture(null);
+        for (OntologyInfo info : infos) {
+            String iri = info.iri().value();
+            Ontology known = documents.get(iri);
+            if (known != null && known.contentHash().equals(info.contentHash())) {
+                all = all.thenRun(() -> fetched.put(iri, known));
+            } else {
+                all = all.thenCompose(before -> registry.getting(info.iri()))
+                        .thenAcceptAsync(document -> fetched.put(iri, parse(document)), compiler);
+            }
+        }
+        return all.thenApply(done -> fetched);
+    }
+
+    private Ontology parse(OntologyDocument document) {
+        Ontology parsed = new OntologyParser()
+                .parse(document.info().iri(), RdfFormat.ofMediaType(document.mediaType()), document.document());
+        return reasoning.isPresent() ? parsed : parsed.condensed(); // a reasoner needs all triples
+    }
+
+    private void compile(Map<String, Ontology> fetched, String reported) {
+        boolean isRetry = isRetryDue();
+        if (!isRetry && documentsVersion.isPresent() && reported.equals(reportedVersion) && fetched.equals(documents)) {
+            return; // the nodes disagree, and compiling again would not help
+        }
+        List<Ontology> ontologies = List.copyOf(fetched.values());
+        Closure stated = inScope(ontologies, reported);
+        documents = fetched;
+        if (isRetry || !documentsVersion.equals(Optional.of(stated.version()))) {
+            try {
+                Closure closure = reasoning.isPresent() ? reasoning.get().compile(ontologies, scope) : stated;
+                latest = new Compiled(Optional.of(closure), Optional.empty());
+                retryNanos = OptionalLong.empty();
+            } catch (InvalidArgument e) {
+                failed(e, stated.version());
+            }
+        }
+        reportedVersion = reported;
+        documentsVersion = Optional.of(stated.version());
+    }
+
+    /** The scope is a setting of the registry. It is the one under which the documents yield the reported version. */
+    private Closure inScope(List<Ontology> ontologies, String reported) {
+        Closure closure = Closure.of(ontologies, scope);
+        for (OntologyScope other : OntologyScope.values()) {
+            if (!closure.version().equals(reported) && other != scope) {
+                Closure candidate = Closure.of(ontologies, other);
+                if (candidate.version().equals(reported)) {
+                    scope = other;
+                    return candidate;
                 }
             }
-            if (!closure.version().equals(reported) && version.isEmpty() && mismatches++ < MISMATCHES_MAX) {
-                return false;
-            }
-            if (!version.equals(Optional.of(closure.version()))) {
-                publish(ontologies, closure);
-                version = Optional.of(closure.version()); // Only after the listener has accepted it.
-            }
-        } catch (InvalidArgument e) {
-            log.warn("cannot compile the registry's ontologies", e);
         }
-        return true;
+        return closure;
     }
 
-    private void publish(List<Ontology> ontologies, Closure stated) {
-        retryNanos = OptionalLong.empty();
-        try {
-            listener.accept(reasoning.isPresent() ? reasoning.get().compile(ontologies, stated.scope()) : stated);
-        } catch (InvalidArgument e) {
-            log.warn("reasoning failed for ontology version {}: {}", stated.version(), e.getMessage());
-            if (e.field().equals(ReasoningLimits.TIME)) {
-                retryNanos = OptionalLong.of(runtime.nanos().getAsLong() + REASONING_RETRY.toNanos());
-            }
-            failureListener.accept(e);
-        }
+    private void failed(InvalidArgument failure, String version) {
+        log.warn("cannot infer with ontology version {}: {}", version, failure.getMessage());
+        retryNanos = failure.field().equals(ReasoningLimits.TIME)
+                ? OptionalLong.of(runtime.nanos().getAsLong() + REASONING_RETRY.toNanos())
+                : OptionalLong.empty();
+        latest = new Compiled(latest.closure(), Optional.of(failure));
+        documentsVersion = Optional.of(version);
     }
 
-    void close() {
-        closed = true;
+    /** Cancels a running reasoner. */
+    @Override
+    public void close() {
+        compiler.shutdownNow();
     }
 }

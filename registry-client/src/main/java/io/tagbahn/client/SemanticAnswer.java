@@ -6,6 +6,7 @@ import io.tagbahn.model.DegradedReason;
 import io.tagbahn.model.Freshness;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceId;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -16,7 +17,7 @@ import java.util.Map;
  * @param matches best first: by degree, then distance, then tag; empty if nothing matches
  * @param ontologyVersion identifies the set of ontologies used
  * @param degraded whether the result may be incomplete or stale
- * @param diagnostics human-readable hints, such as unknown terms and near misses
+ * @param diagnostics human-readable hints, such as unknown terms, near misses, and that the query's limit was reached
  * @param freshness the age of the result
  * @param degradedReason why the result is degraded, or {@code NONE}
  */
@@ -70,5 +71,11 @@ public record SemanticAnswer(
     /** Returns a copy for serving from a cache. */
     SemanticAnswer aged(DegradedReason newReason, Freshness newFreshness) {
         return new SemanticAnswer(matches, ontologyVersion, newReason, diagnostics, newFreshness);
+    }
+
+    SemanticAnswer withDiagnostic(String diagnostic) {
+        List<String> all = new ArrayList<>(diagnostics);
+        all.add(diagnostic);
+        return new SemanticAnswer(matches, ontologyVersion, degradedReason, all, freshness);
     }
 }

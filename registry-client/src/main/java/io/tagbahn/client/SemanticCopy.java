@@ -1,28 +1,22 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client;
 
-import io.tagbahn.concurrent.Futures;
 import io.tagbahn.concurrent.Threads;
-import io.tagbahn.model.DegradedReason;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.RegistryException;
+import io.tagbahn.model.Unreachable;
 import io.tagbahn.semantics.Closure;
 import io.tagbahn.semantics.Jena;
 import io.tagbahn.semantics.MatchQuery;
 import io.tagbahn.semantics.Ontology;
 import io.tagbahn.semantics.Reasoning;
-import io.tagbahn.semantics.TagIndex;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
@@ -30,9 +24,6 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Semantic discovery from a local replica. It mirrors all tags of the registry, matches queries against them in memory,
@@ -45,66 +36,48 @@ import org.slf4j.LoggerFactory;
  * }
  * }</pre>
  *
- * <p>It sees only the client's namespace and never uses the fallback list, because listings do not.
+ * <p>Like {@link RegistryClient#semanticDiscover}, it uses the namespace's fallback list, and serves a query's last good
+ * result, marked stale, while the registry is unavailable.
  *
  * <p>Results lag the registry by the time that a change takes to arrive. Matching runs on the thread {@code
- * tagbahn-client-copy}. Thread-safe; one copy per process is enough.
+ * tagbahn-client-copy}. Thread-safe; one copy per process is enough. It ends when its client is closed.
  */
 public final class SemanticCopy implements AutoCloseable {
 
     /** The most queries whose hosts are watched. Beyond it, the least recently used query is evicted. */
     static final int LIVE_QUERIES_MAX = 1_000;
 
-    /** Queue capacity of a thread: one task for the entries, one for the ontologies, and a few per query. */
+    /** Queue capacity of the thread: a few tasks per query and per namespace. */
     private static final int WAITING_MAX = 10 * LIVE_QUERIES_MAX;
 
-    /** How often the registry's ontology version is polled. */
-    private static final Duration ONTOLOGIES_EVERY = Duration.ofSeconds(2);
-
-    private static final Logger log = LoggerFactory.getLogger(SemanticCopy.class);
-
     private final ClientRuntime runtime;
-    private final ThreadPoolExecutor thread = singleThread("tagbahn-client-copy");
+    private final OntologySource ontologies;
+    private final ThreadPoolExecutor thread = new ThreadPoolExecutor(
+            0, 1, 1, TimeUnit.SECONDS, new LinkedBlockingQueue<>(WAITING_MAX), Threads.daemon("tagbahn-client-copy"));
 
-    /** Parses ontologies and waits for the reasoner, so that queries are answered meanwhile. */
-    private final ThreadPoolExecutor compiler = singleThread("tagbahn-client-ontologies");
+    private final RegistryCopy data;
+    private final DiscoveryCache cache;
+    /** Runs the queries that have no result in memory because the copy is failing. The registry may be back already. */
+    private final SemanticIndex direct;
 
-    private final CatalogMirror entries;
-    private final Optional<OntologyMirror> ontologies;
     private final Map<MatchQuery, LiveQuery> liveQueries = new ConcurrentHashMap<>();
+    private final CompletableFuture<Void> ready;
+    private final Runnable closing = this::close;
+    private volatile boolean closed;
 
-    /** Completes when the tags have arrived and the first ontology version has been compiled or has failed. */
-    private final CompletableFuture<Void> ready = new CompletableFuture<>();
-
-    private volatile TagIndex index;
-    private volatile boolean hasEntries;
-    private volatile boolean hasOntologies;
-    private volatile @Nullable InvalidArgument reasoningFailure;
-
-    private SemanticCopy(ClientRuntime runtime, Optional<Closure> given, Optional<Reasoning> reasoning) {
-        this.runtime = runtime.withoutFallback();
-        this.hasOntologies = given.isPresent();
-        this.entries = new CatalogMirror(
-                runtime.polling(),
-                runtime.config().inference().entriesMax(),
-                (added, removed) -> CompletableFuture.runAsync(() -> changed(added, removed), thread));
-        this.index = TagIndex.empty(given.orElseGet(Closure::empty)).withNames(entries::contains);
-        this.ontologies = given.isPresent()
-                ? Optional.empty()
-                : Optional.of(new OntologyMirror(
-                        runtime,
-                        ONTOLOGIES_EVERY,
-                        compiler,
-                        reasoning,
-                        closure -> runOnThread(() -> changed(closure)),
-                        failure -> runOnThread(() -> failed(failure))));
-        entries.start();
-        ontologies.ifPresent(OntologyMirror::start);
-    }
-
-    private static ThreadPoolExecutor singleThread(String name) {
-        return new ThreadPoolExecutor(
-                1, 1, 0, TimeUnit.SECONDS, new LinkedBlockingQueue<>(WAITING_MAX), Threads.daemon(name));
+    private SemanticCopy(ClientRuntime runtime, OntologySource ontologies) {
+        this.runtime = runtime;
+        this.ontologies = ontologies;
+        this.data = new RegistryCopy(
+                runtime,
+                ontologies,
+                thread,
+                this::refresh,
+                () -> liveQueries.values().forEach(LiveQuery::refreshSoon));
+        this.cache = runtime.newCache();
+        this.direct = new SemanticIndex(runtime, ontologies, cache);
+        this.ready = data.start();
+        runtime.addCloseAction(closing);
     }
 
     /**
@@ -114,7 +87,7 @@ public final class SemanticCopy implements AutoCloseable {
      */
     public static SemanticCopy of(RegistryClient client) {
         Jena.require();
-        return new SemanticCopy(client.runtime(), Optional.empty(), Optional.empty());
+        return new SemanticCopy(client.runtime(), new OntologyMirror(client.runtime(), Optional.empty()));
     }
 
     /** Creates a copy that uses the given ontologies instead of the registry's. */
@@ -134,7 +107,7 @@ public final class SemanticCopy implements AutoCloseable {
     public static SemanticCopy of(RegistryClient client, Reasoning reasoning) {
         return reasoning.hasModel()
                 ? of(client, List.of(), reasoning)
-                : new SemanticCopy(client.runtime(), Optional.empty(), Optional.of(reasoning));
+                : new SemanticCopy(client.runtime(), new OntologyMirror(client.runtime(), Optional.of(reasoning)));
     }
 
     /**
@@ -147,7 +120,7 @@ public final class SemanticCopy implements AutoCloseable {
     }
 
     private static SemanticCopy fixed(RegistryClient client, Closure closure) {
-        return new SemanticCopy(client.runtime(), Optional.of(closure), Optional.empty());
+        return new SemanticCopy(client.runtime(), new OntologySource.Fixed(closure));
     }
 
     // ------------------------------------------------------------ queries
@@ -168,13 +141,6 @@ public final class SemanticCopy implements AutoCloseable {
      * @throws InvalidArgument if the reasoner has failed on every ontology version so far
      */
     public SemanticAnswer discover(MatchQuery query) {
-        LiveQuery known = liveQueries.get(query);
-        if (known != null) {
-            Optional<SemanticAnswer> answer = known.answer();
-            if (answer.isPresent()) {
-                return flagIfOutdated(answer.get());
-            }
-        }
         return runtime.awaitQuery(resolve(query));
     }
 
@@ -190,47 +156,35 @@ public final class SemanticCopy implements AutoCloseable {
      * SemanticAnswer#degraded degraded}, and carry this reason as a diagnostic. If no version has worked, queries throw it.
      */
     public Optional<InvalidArgument> reasoningFailure() {
-        return Optional.ofNullable(reasoningFailure);
-    }
-
-    private SemanticAnswer flagIfOutdated(SemanticAnswer answer) {
-        InvalidArgument failure = reasoningFailure;
-        if (failure == null) {
-            return answer;
-        }
-        List<String> diagnostics = new ArrayList<>(answer.diagnostics());
-        diagnostics.add(
-                "using outdated ontologies, because reasoning over the current ones failed: " + failure.getMessage());
-        return new SemanticAnswer(answer.matches(), answer.ontologyVersion(), true, diagnostics, answer.freshness());
-    }
-
-    private void requireOntologies() {
-        InvalidArgument failure = reasoningFailure;
-        if (failure != null && !hasOntologies) {
-            throw failure;
-        }
+        return ontologies.latest().failure();
     }
 
     private CompletableFuture<SemanticAnswer> resolve(MatchQuery query) {
-        return ready.thenRun(this::requireOntologies)
-                .thenCompose(done -> liveQuery(query)
-                        .first()
-                        .exceptionallyCompose(error -> Futures.cause(error) instanceof InvalidArgument
-                                ? fetchHosts(query)
-                                : CompletableFuture.failedFuture(Failures.of(error))))
-                .thenApply(this::flagIfOutdated);
+        if (closed) {
+            return CompletableFuture.failedFuture(new Unreachable("the semantic copy or its client is closed"));
+        }
+        LiveQuery live = liveQuery(query);
+        if (!live.loaded().isDone()) {
+            return new QueryDeadline(runtime.nanos(), runtime.config().inference())
+                    .limit(live.loaded().thenCompose(done -> result(live)), runtime.timer());
+        }
+        return result(live);
     }
 
-    /** Fetches the hosts directly, for a result that is too large to watch. */
-    private CompletableFuture<SemanticAnswer> fetchHosts(MatchQuery query) {
-        QueryDeadline deadline =
-                new QueryDeadline(runtime.nanos(), runtime.config().inference());
-        TagIndex over = index;
-        return CompletableFuture.supplyAsync(() -> over.match(query), thread)
-                .thenCompose(result -> new TagHosts(runtime, deadline)
-                        .of(SemanticIndex.tags(result))
-                        .thenApply(hosts -> SemanticIndex.answer(
-                                result, hosts, over.closure().version(), DegradedReason.NONE)));
+    private CompletableFuture<SemanticAnswer> result(LiveQuery live) {
+        Optional<SemanticAnswer> answer = live.answer();
+        OntologySource.Compiled compiled = ontologies.latest();
+        if (answer.isPresent()) {
+            return CompletableFuture.completedFuture(compiled.flagIfOutdated(answer.get()));
+        }
+        try {
+            compiled.closure()
+                    .ifPresent(
+                            closure -> closure.concepts().resolve(live.query().pattern()));
+        } catch (InvalidArgument e) {
+            return CompletableFuture.failedFuture(e); // an unknown name needs no call
+        }
+        return direct.answer(live.query());
     }
 
     private LiveQuery liveQuery(MatchQuery query) {
@@ -239,22 +193,39 @@ public final class SemanticCopy implements AutoCloseable {
             return known;
         }
         makeRoom();
-        return liveQueries.computeIfAbsent(query, fresh -> {
-            LiveQuery created = new LiveQuery(runtime, query, thread, () -> index);
-            created.refreshSoon();
-            return created;
-        });
+        LiveQuery live =
+                liveQueries.computeIfAbsent(query, first -> new LiveQuery(runtime, query, data, cache, thread));
+        live.refreshSoon();
+        return live;
     }
 
     private void makeRoom() {
         if (liveQueries.size() >= LIVE_QUERIES_MAX) {
             liveQueries.values().stream()
                     .min(Comparator.comparingLong(LiveQuery::usedNanos))
-                    .ifPresent(oldest -> {
-                        liveQueries.remove(oldest.query(), oldest);
-                        oldest.close();
-                    });
+                    .ifPresent(this::evict);
         }
+    }
+
+    private void evict(LiveQuery oldest) {
+        if (liveQueries.remove(oldest.query(), oldest)) {
+            oldest.close();
+            runOnThread(() -> {
+                data.release(oldest.query());
+                refresh(oldest.query()); // it may have been asked again meanwhile
+            });
+        }
+    }
+
+    private void refresh(MatchQuery query) {
+        LiveQuery live = liveQueries.get(query);
+        if (live != null) {
+            live.refreshSoon();
+        }
+    }
+
+    private void runOnThread(Runnable task) {
+        new CoalescingTask(thread, runtime.timer(), task).request();
     }
 
     /**
@@ -266,7 +237,7 @@ public final class SemanticCopy implements AutoCloseable {
     public boolean awaitReady(Duration most) throws InterruptedException {
         try {
             ready.get(most.toNanos(), TimeUnit.NANOSECONDS);
-            requireOntologies();
+            ontologies.latest().require();
             return true;
         } catch (TimeoutException e) {
             return false;
@@ -275,64 +246,23 @@ public final class SemanticCopy implements AutoCloseable {
         }
     }
 
-    /** The number of mirrored tags, not counting service names. */
+    /** The number of mirrored tags in the client's namespace, not counting service names. */
     public int size() {
-        return index.size();
+        return data.size();
     }
 
     /** Identifies the set of ontologies. */
     public String ontologyVersion() {
-        return index.closure().version();
+        return ontologies.latest().closure().orElseGet(Closure::empty).version();
     }
 
-    // ------------------------------------------------------------ updates, on the copy's thread
-
-    private void changed(List<String> added, List<String> removed) {
-        index = index.with(
-                SemanticIndex.tagsOf(Set.copyOf(added), Set.of()), SemanticIndex.tagsOf(Set.copyOf(removed), Set.of()));
-        hasEntries = true;
-        refreshQueries();
-    }
-
-    private void changed(Closure closure) {
-        index = index.on(closure);
-        hasOntologies = true;
-        log.debug("inferring with ontology version {}", closure.version());
-        refreshQueries();
-        reasoningFailure = null;
-    }
-
-    private void failed(InvalidArgument failure) {
-        reasoningFailure = failure;
-        refreshQueries();
-    }
-
-    /** Hands an update to the copy's thread and waits for it, so that the mirror can retry an update that fails. */
-    private void runOnThread(Runnable update) {
-        try {
-            thread.submit(update).get();
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new CancellationException("the copy is closed");
-        } catch (ExecutionException e) {
-            throw new CompletionException(e.getCause());
-        }
-    }
-
-    private void refreshQueries() {
-        if (hasEntries && (hasOntologies || reasoningFailure != null)) {
-            ready.complete(null);
-            new ArrayList<>(liveQueries.values()).forEach(each -> each.refresh(index));
-        }
-    }
-
-    /** Stops following the registry, and cancels a running reasoner. */
+    /** Stops following the registry, and cancels a running reasoner. Later queries fail. */
     @Override
     public void close() {
-        entries.close();
-        ontologies.ifPresent(OntologyMirror::close);
+        closed = true;
+        runtime.removeCloseAction(closing);
+        ontologies.close();
         liveQueries.values().forEach(LiveQuery::close);
-        compiler.shutdownNow();
-        thread.shutdownNow();
+        runOnThread(data::close);
     }
 }

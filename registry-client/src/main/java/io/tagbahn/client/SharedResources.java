@@ -50,13 +50,14 @@ final class SharedResources implements AutoCloseable {
     final CallContexts contexts;
     final RegistryCalls calls;
     final DiscoveryCache cache;
+    final ClientCounters counters = new ClientCounters();
 
     private final RegistryClientConfig config;
     private final Optional<NodeTls> tls;
     private final EventLoops loops;
-    private final ClientCounters counters = new ClientCounters();
     private final NodePicker nodes;
     private final RestartDetector restarts;
+    private final PollingContext polling;
     private final Optional<DiscoveryCacheWriter> cacheWriter;
     private volatile boolean closed;
 
@@ -85,8 +86,8 @@ final class SharedResources implements AutoCloseable {
                 nanos,
                 random,
                 counters);
-        PollingContext polling = new PollingContext(calls, timer, nanos, random, () -> closed);
-        this.cache = new DiscoveryCache(polling, config.kept(), counters);
+        this.polling = new PollingContext(calls, timer, nanos, random, () -> closed);
+        this.cache = newCache();
         this.cacheWriter = config.kept()
                 .file()
                 .map(path -> new DiscoveryCacheWriter(
@@ -105,6 +106,10 @@ final class SharedResources implements AutoCloseable {
     static boolean isOwnThread() {
         String thread = Thread.currentThread().getName();
         return thread.startsWith(NAME) && !thread.endsWith("-callbacks");
+    }
+
+    DiscoveryCache newCache() {
+        return new DiscoveryCache(polling, config.kept(), counters);
     }
 
     private RegistryNode node(HostPort address) {

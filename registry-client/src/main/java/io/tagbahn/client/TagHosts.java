@@ -62,7 +62,7 @@ final class TagHosts {
                 });
     }
 
-    static TagPeers union(TagPeers one, TagPeers other) {
+    private static TagPeers union(TagPeers one, TagPeers other) {
         Map<String, List<Instance>> instances = new HashMap<>(one.instances());
         instances.putAll(other.instances());
         return new TagPeers(instances, one.degradedReason().worst(other.degradedReason()), Freshness.NOW);

@@ -173,15 +173,23 @@ class NamespacedClientTest {
     }
 
     @Test
-    void inferenceInTheClientDoesNotFallBack() {
+    void inferenceInTheClientFallsBackUnlessThatIsTurnedOff() {
         RegistryClient preview = registry.inNamespace("preview");
         register(registry.inNamespace("staging"), "mail", 1);
 
         assertThat(ports(preview.semanticDiscover("urn:mail").instances())).containsExactly(1);
-        assertThat(SemanticIndex.over(preview, List.of()).discover("urn:mail").matches())
+        assertThat(ports(SemanticIndex.over(preview, List.of())
+                        .discover("urn:mail")
+                        .instances()))
+                .containsExactly(1);
+        assertThat(SemanticIndex.over(preview.withoutFallback(), List.of())
+                        .discover("urn:mail")
+                        .matches())
                 .isEmpty();
         register(preview, "mail", 2);
-        assertThat(SemanticIndex.over(preview, List.of()).discover("urn:mail").matches())
-                .hasSize(1);
+        assertThat(ports(SemanticIndex.over(preview, List.of())
+                        .discover("urn:mail")
+                        .instances()))
+                .containsExactly(2);
     }
 }

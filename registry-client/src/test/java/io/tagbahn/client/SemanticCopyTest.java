@@ -7,14 +7,11 @@ import static org.awaitility.Awaitility.await;
 
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Iri;
-import io.tagbahn.model.Tag;
 import io.tagbahn.model.TagPattern;
 import io.tagbahn.model.TagPeers;
-import io.tagbahn.semantics.Closure;
 import io.tagbahn.semantics.MatchQuery;
 import io.tagbahn.semantics.OntologyParser;
 import io.tagbahn.semantics.RdfFormat;
-import io.tagbahn.semantics.TagIndex;
 import io.tagbahn.server.node.Node;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -26,6 +23,7 @@ import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
@@ -135,21 +133,21 @@ class SemanticCopyTest {
     void responseIsProcessedOnceTheExecutorHasCapacity() {
         client().register("books", "10.0.0.1:80", NS + "Book");
         QueueingExecutor thread = new QueueingExecutor(0);
-        TagIndex index = TagIndex.of(Closure.empty(), List.of(Tag.parse(NS + "Book")));
-        LiveQuery held =
-                new LiveQuery(client().runtime(), MatchQuery.of(TagPattern.parse(NS + "Book")), thread, () -> index);
-        held.refreshSoon();
-        assertThat(held.first()).isNotDone();
-        thread.room = 1;
-        eventually(() -> !thread.waiting.isEmpty());
-        thread.room = 0;
-        thread.runAll(); // the instance lookup is sent, but the executor rejects its response
+        AtomicBoolean notified = new AtomicBoolean();
+        LatestResponse<TagPeers> held = new LatestResponse<>(
+                client().runtime(),
+                new WatchedTarget.Tags(List.of(NS + "Book")),
+                WatchUpdate::tags,
+                thread,
+                () -> notified.set(true));
+        eventually(() -> held.result().isPresent());
+        assertThat(notified).isFalse();
         thread.room = 1;
         eventually(() -> {
             thread.runAll();
-            return held.first().isDone();
+            return notified.get();
         });
-        assertThat(held.first().join().matches()).hasSize(1);
+        assertThat(held.result().orElseThrow().instances()).hasSize(1);
         held.close();
     }
 

@@ -1,0 +1,61 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.client;
+
+import io.tagbahn.model.RegistryException;
+import java.util.Optional;
+import java.util.concurrent.ExecutorService;
+import java.util.function.Function;
+
+/** A watch of a {@link SemanticCopy}. It holds the newest result and failure, and reports changes on the copy's thread. */
+final class LatestResponse<A> implements Watch.Observer {
+
+    private final Function<WatchUpdate, Optional<A>> resultOf;
+    private final CoalescingTask listener;
+    private final Watch watch;
+    private volatile Optional<A> result = Optional.empty();
+    private volatile Optional<RegistryException> failure = Optional.empty();
+
+    /** Starts the watch. */
+    LatestResponse(
+            ClientRuntime runtime,
+            WatchedTarget target,
+            Function<WatchUpdate, Optional<A>> resultOf,
+            ExecutorService thread,
+            Runnable listener) {
+        this.resultOf = resultOf;
+        this.listener = new CoalescingTask(thread, runtime.timer(), listener);
+        this.watch = new Watch(runtime.polling(), target, this);
+        watch.start();
+    }
+
+    /** Returns the newest result, or empty before the first one. */
+    Optional<A> result() {
+        return result;
+    }
+
+    /** Returns why the last poll failed, if it did. */
+    Optional<RegistryException> failure() {
+        return failure;
+    }
+
+    @Override
+    public void onUpdate(WatchUpdate update) {
+        Optional<A> changed = resultOf.apply(update);
+        if (changed.isPresent() || failure.isPresent()) {
+            result = changed.or(() -> result);
+            failure = Optional.empty();
+            listener.request();
+        }
+    }
+
+    @Override
+    public void onError(RegistryException error) {
+        failure = Optional.of(error);
+        listener.request();
+    }
+
+    void close() {
+        listener.end();
+        watch.close();
+    }
+}
