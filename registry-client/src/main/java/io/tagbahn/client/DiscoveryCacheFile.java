@@ -30,13 +30,15 @@ import org.slf4j.LoggerFactory;
  *
  * <p>The file is replaced atomically. A file that is unreadable, corrupt or of another version is logged, ignored and
  * later overwritten. Version 1 holds only results of the default namespace. Any other result makes the file version 2,
- * which clients that do not know namespaces ignore.
+ * which clients that do not know namespaces ignore. The body ends with a digest of the writer's token, because a token
+ * can choose the namespace.
  */
 final class DiscoveryCacheFile {
 
     private static final int MAGIC = 0x5442_4b41;
     private static final int VERSION_PLAIN = 1;
     private static final int VERSION_SCOPED = 2;
+    private static final long UNUSABLE_TOKEN = -1;
     private static final int HEAD_BYTES = 2 * Integer.BYTES + Long.BYTES;
     private static final Logger log = LoggerFactory.getLogger(DiscoveryCacheFile.class);
 
@@ -92,17 +94,17 @@ final class DiscoveryCacheFile {
                 : cached;
     }
 
-    /** Returns the first 64 bits of the SHA-256 hash of the current token, or 0 if there is no usable one. */
+    /** Returns the first 64 bits of the SHA-256 hash of the current token, if there is one. */
     private long tokenDigest() {
         try {
             Optional<String> token = config.token().token();
             return token.isEmpty()
-                    ? 0
+                    ? ThriftCacheCodec.NO_TOKEN
                     : ByteBuffer.wrap(MessageDigest.getInstance("SHA-256")
                                     .digest(token.get().getBytes(StandardCharsets.UTF_8)))
                             .getLong();
         } catch (RegistryException e) {
-            return 0; // calls report the invalid token
+            return UNUSABLE_TOKEN; // calls report the error
         } catch (NoSuchAlgorithmException e) {
             throw new IllegalStateException("every JVM has SHA-256", e);
         }

@@ -29,6 +29,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.apache.thrift.TBase;
 import org.apache.thrift.TDeserializer;
 import org.apache.thrift.TException;
@@ -37,6 +38,9 @@ import org.apache.thrift.protocol.TCompactProtocol;
 
 /** Encodes cached queries and results, using their Thrift wire types. */
 final class ThriftCacheCodec {
+
+    /** The digest of a client without a token, whose namespace is the default one unless it names another. */
+    static final long NO_TOKEN = 0;
 
     private static final int NAMED = 1;
     private static final int TAGGED = 2;
@@ -81,6 +85,7 @@ final class ThriftCacheCodec {
             }
             write(each.query(), each, out);
         }
+        out.writeLong(tokenDigest); // earlier releases neither write nor read this
         return bytes.toByteArray();
     }
 
@@ -160,7 +165,7 @@ final class ThriftCacheCodec {
     }
 
     /**
-     * Decodes the results, except those whose namespace was chosen by another token.
+     * Decodes the results, except those whose namespace may have been chosen by another token.
      *
      * @throws IOException if the bytes were not produced by {@link #toBytes} or contain an invalid value
      */
@@ -182,7 +187,32 @@ final class ThriftCacheCodec {
         } catch (RuntimeException e) {
             throw new IOException("cache entry " + results.size() + " is invalid", e);
         }
-        return results;
+        boolean isOfAnotherToken = in.available() > 0 && in.readLong() != tokenDigest;
+        return isOfAnotherToken
+                ? results.stream()
+                        .flatMap(each -> forAnotherToken(each, tokenDigest))
+                        .toList()
+                : results;
+    }
+
+    /**
+     * Returns what a client with another token may use of a result. A query that names no namespace may mean another one
+     * for that token, so its result is valid only as that of the default namespace, and only if it came from there.
+     */
+    private static <A> Stream<CachedResult<?>> forAnotherToken(CachedResult<A> cached, long tokenDigest) {
+        ScopedQuery<A> scope = cached.query() instanceof ScopedQuery<A> scoped
+                ? scoped
+                : new ScopedQuery<>(Optional.empty(), true, cached.query());
+        Optional<Namespace> origin = scope.origin(cached.result());
+        if (scope.namespace().isPresent()) {
+            return Stream.of(cached);
+        }
+        if (origin.isEmpty()) {
+            return Stream.empty();
+        }
+        CachedResult<?> ofDefault =
+                new CachedResult<>(scope.query(), cached.result(), cached.age()).scoped(origin, scope.fallback());
+        return tokenDigest == NO_TOKEN ? Stream.of(ofDefault, cached) : Stream.of(ofDefault);
     }
 
     private static CachedResult<?> readScoped(int kind, DataInputStream in, Duration age) throws IOException {

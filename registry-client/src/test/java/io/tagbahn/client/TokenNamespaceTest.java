@@ -1,0 +1,180 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.tagbahn.model.Instance;
+import io.tagbahn.model.Iri;
+import io.tagbahn.model.Namespace;
+import io.tagbahn.model.NamespaceInfo;
+import io.tagbahn.model.NewToken;
+import io.tagbahn.model.OutcomeUnknown;
+import io.tagbahn.model.Scope;
+import io.tagbahn.model.TokenLimits;
+import io.tagbahn.model.TokenRequest;
+import io.tagbahn.model.TokenRule;
+import io.tagbahn.model.Unauthorized;
+import io.tagbahn.model.Unreachable;
+import io.tagbahn.semantics.Ontology;
+import io.tagbahn.semantics.OntologyParser;
+import io.tagbahn.semantics.RdfFormat;
+import io.tagbahn.server.access.Token;
+import io.tagbahn.server.node.Node;
+import io.tagbahn.server.node.disk.TokenInbox;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Inference and the cache file of a client whose token chooses its namespace, or may not read its fallback. */
+class TokenNamespaceTest {
+
+    private static final Iri SHOP = new Iri("urn:shop");
+    private static final byte[] PAYMENTS =
+            "<urn:card> <http://www.w3.org/2000/01/rdf-schema#subClassOf> <urn:payment> ."
+                    .getBytes(StandardCharsets.UTF_8);
+
+    private static Node node;
+    private static RegistryClient operator;
+
+    @BeforeAll
+    static void start(@TempDir Path folder) throws IOException {
+        Token.Created first = Token.bootstrap(Optional.empty(), Instant.now(), new SecureRandom());
+        TokenInbox.of(folder.resolve("node")).put(first.token());
+        node = TestNodes.start(folder, 0, Map.of("access.mode", "tokens", "cluster.plain", "true"));
+        operator = RegistryClient.connect(
+                TestNodes.patient(node).withToken(first.toNewToken(List.of()).token()));
+        await().atMost(TestNodes.PATIENCE)
+                .ignoreExceptions()
+                .untilAsserted(() -> operator.namespaces().put(new NamespaceInfo(new Namespace("staging"), List.of())));
+        operator.namespaces().put(new NamespaceInfo(new Namespace("preview"), List.of(new Namespace("staging"))));
+        operator.ontologies().put(new OntologyFile(SHOP, RdfFormat.TURTLE, PAYMENTS));
+        operator.register("cards", "10.0.0.1:1", "urn:card");
+        operator.inNamespace("staging").register("cards", "10.0.0.1:2", "urn:card");
+    }
+
+    @AfterAll
+    static void stop() {
+        operator.close();
+        node.close();
+    }
+
+    private static NewToken reader(String namespace, TokenLimits limits) {
+        TokenRule rule = new TokenRule(Set.of(Scope.READ), List.of(namespace), limits);
+        return operator.tokens().create(TokenRequest.of(rule, Optional.empty(), Optional.empty()));
+    }
+
+    private static String readerOf(String namespace) {
+        return reader(namespace, TokenLimits.NONE).token();
+    }
+
+    private static List<Integer> ports(List<Instance> instances) {
+        return instances.stream().map(Instance::port).toList();
+    }
+
+    @Test
+    void inferenceFallsBackToANamespaceThatTheTokenMayNotList() {
+        List<Ontology> own = List.of(new OntologyParser().parse(SHOP, RdfFormat.TURTLE, PAYMENTS));
+        try (RegistryClient client =
+                RegistryClient.connect(TestNodes.patient(node).withToken(readerOf("preview")))) {
+            SemanticAnswer expected = client.semanticDiscover("urn:payment");
+            assertThat(ports(expected.instances())).containsExactly(2);
+            SemanticCopy copy = SemanticCopy.of(client);
+
+            assertThat(SemanticIndex.over(client).discover("urn:payment")).isEqualTo(expected);
+            assertThat(copy.discover("urn:payment")).isEqualTo(expected);
+            assertThat(List.of(
+                            SemanticIndex.over(client, own).discover("urn:payment"),
+                            SemanticCopy.of(client, own).discover("urn:payment")))
+                    .allSatisfy(answer -> {
+                        assertThat(answer.matches()).isEqualTo(expected.matches());
+                        assertThat(answer.diagnostics()).anyMatch(text -> text.contains("in fallback namespaces"));
+                    });
+            assertThat(SemanticIndex.over(client, List.of())
+                            .discover("urn:payment")
+                            .matches())
+                    .isEmpty();
+
+            try (Registration near = operator.inNamespace("preview").register("cards", "10.0.0.1:3", "urn:card")) {
+                await().atMost(TestNodes.PATIENCE)
+                        .untilAsserted(() -> assertThat(
+                                        ports(copy.discover("urn:payment").instances()))
+                                .containsExactly(near.instance().port()));
+            }
+        }
+    }
+
+    @Test
+    @Tag("slow")
+    void copyServesALimitedTokenUntilItIsRevoked() {
+        NewToken token =
+                reader("staging", new TokenLimits(List.of(), List.of(), List.of(), List.of(new Iri("urn:payment"))));
+        try (RegistryClient client =
+                RegistryClient.connect(TestNodes.patient(node).withToken(token.token()))) {
+            SemanticCopy copy = SemanticCopy.of(client);
+            assertThat(ports(copy.discover("urn:payment").instances())).containsExactly(2);
+
+            operator.tokens().revoke(token.info().id());
+
+            await().atMost(TestNodes.PATIENCE)
+                    .untilAsserted(() -> assertThatThrownBy(() -> copy.discover("urn:payment"))
+                            .isInstanceOf(Unauthorized.class));
+        }
+    }
+
+    @Test
+    void cacheFileOfTheDefaultNamespaceIsNotServedToAnotherToken(@TempDir Path folder) throws IOException {
+        try (TcpProxy link = new TcpProxy(node.address())) {
+            RegistryClientConfig config = TestNodes.patient(link.address())
+                    .withKept(KeptConfig.defaults().withFile(folder.resolve("cache")));
+            RegistryClientConfig ofDefault = config.withToken(readerOf("default"));
+            try (RegistryClient client = RegistryClient.connect(ofDefault)) {
+                client.discover("cards");
+                client.withoutFallback().discover("cards");
+            }
+            link.cut();
+
+            try (RegistryClient client = RegistryClient.connect(config.withToken(readerOf("staging")))) {
+                assertThatThrownBy(() -> client.discover("cards"))
+                        .isInstanceOfAny(Unreachable.class, OutcomeUnknown.class);
+                assertThatThrownBy(() -> client.withoutFallback().discover("cards"))
+                        .isInstanceOfAny(Unreachable.class, OutcomeUnknown.class);
+            }
+            RegistryClientConfig rotated = config.withToken(readerOf("default")).withNamespace("default");
+            for (RegistryClientConfig same : List.of(ofDefault, rotated, config)) {
+                try (RegistryClient client = RegistryClient.connect(same)) {
+                    assertThat(ports(client.discover("cards").instances())).containsExactly(1);
+                }
+            }
+        }
+    }
+
+    @Test
+    void emptyResultOfATokensNamespaceIsNotServedForTheDefaultOne(@TempDir Path folder) throws IOException {
+        try (TcpProxy link = new TcpProxy(node.address())) {
+            RegistryClientConfig config = TestNodes.patient(link.address())
+                    .withKept(KeptConfig.defaults().withFile(folder.resolve("cache")));
+            try (RegistryClient client = RegistryClient.connect(config.withToken(readerOf("staging")))) {
+                assertThat(client.semanticDiscover("urn:wallet").matches()).isEmpty();
+            }
+            link.cut();
+
+            try (RegistryClient client = RegistryClient.connect(config.withNamespace("default"))) {
+                assertThatThrownBy(() -> client.semanticDiscover("urn:wallet"))
+                        .isInstanceOfAny(Unreachable.class, OutcomeUnknown.class);
+            }
+        }
+    }
+}
