@@ -10,16 +10,10 @@ import io.tagbahn.server.service.gateway.RegistryMirror;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** The reads of an agent's services and checks. The agent is the caller's {@link ConsulNode}. */
-record AgentRoutes(
-        RegistryMirror mirror,
-        ConsulCatalog catalog,
-        BlockingQueries queries,
-        Documents documents,
-        ConsulConfig config) {
+record AgentRoutes(RegistryMirror mirror, BlockingQueries queries, Documents documents, ConsulConfig config) {
 
     private record Agent(String node, OwnServices ownServices) {}
 
@@ -52,9 +46,7 @@ record AgentRoutes(
                             List.of(Topic.ALL),
                             Query.OWN_NAMESPACE,
                             ReadOptions.Consistency.LEADER,
-                            (viewer, namespaces) -> read.result(
-                                    new Selection(catalog.index(viewer.namespace()), call, viewer, Optional.empty()),
-                                    agent))
+                            views -> read.result(new Selection(views.get(0), call, Optional.empty()), agent))
                     .dependingOn(agent.ownServices());
         });
     }
@@ -77,13 +69,9 @@ record AgentRoutes(
 
     private ConsulInstance named(Selection selection, Agent agent) {
         Topic id = Topic.serviceId(selection.call().pathVariable());
-        Predicate<ConsulInstance> isVisible =
-                instance -> instance.visibleTo(selection.viewer()).isPresent();
-        return Stream.of(isVisible.and(agent.ownServices()::contains), isVisible)
-                .flatMap(isOwn ->
-                        new ConsulIds(selection.index(), isOwn).find(agent.node(), id, elsewhere -> true).stream())
-                .findFirst()
-                .flatMap(instance -> instance.visibleTo(selection.viewer()))
+        return selection
+                .view()
+                .named(agent.node(), id, agent.ownServices())
                 .orElseThrow(() -> new NotFound("unknown service ID: " + id.name()));
     }
 

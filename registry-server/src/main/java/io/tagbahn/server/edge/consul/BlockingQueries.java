@@ -241,7 +241,7 @@ final class BlockingQueries implements AutoCloseable {
             Version version = version(first);
             Cached cached = cache.getIfPresent(first.key());
             if (cached == null || !cached.version().equals(version)) {
-                Result result = first.query().result().apply(first.viewer(), version.namespaces());
+                Result result = first.query().result().apply(catalog.views(first.viewer(), version.namespaces()));
                 cached = new Cached(first.options().pretty() ? result.pretty() : result, version, tick(cached, result));
                 cache.put(first.key(), cached);
             }

@@ -25,12 +25,7 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** The reads of {@code catalog} and {@code health}. */
-record CatalogRoutes(
-        RegistryMirror mirror,
-        ConsulCatalog catalog,
-        BlockingQueries queries,
-        Documents documents,
-        ConsulConfig config) {
+record CatalogRoutes(RegistryMirror mirror, BlockingQueries queries, Documents documents, ConsulConfig config) {
 
     private static final List<Topic> ALL = List.of(Topic.ALL);
 
@@ -124,8 +119,8 @@ record CatalogRoutes(
                 watched,
                 namespaces,
                 ReadOptions.Consistency.STALE,
-                (viewer, current) -> result.apply(current.stream()
-                        .map(namespace -> new Selection(catalog.index(namespace), call, viewer, near))
+                views -> result.apply(views.stream()
+                        .map(view -> new Selection(view, call, near))
                         .toList()));
     }
 

@@ -41,11 +41,15 @@ public final class ConsulApi implements AutoCloseable {
         ConsulCatalog catalog = new ConsulCatalog();
         Documents documents = new Documents(config.datacenter());
         this.queries = new BlockingQueries(mirror, catalog, config, thread, ticker, clock);
-        this.directory = new ConsulLookups(config.datacenter(), mirror, catalog, advertised, CallContext.NONE);
+        this.directory = new ConsulLookups(
+                config.datacenter(),
+                context -> mirror.read(context).thenApply(viewer -> catalog.views(viewer, viewer.lookupOrder())),
+                advertised,
+                CallContext.NONE);
         mirror.follow((namespace, updated, removed) -> queries.changed(catalog.apply(namespace, updated, removed)));
         services.guard().namespaces().onChange(queries::namespacesChanged);
-        routes.addAll(new CatalogRoutes(mirror, catalog, queries, documents, config).routes());
-        routes.addAll(new AgentRoutes(mirror, catalog, queries, documents, config).routes());
+        routes.addAll(new CatalogRoutes(mirror, queries, documents, config).routes());
+        routes.addAll(new AgentRoutes(mirror, queries, documents, config).routes());
         routes.addAll(new MemberRoutes(services, mirror, config, advertised).routes());
         routes.addAll(new WriteRoutes(services, checks, mirror, catalog, config, new InstanceWrites()).routes());
         routes.addAll(new UnsupportedRoutes(queries).routes());

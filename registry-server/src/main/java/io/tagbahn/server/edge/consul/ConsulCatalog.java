@@ -5,6 +5,7 @@ import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.Namespace;
 import io.tagbahn.server.protocol.NamedChecks;
 import io.tagbahn.server.service.gateway.MirroredInstance;
+import io.tagbahn.server.service.gateway.RegistryMirror;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -14,7 +15,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicLongArray;
 
-/** The instances of all namespaces by {@link Topic}. The mirror writes; any thread reads, through a {@link ConsulIndex}. */
+/** The instances of all namespaces by {@link Topic}. The mirror writes; any thread reads, through a {@link ConsulView}. */
 final class ConsulCatalog {
 
     /** Groups share version counters. A collision only makes a cached result be computed again. */
@@ -101,6 +102,14 @@ final class ConsulCatalog {
         return sum;
     }
 
+    /** Returns what a reader may see of each of the namespaces. */
+    List<ConsulView> views(RegistryMirror.Viewer viewer, List<Namespace> namespaces) {
+        return namespaces.stream()
+                .map(namespace -> new ConsulView(index(namespace), viewer))
+                .toList();
+    }
+
+    /** Returns all instances of a namespace, for writes, which must also avoid the ids of hidden instances. */
     ConsulIndex index(Namespace namespace) {
         return new ConsulIndex(this, namespace);
     }

@@ -4,7 +4,6 @@ package io.tagbahn.server.edge.consul;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.Namespace;
 import java.util.Collection;
-import java.util.List;
 import java.util.Optional;
 
 /** The instances of one namespace by {@link Topic}, each group sorted by instance id. */
@@ -16,16 +15,5 @@ record ConsulIndex(ConsulCatalog catalog, Namespace namespace) {
 
     Collection<ConsulInstance> in(Topic topic) {
         return catalog.instances(namespace, topic).values();
-    }
-
-    /** Returns the instances of the first topic that has any. */
-    Collection<ConsulInstance> first(List<Topic> topics) {
-        for (Topic topic : topics) {
-            Collection<ConsulInstance> instances = in(topic);
-            if (!instances.isEmpty()) {
-                return instances;
-            }
-        }
-        return List.of();
     }
 }

@@ -10,21 +10,25 @@ import io.tagbahn.model.Namespace;
 import io.tagbahn.model.NotFound;
 import io.tagbahn.model.ServiceName;
 import io.tagbahn.server.edge.ConsulDirectory;
-import io.tagbahn.server.service.gateway.RegistryMirror;
+import io.tagbahn.server.edge.ConsulDirectory.Family;
 import java.net.Inet4Address;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/** Answers the DNS domain from the index. DNS carries no token, so it reads as an anonymous caller. */
+/**
+ * Answers the DNS domain from the index. DNS carries no token, so it reads as an anonymous caller.
+ *
+ * @param views authorizes a read, and returns the views of its namespace and then of its fallback list
+ */
 record ConsulLookups(
         String datacenter,
-        RegistryMirror mirror,
-        ConsulCatalog catalog,
+        Function<CallContext, CompletionStage<List<ConsulView>>> views,
         Supplier<HostPort> advertised,
         CallContext context)
         implements ConsulDirectory {
@@ -34,17 +38,16 @@ record ConsulLookups(
 
     @Override
     public ConsulDirectory in(Namespace namespace) {
-        return new ConsulLookups(datacenter, mirror, catalog, advertised, context.withNamespace(namespace));
+        return new ConsulLookups(datacenter, views, advertised, context.withNamespace(namespace));
     }
 
     @Override
     public CompletionStage<Collection<Instance>> service(
             String name, Optional<String> tag, Optional<String> port, Family family) {
         List<Topic> topics = Topic.named(name);
-        return mirror.read(context).thenApply(viewer -> {
-            List<Collection<ConsulInstance>> candidates = viewer.lookupOrder().stream()
-                    .map(namespace -> catalog.index(namespace).first(topics))
-                    .toList();
+        return views.apply(context).thenApply(lookupOrder -> {
+            List<Collection<ConsulInstance>> candidates =
+                    lookupOrder.stream().map(view -> view.first(topics)).toList();
             if (candidates.stream().allMatch(Collection::isEmpty)) {
                 if (!name.equalsIgnoreCase(SERVERS.value())) {
                     throw unknown(topics.get(0));
@@ -126,8 +129,8 @@ record ConsulLookups(
     @Override
     public CompletionStage<Collection<Instance>> node(String name, Family family) {
         Topic node = Topic.node(name);
-        return mirror.read(context)
-                .thenApply(viewer -> catalog.index(viewer.namespace()).in(node).stream()
+        return views.apply(context)
+                .thenApply(lookupOrder -> lookupOrder.get(0).in(node).stream()
                         .min(NodeClaim.STRONGEST_FIRST)
                         .map(instance -> List.of(nodeOf(instance, family)))
                         .orElseThrow(() -> unknown(node)));

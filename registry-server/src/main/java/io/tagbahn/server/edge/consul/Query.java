@@ -4,7 +4,6 @@ package io.tagbahn.server.edge.consul;
 import io.tagbahn.model.Namespace;
 import io.tagbahn.server.service.gateway.RegistryMirror;
 import java.util.List;
-import java.util.function.BiFunction;
 import java.util.function.Function;
 
 /**
@@ -14,13 +13,14 @@ import java.util.function.Function;
  * @param topics the result can change only with these
  * @param namespaces returns those in which the topics are read
  * @param consistency the mode of a request that asks for none
+ * @param result receives a view of each of the namespaces
  */
 record Query(
         String scope,
         List<Topic> topics,
         Function<RegistryMirror.Viewer, List<Namespace>> namespaces,
         ReadOptions.Consistency consistency,
-        BiFunction<RegistryMirror.Viewer, List<Namespace>, Result> result) {
+        Function<List<ConsulView>, Result> result) {
 
     /** Reads only the namespace of the request. */
     static final Function<RegistryMirror.Viewer, List<Namespace>> OWN_NAMESPACE = viewer -> List.of(viewer.namespace());
@@ -32,6 +32,6 @@ record Query(
 
     /** Returns the query whose result never changes. */
     static Query constant(Result result) {
-        return new Query("", List.of(), OWN_NAMESPACE, ReadOptions.Consistency.STALE, (viewer, namespaces) -> result);
+        return new Query("", List.of(), OWN_NAMESPACE, ReadOptions.Consistency.STALE, views -> result);
     }
 }

@@ -3,8 +3,6 @@ package io.tagbahn.server.edge.consul;
 
 import io.tagbahn.model.Locality;
 import io.tagbahn.server.edge.http.HttpCall;
-import io.tagbahn.server.service.gateway.RegistryMirror;
-import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -16,12 +14,12 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Applies a request's token and its parameters {@code tag}, {@code node-meta}, {@code near} and {@code filter} to the
+ * Applies a request's parameters {@code tag}, {@code node-meta}, {@code near} and {@code filter} to the
  * index.
  *
  * @param near the node by whose distance the results are sorted
  */
-record Selection(ConsulIndex index, HttpCall call, RegistryMirror.Viewer viewer, Optional<String> near) {
+record Selection(ConsulView view, HttpCall call, Optional<String> near) {
 
     /** Returns the selected instances of the first topic in which the token may see any. */
     Stream<ConsulInstance> instances(List<Topic> topics) {
@@ -29,30 +27,9 @@ record Selection(ConsulIndex index, HttpCall call, RegistryMirror.Viewer viewer,
     }
 
     private Stream<ConsulInstance> tagged(List<Topic> topics) {
-        return visible(topics)
+        return view.first(topics).stream()
                 .filter(instance ->
                         call.parameters("tag").stream().allMatch(tag -> tag.isEmpty() || instance.hasTag(tag)));
-    }
-
-    private Stream<ConsulInstance> visible(List<Topic> topics) {
-        return topics.stream()
-                .map(this::visible)
-                .filter(visible -> !visible.isEmpty())
-                .findFirst()
-                .orElse(List.of())
-                .stream();
-    }
-
-    private Collection<ConsulInstance> visible(Topic topic) {
-        if (viewer.limitedToken().isEmpty()) {
-            return index.in(topic);
-        }
-        return index.in(topic).stream()
-                .flatMap(instance -> instance.visibleTo(viewer).stream())
-                // An instance may offer a concept only through a tag that is hidden.
-                .filter(instance -> topic.kind() != Topic.Kind.CONCEPT
-                        || instance.concepts().stream().anyMatch(name -> topic.equals(new Topic(topic.kind(), name))))
-                .toList();
     }
 
     /**
@@ -60,7 +37,7 @@ record Selection(ConsulIndex index, HttpCall call, RegistryMirror.Viewer viewer,
      * then its zone, and then its region. As in Consul, an unknown node leaves the order as it is.
      */
     <T> Stream<T> nearestFirst(Stream<T> items, Function<T, ConsulInstance> instance) {
-        return near.flatMap(node -> visible(List.of(Topic.node(node))).findFirst())
+        return near.flatMap(node -> view.in(Topic.node(node)).stream().findFirst())
                 .map(origin -> items.sorted(Comparator.comparingInt(item -> distance(origin, instance.apply(item)))))
                 .orElse(items);
     }

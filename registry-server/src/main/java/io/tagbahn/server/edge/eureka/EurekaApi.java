@@ -52,7 +52,11 @@ public final class EurekaApi {
             indexes.apply(namespace, updated, removed);
         });
         this.routes = Stream.concat(
-                        new ReadRoutes(mirror, indexes, warmUp, new ResponseCache(thread)).routes().stream(),
+                        new ReadRoutes(
+                                        context -> mirror.read(context).thenApply(indexes::views),
+                                        warmUp,
+                                        new ResponseCache(thread))
+                                .routes().stream(),
                         new WriteRoutes(services, mirror, indexes, warmUp, new InstanceWrites()).routes().stream())
                 .flatMap(EurekaDialect::atEveryPath)
                 .toList();

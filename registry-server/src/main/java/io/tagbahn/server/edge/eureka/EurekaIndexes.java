@@ -5,6 +5,7 @@ import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.Namespace;
 import io.tagbahn.server.namespace.Namespaces;
 import io.tagbahn.server.service.gateway.MirroredInstance;
+import io.tagbahn.server.service.gateway.RegistryMirror;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -24,6 +25,13 @@ final class EurekaIndexes {
         this.namespaces = namespaces;
         this.ticker = ticker;
         this.logsCompleteAtNanos = ticker.getAsLong();
+    }
+
+    /** Returns what a reader may see of its namespace, and then of each namespace of its fallback list. */
+    List<EurekaView> views(RegistryMirror.Viewer viewer) {
+        return viewer.lookupOrder().stream()
+                .map(namespace -> new EurekaView(of(namespace), viewer))
+                .toList();
     }
 
     /** Call only for an authorized request, whose namespace is known to exist. */

@@ -1,20 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.edge.eureka;
 
+import io.tagbahn.model.CallContext;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.NotFound;
 import io.tagbahn.server.edge.Operation;
-import io.tagbahn.server.edge.eureka.EurekaInstance.Action;
+import io.tagbahn.server.edge.eureka.EurekaView.Listed;
 import io.tagbahn.server.edge.eureka.ResponseCache.Representation;
 import io.tagbahn.server.edge.http.HttpCall;
 import io.tagbahn.server.edge.http.HttpReply;
 import io.tagbahn.server.edge.http.Route;
 import io.tagbahn.server.edge.http.WebResponse;
-import io.tagbahn.server.service.gateway.RegistryMirror;
 import io.tagbahn.server.service.gateway.RegistryMirror.Viewer;
 import java.util.Comparator;
 import java.util.EnumMap;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -25,8 +24,12 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The fetches: the whole registry, its delta, a VIP, an application and an instance. They include every status. */
-record ReadRoutes(RegistryMirror mirror, EurekaIndexes indexes, WarmUp warmUp, ResponseCache cache) {
+/**
+ * The fetches: the whole registry, its delta, a VIP, an application and an instance. They include every status.
+ *
+ * @param reads authorizes a read, and returns the views of its namespace and then of its fallback list
+ */
+record ReadRoutes(Function<CallContext, CompletionStage<List<EurekaView>>> reads, WarmUp warmUp, ResponseCache cache) {
 
     /** Makes the Java clients fetch the whole registry. */
     private static final WebResponse NO_DELTA = EurekaDialect.empty(403);
@@ -35,15 +38,7 @@ record ReadRoutes(RegistryMirror mirror, EurekaIndexes indexes, WarmUp warmUp, R
             Comparator.comparing(each -> each.instance().id());
 
     private interface Read {
-        CompletionStage<WebResponse> run(HttpCall call, Viewer viewer);
-    }
-
-    /** An instance in a response. */
-    private record Listed(EurekaInstance instance, Action action) {
-
-        static Listed added(EurekaInstance instance) {
-            return new Listed(instance, Action.ADDED);
-        }
+        CompletionStage<WebResponse> run(HttpCall call, List<EurekaView> views);
     }
 
     List<Route> routes() {
@@ -51,15 +46,14 @@ record ReadRoutes(RegistryMirror mirror, EurekaIndexes indexes, WarmUp warmUp, R
                 get(
                         "apps",
                         Operation.LIST_INSTANCES,
-                        (call, viewer) ->
-                                listing(call, viewer, key(call, viewer, List.of(own(viewer)), "apps"), any -> true)),
+                        (call, views) -> listing(call, views.subList(0, 1), List.of("apps"), any -> true)),
                 // The first route that matches wins, so this one precedes that of an application.
                 get("apps/delta", Operation.LIST_INSTANCES, this::delta),
                 get("apps/{app}", Operation.DISCOVER, this::application),
                 get("apps/{app}/{id}", Operation.GET_INSTANCE, this::instanceOfApplication),
                 get("instances/{id}", Operation.GET_INSTANCE, this::instance),
-                get("vips/{vip}", Operation.DISCOVER, (call, viewer) -> vip(call, viewer, EurekaKeys.VIP)),
-                get("svips/{vip}", Operation.DISCOVER, (call, viewer) -> vip(call, viewer, EurekaKeys.SECURE_VIP)));
+                get("vips/{vip}", Operation.DISCOVER, (call, views) -> vip(call, views, EurekaKeys.VIP)),
+                get("svips/{vip}", Operation.DISCOVER, (call, views) -> vip(call, views, EurekaKeys.SECURE_VIP)));
     }
 
     private Route get(String path, Operation operation, Read read) {
@@ -67,40 +61,26 @@ record ReadRoutes(RegistryMirror mirror, EurekaIndexes indexes, WarmUp warmUp, R
                 "GET",
                 path,
                 operation,
-                call -> mirror.read(call.context())
-                        .thenCompose(viewer -> read.run(call, viewer))
+                call -> reads.apply(call.context())
+                        .thenCompose(views -> read.run(call, views))
                         .thenApply(response -> HttpReply.of(() -> response)));
-    }
-
-    /** Returns the index of the request's namespace. */
-    private EurekaIndex own(Viewer viewer) {
-        return indexes.of(viewer.namespace());
-    }
-
-    /** Returns the indexes that may answer a lookup. */
-    private List<EurekaIndex> withFallback(Viewer viewer) {
-        return viewer.lookupOrder().stream().map(indexes::of).toList();
-    }
-
-    private static ResponseCache.Key key(HttpCall call, Viewer viewer, List<EurekaIndex> sources, String... resource) {
-        return new ResponseCache.Key(sources, List.of(resource), Representation.of(call), viewer.limitedToken());
     }
 
     /** Serves a document that is built from the selected instances of the first source in which one of them is up. */
     private CompletionStage<WebResponse> selection(
-            ResponseCache.Key key,
-            Viewer viewer,
+            HttpCall call,
+            List<EurekaView> sources,
+            List<String> resource,
             Predicate<EurekaInstance> selected,
             Function<List<Listed>, Element> document) {
-        Function<EurekaIndex, Stream<EurekaInstance>> matches = index ->
-                visible(index, index.snapshot().instances().stream(), viewer).filter(selected);
+        Function<EurekaView, Stream<EurekaInstance>> matches =
+                view -> view.instances().filter(selected);
         return cache.get(
-                key,
-                () -> key.sources().stream().mapToLong(EurekaIndex::version).sum(),
+                EurekaView.key(sources, Representation.of(call), resource),
+                () -> sources.stream().mapToLong(EurekaView::version).sum(),
                 representation -> {
-                    EurekaIndex source = Viewer.answering(
-                            key.sources(),
-                            index -> matches.apply(index).anyMatch(each -> each.status() == EurekaStatus.UP));
+                    EurekaView source = Viewer.answering(
+                            sources, view -> matches.apply(view).anyMatch(each -> each.status() == EurekaStatus.UP));
                     return representation.render(document.apply(matches.apply(source)
                             .sorted(BY_ID)
                             .map(Listed::added)
@@ -108,25 +88,11 @@ record ReadRoutes(RegistryMirror mirror, EurekaIndexes indexes, WarmUp warmUp, R
                 });
     }
 
-    private static Stream<EurekaInstance> visible(EurekaIndex index, Stream<EurekaInstance> instances, Viewer viewer) {
-        Predicate<String> isApp = visibleApps(index, viewer);
-        return instances.flatMap(instance -> instance.visibleTo(viewer, isApp).stream());
-    }
-
-    /** An application that the reader cannot see must not take the VIP from the concept of the same name. */
-    private static Predicate<String> visibleApps(EurekaIndex index, Viewer viewer) {
-        Map<String, Boolean> known = new HashMap<>();
-        return name -> known.computeIfAbsent(
-                name,
-                app -> index.instancesOf(app)
-                        .anyMatch(each -> each.visibleTo(viewer, any -> false).isPresent()));
-    }
-
     private CompletionStage<WebResponse> listing(
-            HttpCall call, Viewer viewer, ResponseCache.Key key, Predicate<EurekaInstance> selected) {
+            HttpCall call, List<EurekaView> sources, List<String> resource, Predicate<EurekaInstance> selected) {
         refuseRegions(call);
         warmUp.check();
-        return selection(key, viewer, selected, all -> applications(all, all));
+        return selection(call, sources, resource, selected, all -> applications(all, all));
     }
 
     private static void refuseRegions(HttpCall call) {
@@ -136,51 +102,36 @@ record ReadRoutes(RegistryMirror mirror, EurekaIndexes indexes, WarmUp warmUp, R
         }
     }
 
-    private CompletionStage<WebResponse> vip(HttpCall call, Viewer viewer, String key) {
+    private CompletionStage<WebResponse> vip(HttpCall call, List<EurekaView> views, String key) {
         String vip = call.pathVariable();
         return listing(
                 call,
-                viewer,
-                key(call, viewer, withFallback(viewer), key, vip),
+                views,
+                List.of(key, vip),
                 instance -> instance.vips(key).stream().anyMatch(vip::equalsIgnoreCase));
     }
 
-    private CompletionStage<WebResponse> delta(HttpCall call, Viewer viewer) {
+    private CompletionStage<WebResponse> delta(HttpCall call, List<EurekaView> views) {
         refuseRegions(call);
         warmUp.check();
-        EurekaIndex index = own(viewer);
-        if (!index.isLogComplete()) {
+        EurekaView own = views.get(0);
+        if (!own.isLogComplete()) {
             return CompletableFuture.completedFuture(NO_DELTA);
         }
-        return cache.get(key(call, viewer, List.of(index), "delta"), index::deltaVersion, representation -> {
-            EurekaIndex.Snapshot snapshot = index.snapshot();
-            if (snapshot.changes().isEmpty()) {
-                return NO_DELTA;
-            }
-            Predicate<String> isApp = visibleApps(index, viewer);
-            List<Listed> changes = snapshot.changes().get().stream()
-                    .flatMap(
-                            change -> change
-                                    .instance()
-                                    .visibleTo(viewer, isApp)
-                                    .map(seen -> new Listed(seen, change.action()))
-                                    .stream())
-                    .toList();
-            return representation.render(applications(
-                    changes,
-                    visible(index, snapshot.instances().stream(), viewer)
-                            .map(Listed::added)
-                            .toList()));
-        });
+        return cache.get(
+                EurekaView.key(List.of(own), Representation.of(call), List.of("delta")),
+                own::deltaVersion,
+                representation -> own.delta()
+                        .map(delta -> representation.render(applications(
+                                delta.changes(),
+                                delta.instances().stream().map(Listed::added).toList())))
+                        .orElse(NO_DELTA));
     }
 
-    private CompletionStage<WebResponse> application(HttpCall call, Viewer viewer) {
+    private CompletionStage<WebResponse> application(HttpCall call, List<EurekaView> views) {
         String app = EurekaRegistration.upperCase(call.pathVariable());
         return selection(
-                key(call, viewer, withFallback(viewer), "app", app),
-                viewer,
-                instance -> instance.app().equals(app),
-                found -> {
+                call, views, List.of("app", app), instance -> instance.app().equals(app), found -> {
                     if (found.isEmpty()) {
                         throw new NotFound("unknown application");
                     }
@@ -188,22 +139,22 @@ record ReadRoutes(RegistryMirror mirror, EurekaIndexes indexes, WarmUp warmUp, R
                 });
     }
 
-    private CompletionStage<WebResponse> instanceOfApplication(HttpCall call, Viewer viewer) {
-        EurekaIndex index = own(viewer);
-        List<Listed> found = visible(
-                        index,
-                        index.find(call.pathVariable(), call.pathVariables().get(1)).stream(),
-                        viewer)
+    private CompletionStage<WebResponse> instanceOfApplication(HttpCall call, List<EurekaView> views) {
+        List<Listed> found = views
+                .get(0)
+                .find(call.pathVariable(), call.pathVariables().get(1))
+                .stream()
                 .map(Listed::added)
                 .toList();
         return CompletableFuture.completedFuture(Representation.of(call).render(instance(found)));
     }
 
-    private CompletionStage<WebResponse> instance(HttpCall call, Viewer viewer) {
+    private CompletionStage<WebResponse> instance(HttpCall call, List<EurekaView> views) {
         String id = call.pathVariable();
         return selection(
-                key(call, viewer, List.of(own(viewer)), "instance", id),
-                viewer,
+                call,
+                views.subList(0, 1),
+                List.of("instance", id),
                 each -> each.id().equals(id),
                 ReadRoutes::instance);
     }

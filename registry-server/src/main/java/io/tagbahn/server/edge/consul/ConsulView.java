@@ -1,0 +1,55 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.server.edge.consul;
+
+import io.tagbahn.server.service.gateway.RegistryMirror;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/** The index of one namespace as one reader may see it. The routes that read have no other access to the index. */
+final class ConsulView {
+
+    private final ConsulIndex index;
+    private final RegistryMirror.Viewer viewer;
+
+    ConsulView(ConsulIndex index, RegistryMirror.Viewer viewer) {
+        this.index = index;
+        this.viewer = viewer;
+    }
+
+    /** Returns the instances of the first topic in which the reader may see any. */
+    Collection<ConsulInstance> first(List<Topic> topics) {
+        for (Topic topic : topics) {
+            Collection<ConsulInstance> instances = in(topic);
+            if (!instances.isEmpty()) {
+                return instances;
+            }
+        }
+        return List.of();
+    }
+
+    /** Returns the instances of a topic, sorted by instance id. */
+    Collection<ConsulInstance> in(Topic topic) {
+        if (viewer.limitedToken().isEmpty()) {
+            return index.in(topic);
+        }
+        return index.in(topic).stream()
+                .flatMap(instance -> instance.visibleTo(viewer).stream())
+                // An instance may offer a concept only through a tag that is hidden.
+                .filter(instance -> topic.kind() != Topic.Kind.CONCEPT
+                        || instance.concepts().stream().anyMatch(name -> topic.equals(new Topic(topic.kind(), name))))
+                .toList();
+    }
+
+    /** Returns the instance that a service id means to a reader at a node. The reader's own services come first. */
+    Optional<ConsulInstance> named(String node, Topic id, OwnServices own) {
+        Predicate<ConsulInstance> isVisible =
+                instance -> instance.visibleTo(viewer).isPresent();
+        return Stream.of(isVisible.and(own::contains), isVisible)
+                .flatMap(isOwn -> new ConsulIds(index, isOwn).find(node, id, elsewhere -> true).stream())
+                .findFirst()
+                .flatMap(instance -> instance.visibleTo(viewer));
+    }
+}
