@@ -166,17 +166,17 @@ public final class Permissions {
     /** Names and tags share one key space, so a lookup of a name also finds the tag with the same spelling. */
     private static boolean isTagWithin(TokenLimits limits, String name, Supplier<Closure> closure) {
         return limits.tags().contains(name)
-                || (limits.isOfTags() && new TokenReach(limits, closure.get()).looksUp(Tag.parse(name)));
+                || (limits.isOfTags() && new TokenReach(limits, closure.get()).mayLookUp(Tag.parse(name)));
     }
 
     /** Permits looking up the given tags by exact match. */
     public static Permission readTags(String field, List<String> tags) {
-        return readTags(field, tags, TokenReach::looksUp);
+        return readTags(field, tags, TokenReach::mayLookUp);
     }
 
     /** Permits narrowing a result to the instances that have the given tags. */
     public static Permission selectByTags(List<String> tags) {
-        return readTags("tag", tags, (reach, tag) -> reach.alwaysShows(tag) || reach.isListedTag(tag));
+        return readTags("tag", tags, TokenReach::showsTag);
     }
 
     private static Permission readTags(String field, List<String> tags, BiPredicate<TokenReach, Tag> isAllowed) {
@@ -193,7 +193,7 @@ public final class Permissions {
     public static Permission readPattern(TagPattern pattern) {
         return limited(
                 READING,
-                (limits, closure) -> new TokenReach(limits, closure.get()).covers(pattern)
+                (limits, closure) -> new TokenReach(limits, closure.get()).mayQuery(pattern)
                         ? Optional.empty()
                         : Optional.of("may not query " + abbreviate(pattern.spelling())));
     }
@@ -204,11 +204,11 @@ public final class Permissions {
             TokenReach reach = new TokenReach(limits, closure.get());
             return Stream.of(query.all(), query.any(), query.not(), query.prefer())
                     .flatMap(List::stream)
-                    .filter(term -> !reach.readsTerm(term))
+                    .filter(term -> !reach.mayQuery(term))
                     .findFirst()
                     .or(() -> query.where()
                             .tag()
-                            .filter(tag -> !reach.looksUp(tag))
+                            .filter(tag -> !reach.mayLookUp(tag))
                             .map(Tag::spelling))
                     .map(term -> "may not query " + abbreviate(term));
         });
@@ -331,7 +331,7 @@ public final class Permissions {
         for (Tag tag : tags) {
             boolean isWithin = (limits.isOfTags() || !limits.isOfNames())
                     ? reach.covers(tag)
-                    : !TokenReach.isNameLike(tag) || reach.reads(tag);
+                    : !TokenReach.isNameLike(tag) || TokenReach.coversName(limits, tag.spelling());
             if (!isWithin && !reach.isListedTag(tag) && !tag.equals(instance.serviceName())) {
                 return Optional.of(abbreviate(tag.spelling()));
             }
@@ -361,22 +361,18 @@ public final class Permissions {
     public static boolean mayRead(Principal caller, String entry, Supplier<Closure> closure) {
         return caller.isUnlimited(Scope.READ)
                 || caller.limits(Scope.READ).stream()
-                        .anyMatch(limits -> new TokenReach(limits, closure.get()).looksUp(Tag.parse(entry)));
+                        .anyMatch(limits -> new TokenReach(limits, closure.get()).mayLookUp(Tag.parse(entry)));
     }
 
     /** Returns a test of whether a caller may see that an instance of a given service has the entry. */
     public static Predicate<String> mayReadOn(Principal caller, String entry, Closure closure) {
-        Tag tag = Tag.parse(entry);
-        Predicate<String> isShown = service -> false;
-        for (TokenLimits limits : caller.limits(Scope.READ)) {
-            TokenReach reach = new TokenReach(limits, closure);
-            if (limits.isNone() || reach.alwaysShows(tag)) {
-                return service -> true;
-            }
-            isShown =
-                    isShown.or(service -> entry.equals(service) ? reach.showsService(service) : reach.isListedTag(tag));
+        if (caller.isUnlimited(Scope.READ)) {
+            return service -> true;
         }
-        return isShown;
+        Tag tag = Tag.parse(entry);
+        List<TokenReach> reaches = caller.limits(Scope.READ).stream().map(limits -> new TokenReach(limits, closure)).toList();
+        boolean asTag = reaches.stream().anyMatch(reach -> reach.showsTag(tag));
+        return service -> entry.equals(service) ? reaches.stream().anyMatch(reach -> reach.showsService(service)) : asTag;
     }
 
     /** Returns true if the caller may see every instance under a concept. A tag prefix does not cover narrower tags. */

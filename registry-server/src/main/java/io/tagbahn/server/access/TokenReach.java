@@ -13,7 +13,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Evaluates a token's limits against the ontologies.
+ * Evaluates a token's limits against the ontologies. It answers three questions: what a registration may contain
+ * ({@code covers}), what a request may ask for ({@code mayLookUp}, {@code mayQuery}), and what a result shows
+ * ({@code showsService}, {@code showsTag}).
  *
  * <p>A statement is checked by what it advertises. That is its subject, and also its object if the predicate can match
  * with subject and object swapped (an inverse or symmetric property). {@code S a C} advertises C as a kind of S: C must
@@ -50,21 +52,6 @@ final class TokenReach {
         return coversStatement(statement);
     }
 
-    /** Returns whether a tag may be looked up, either as a tag or as a service name that contains a colon. */
-    boolean reads(Tag tag) {
-        return covers(tag)
-                || limits.names().contains(tag.spelling())
-                || (isNameLike(tag) && coversName(limits, tag.spelling()));
-    }
-
-    /**
-     * Returns whether an entry may be looked up. That includes a plain name that an ontology places under a concept of the
-     * limits. If it places only the service of that name, the instances that have the name as a tag stay hidden.
-     */
-    boolean looksUp(Tag entry) {
-        return isListedTag(entry) || looksUpAsName(entry);
-    }
-
     /**
      * Returns whether a tag is one of the plain tags of the limits, or names only concepts within them through
      * {@code concept-tags}. That does not cover a service of the same name.
@@ -75,19 +62,31 @@ final class TokenReach {
                 || (!named.isEmpty() && named.stream().allMatch(this::coversTerm));
     }
 
-    /** Like {@link #looksUp}, but the plain tags of the limits do not count. */
-    boolean looksUpAsName(Tag entry) {
-        return reads(entry) || coversAny(closure.plainNames().terms(entry.spelling()));
-    }
-
-    /** Returns whether an entry is visible on every instance that has it. */
-    boolean alwaysShows(Tag entry) {
-        return reads(entry) || coversAny(closure.plainNames().terms(entry.spelling(), ""));
-    }
-
     /** Returns whether the instances of a service are visible by their name. */
     boolean showsService(String service) {
-        return coversName(limits, service) || looksUpAsName(Tag.parse(service));
+        return coversName(limits, service) || reaches(Tag.parse(service), closure.plainNames().terms(service));
+    }
+
+    /** Returns whether a tag is visible on every instance that has it, whatever the instance's service. */
+    boolean showsTag(Tag tag) {
+        return reaches(tag, closure.plainNames().terms(tag.spelling(), "")) || isListedTag(tag);
+    }
+
+    /** Returns whether a lookup may ask for an entry. Its result still has only what is visible, as a tag or as a service. */
+    boolean mayLookUp(Tag entry) {
+        return isListedTag(entry) || reaches(entry, closure.plainNames().terms(entry.spelling()));
+    }
+
+    /**
+     * Returns whether an entry is covered as a tag, as a service name that contains a colon, or through an ontology.
+     *
+     * @param placedAt the terms at which the ontologies place the entry
+     */
+    private boolean reaches(Tag entry, List<Iri> placedAt) {
+        return covers(entry)
+                || limits.names().contains(entry.spelling())
+                || (isNameLike(entry) && coversName(limits, entry.spelling()))
+                || coversAny(placedAt);
     }
 
     private boolean coversAny(List<Iri> terms) {
@@ -95,17 +94,17 @@ final class TokenReach {
     }
 
     /** Returns whether a term of a query over several terms is within the limits, as a name or as a concept. */
-    boolean readsTerm(String term) {
+    boolean mayQuery(String term) {
         Optional<ServiceName> name = InstanceQuery.plainName(term);
         if (name.isPresent()) {
-            return looksUp(name.get())
+            return mayLookUp(name.get())
                     || coversAny(closure.concepts().candidates(term))
                     || TagPattern.NamedShape.of(term).stream()
                             .flatMap(shape -> closure.concepts().resolveOrNothing(shape).stream())
                             .anyMatch(this::coversResolved);
         }
         TagPattern pattern = TagPattern.parseQuery(term);
-        return covers(pattern) || (pattern instanceof TagPattern.Concept concept && looksUp(concept.concept()));
+        return mayQuery(pattern) || (pattern instanceof TagPattern.Concept concept && mayLookUp(concept.concept()));
     }
 
     /** Returns whether a tag is a plain name, or parses as an IRI only because of a colon, like {@code payments:v1}. */
@@ -117,7 +116,7 @@ final class TokenReach {
     }
 
     /** Returns whether a query is within the limits. One that stands for nothing can reveal nothing. */
-    boolean covers(TagPattern pattern) {
+    boolean mayQuery(TagPattern pattern) {
         List<TagPattern> resolved = closure.concepts().resolveOrNothing(pattern);
         return resolved.isEmpty() || resolved.stream().anyMatch(this::coversResolved);
     }
