@@ -23,4 +23,7 @@ final class ArchitectureTest {
 
     @ArchTest
     static final ArchTests subpackages = ArchTests.in(SubpackagesRules.class);
+
+    @ArchTest
+    static final ArchTests gateway = ArchTests.in(GatewayRules.class);
 }

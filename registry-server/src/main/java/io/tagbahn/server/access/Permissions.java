@@ -370,9 +370,12 @@ public final class Permissions {
             return service -> true;
         }
         Tag tag = Tag.parse(entry);
-        List<TokenReach> reaches = caller.limits(Scope.READ).stream().map(limits -> new TokenReach(limits, closure)).toList();
+        List<TokenReach> reaches = caller.limits(Scope.READ).stream()
+                .map(limits -> new TokenReach(limits, closure))
+                .toList();
         boolean asTag = reaches.stream().anyMatch(reach -> reach.showsTag(tag));
-        return service -> entry.equals(service) ? reaches.stream().anyMatch(reach -> reach.showsService(service)) : asTag;
+        return service ->
+                entry.equals(service) ? reaches.stream().anyMatch(reach -> reach.showsService(service)) : asTag;
     }
 
     /** Returns true if the caller may see every instance under a concept. A tag prefix does not cover narrower tags. */

@@ -64,7 +64,8 @@ final class TokenReach {
 
     /** Returns whether the instances of a service are visible by their name. */
     boolean showsService(String service) {
-        return coversName(limits, service) || reaches(Tag.parse(service), closure.plainNames().terms(service));
+        return coversName(limits, service)
+                || reaches(Tag.parse(service), closure.plainNames().terms(service));
     }
 
     /** Returns whether a tag is visible on every instance that has it, whatever the instance's service. */

@@ -3,18 +3,30 @@ package io.tagbahn.server.node;
 
 import io.tagbahn.server.node.AccessShop.Client;
 import io.tagbahn.server.node.AccessShop.Reply;
+import io.tagbahn.thrift.CallContext;
+import io.tagbahn.thrift.CatalogQuery;
 import io.tagbahn.thrift.Discovery;
 import io.tagbahn.thrift.DiscoveryQuery;
 import io.tagbahn.thrift.InstanceQuery;
 import io.tagbahn.thrift.InstanceSelection;
 import io.tagbahn.thrift.ListInstancesQuery;
+import io.tagbahn.thrift.ListServicesQuery;
+import io.tagbahn.thrift.PageQuery;
 import io.tagbahn.thrift.SemanticQuery;
+import io.tagbahn.thrift.ServiceNamesQuery;
 import io.tagbahn.thrift.TagDiscoveryQuery;
 import io.tagbahn.thrift.WatchQuery;
 import io.tagbahn.thrift.WatchTarget;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.thrift.TBase;
+import org.apache.thrift.TFieldIdEnum;
 
 /** The reads of {@link AccessTableTest}: every way to ask for all instances, for a service's, and for a concept's. */
 final class AccessReads {
@@ -106,7 +118,93 @@ final class AccessReads {
             eureka("vips/%s"),
             eureka("svips/%s"));
 
+    /** The reads whose results name the service {@code ledger}, or its instance, but give no address. */
+    static final List<Read> OF_NAMES = List.of(
+            thrift(
+                    "serviceNames",
+                    context -> new Discovery.serviceNames_args(new ServiceNamesQuery().setContext(context)),
+                    Discovery.serviceNames_result::new,
+                    Limits.FILTER),
+            thrift(
+                    "listServices",
+                    context -> new Discovery.listServices_args(new ListServicesQuery().setContext(context)),
+                    Discovery.listServices_result::new,
+                    Limits.FILTER),
+            thrift(
+                    "catalog",
+                    context -> new Discovery.catalog_args(new CatalogQuery().setContext(context)),
+                    Discovery.catalog_result::new,
+                    Limits.DENY),
+            thrift(
+                    "listPersistent",
+                    context -> new Discovery.listPersistent_args(new PageQuery().setContext(context)),
+                    Discovery.listPersistent_result::new,
+                    Limits.DENY),
+            http("entries", Limits.FILTER),
+            http("services", Limits.FILTER),
+            http("summary", Limits.FILTER),
+            http("catalog", Limits.DENY),
+            consul("catalog/services"));
+
+    /** The Thrift methods and HTTP GET routes that are in none of the lists above, by the reason. */
+    static final Map<String, List<String>> EXEMPT = Map.of(
+            "They are writes.",
+            List.of(
+                    "register",
+                    "advertise",
+                    "heartbeat",
+                    "deregister",
+                    "setStatus",
+                    "createToken",
+                    "revokeToken",
+                    "putNamespace",
+                    "deleteNamespace",
+                    "importAdminState",
+                    "putOntology",
+                    "removeOntology"),
+            "They describe the cluster, and no instance.",
+            List.of(
+                    "status",
+                    "members",
+                    "owners",
+                    "listTokens",
+                    "listNamespaces",
+                    "getOntology",
+                    "listOntologies",
+                    "/health/live",
+                    "/health/ready",
+                    "/metrics",
+                    "/v1/status",
+                    "/v1/members",
+                    "/v1/owners",
+                    "/v1/tokens",
+                    "/v1/namespaces",
+                    "/v1/ontologies",
+                    "/v1/ontologies/{}",
+                    "/v1/openapi.json",
+                    "/v1/vocabulary"),
+            "They need every scope in all namespaces.",
+            List.of("exportAdminState"),
+            "They take an id or give only counts, and have tests of their own.",
+            List.of("findWithdrawn", "concepts", "/v1/concepts", "/v1/instances/{}"));
+
     private AccessReads() {}
+
+    /** Returns the Thrift methods and the HTTP routes that have a row or are exempt. A path variable is written {@code {}}. */
+    static Set<String> covered() {
+        Stream<String> rows = Stream.of(OF_ALL, OF_SERVICE, OF_CONCEPT, OF_NAMES)
+                .flatMap(List::stream)
+                .map(read -> read.name().split("[ ?]", 3))
+                .filter(words -> words[0].equals("Thrift") || words[0].equals("HTTP"))
+                .map(words -> words[0].equals("Thrift") ? words[1] : "/v1/" + words[1].replace("%s", "{}"));
+        return Stream.concat(rows, EXEMPT.values().stream().flatMap(List::stream))
+                .collect(Collectors.toSet());
+    }
+
+    private static <R extends TBase<R, F>, F extends TFieldIdEnum> Read thrift(
+            String method, Function<CallContext, TBase<?, ?>> arguments, Supplier<R> result, Limits limits) {
+        return new Read("Thrift " + method, limits, (client, name) -> client.thrift(method, arguments, result));
+    }
 
     private static Read http(String path, Limits limits) {
         return new Read("HTTP " + path, limits, (client, name) -> client.http("GET", path.formatted(name), ""));
@@ -130,7 +228,7 @@ final class AccessReads {
         String query = "PREFIX tb: <https://tagbahn.io/ns#> SELECT ?port { ?instance a tb:Instance ; tb:port ?port . "
                 + pattern + " }";
         return new Read(
-                "SPARQL",
+                "HTTP sparql",
                 Limits.DENY,
                 (client, name) -> client.http("GET", "sparql?query=" + TestingWeb.encoded(query.formatted(name)), ""));
     }

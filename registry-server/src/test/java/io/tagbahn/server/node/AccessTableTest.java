@@ -10,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.tagbahn.server.edge.Operation;
 import io.tagbahn.server.node.AccessReads.Limits;
 import io.tagbahn.server.node.AccessReads.Read;
 import io.tagbahn.server.node.AccessShop.Client;
@@ -19,6 +20,7 @@ import io.tagbahn.server.node.AccessWrites.Target;
 import io.tagbahn.server.node.AccessWrites.Write;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -101,6 +103,34 @@ final class AccessTableTest {
                             .toList());
             if (isAllowed && kind.isLimited()) {
                 assertThat(reply.text()).as(description).doesNotContain(HIDDEN_TAG, "audited", "ledger");
+            }
+        }
+    }
+
+    @Test
+    void everyReadOperationIsInTheTable() {
+        List<String> served = new ArrayList<>();
+        Stream.of(Operation.values())
+                .forEach(operation -> operation.thriftMethod().ifPresent(served::add));
+        shop.full().send("GET", "openapi.json", "").json().get("paths").properties().stream()
+                .filter(path -> path.getValue().has("get"))
+                .forEach(path -> served.add(path.getKey().replaceAll("[{]\\w+}", "{}")));
+
+        assertThat(AccessReads.covered())
+                .as("every operation needs a row in AccessReads, or a reason in AccessReads.EXEMPT")
+                .containsExactlyInAnyOrderElementsOf(served);
+    }
+
+    @Test
+    void noListingNamesAHiddenService() {
+        for (Read read : AccessReads.OF_NAMES) {
+            assertThat(read.send().apply(shop.full(), "").text())
+                    .as(read.name())
+                    .contains("ledger");
+            for (TokenKind kind : List.of(TokenKind.NAME, TokenKind.CONCEPT, TokenKind.PLAIN_TAG)) {
+                Reply reply = read.send().apply(shop.as(kind), "");
+                assertThat(reply.isDenied()).as("%s with %s", read, kind).isEqualTo(read.limits() == Limits.DENY);
+                assertThat(reply.text()).as("%s with %s", read, kind).doesNotContain("ledger", HIDDEN_TAG);
             }
         }
     }

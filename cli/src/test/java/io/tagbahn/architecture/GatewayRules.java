@@ -1,0 +1,122 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.architecture;
+
+import static com.tngtech.archunit.base.DescribedPredicate.not;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.belongToAnyOf;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static io.tagbahn.architecture.Packages.CACHE;
+import static io.tagbahn.architecture.Packages.CLUSTER;
+import static io.tagbahn.architecture.Packages.INFERENCE;
+import static io.tagbahn.architecture.Packages.SERVICE;
+import static io.tagbahn.architecture.Packages.STORE;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.tngtech.archunit.base.DescribedPredicate;
+import com.tngtech.archunit.core.domain.JavaClass;
+import com.tngtech.archunit.core.domain.JavaClasses;
+import com.tngtech.archunit.core.importer.ClassFileImporter;
+import com.tngtech.archunit.junit.ArchTest;
+import com.tngtech.archunit.lang.ArchRule;
+import io.tagbahn.model.StoreKeys;
+import io.tagbahn.server.cluster.Cluster;
+import io.tagbahn.server.cluster.read.LookupResult;
+import io.tagbahn.server.cluster.read.ReadGap;
+import io.tagbahn.server.cluster.read.ServiceCensus;
+import io.tagbahn.server.cluster.replica.BroadcastResult;
+import io.tagbahn.server.cluster.write.WriteResult;
+import io.tagbahn.server.inference.Fallback;
+import io.tagbahn.server.inference.QueryLookupResult;
+import io.tagbahn.server.inference.SemanticLookupResult;
+import io.tagbahn.server.namespace.WriteGate;
+import io.tagbahn.server.store.InstanceView;
+import io.tagbahn.server.store.Utf8;
+import io.tagbahn.server.watch.WatchAnswer;
+import io.tagbahn.server.watch.WatchHub;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+
+/** No service and no route can read or write registrations without the caller's namespace and token being applied. */
+final class GatewayRules {
+
+    private static final String GATEWAY = "io.tagbahn.server.service.gateway..";
+
+    /** Results that the gateway has already filtered, and functions of them. A type that can read does not belong here. */
+    private static final DescribedPredicate<JavaClass> RESULTS = belongToAnyOf(
+            BroadcastResult.class,
+            Fallback.class,
+            InstanceView.class,
+            LookupResult.class,
+            QueryLookupResult.class,
+            ReadGap.class,
+            SemanticLookupResult.class,
+            ServiceCensus.Result.class,
+            Utf8.class,
+            WatchAnswer.class,
+            WatchHub.Update.class,
+            WriteResult.class);
+
+    private static final DescribedPredicate<JavaClass> NODE_DATA = resideInAnyPackage(
+                    STORE, CLUSTER, CACHE, INFERENCE, "io.tagbahn.server.watch..", "io.tagbahn.server.health.cluster..")
+            .or(belongToAnyOf(StoreKeys.class, WriteGate.class))
+            .and(not(RESULTS))
+            .as("hold the data of all namespaces");
+
+    @ArchTest
+    static final ArchRule servicesUseTheGateway =
+            useOnlyTheGateway(resideInAPackage(SERVICE).and(not(resideInAPackage(GATEWAY))));
+
+    // The write routes need the whole index, because a new id must also differ from those of hidden instances.
+    @ArchTest
+    static final ArchRule consulReadsThroughViews = confined(
+            "consul",
+            "ConsulCatalog|ConsulIndex",
+            "ConsulApi|ConsulView|BlockingQueries|WriteRoutes|ConsulWriter|ConsulIds");
+
+    @ArchTest
+    static final ArchRule eurekaReadsThroughViews =
+            confined("eureka", "EurekaIndexes|EurekaIndex", "EurekaApi|EurekaView|ResponseCache|WriteRoutes");
+
+    private GatewayRules() {}
+
+    private static ArchRule useOnlyTheGateway(DescribedPredicate<? super JavaClass> services) {
+        return noClasses()
+                .that(services)
+                .should()
+                .dependOnClassesThat(NODE_DATA)
+                .because("only the Gateway applies the caller's namespace and token; add the operation there");
+    }
+
+    private static ArchRule confined(String api, String indexes, String users) {
+        String names = "io[.]tagbahn[.]server[.]edge[.]" + api + "[.](%s)([$].*)?";
+        return noClasses()
+                .that()
+                .haveNameNotMatching(names.formatted(indexes + "|" + users))
+                .should()
+                .dependOnClassesThat()
+                .haveNameMatching(names.formatted(indexes))
+                .because("a read must go through the view that applies the caller's token");
+    }
+
+    /** A service whose method would show the entries of all namespaces to any caller. */
+    private record CarelessService(Supplier<Cluster> cluster) {
+        @SuppressWarnings("UnusedMethod") // ArchUnit reads its bytecode
+        CompletionStage<?> entries(long deadlineNanos) {
+            return cluster.get().list("", Optional.empty(), 10, deadlineNanos);
+        }
+    }
+
+    @ArchTest
+    static void aMethodThatBypassesTheGatewayBreaksTheRule(JavaClasses shipped) {
+        JavaClasses careless = new ClassFileImporter().importClasses(CarelessService.class);
+
+        assertThat(useOnlyTheGateway(DescribedPredicate.alwaysTrue())
+                        .evaluate(careless)
+                        .getFailureReport()
+                        .getDetails())
+                .anyMatch(violation ->
+                        violation.contains("CarelessService.entries") && violation.contains("Cluster.list"));
+    }
+}
