@@ -19,9 +19,9 @@ import io.tagbahn.model.Selector;
 import io.tagbahn.model.Tag;
 import io.tagbahn.model.TagPattern;
 import io.tagbahn.model.Unauthorized;
+import io.tagbahn.model.Where;
 import io.tagbahn.semantics.MatchQuery;
 import io.tagbahn.server.service.lookup.DiscoveryService;
-import io.tagbahn.server.service.lookup.PeersByTag;
 import io.tagbahn.server.service.lookup.QueryService;
 import io.tagbahn.server.service.lookup.SemanticDiscoverResult;
 import io.tagbahn.server.store.InstanceView;
@@ -180,8 +180,7 @@ final class Resolver {
         }
         return source instanceof Target.Service service
                 ? discovery
-                        .tagDiscover(spellings(service, target.namespace()), context)
-                        .thenApply(Resolver::distinct)
+                        .instancesOf(spellings(service, target.namespace()), Where.NONE, context).thenApply(found -> found.peers().stream().map(InstanceView::instance).toList())
                 : ofConcept(((Target.Concept) source).query(), context);
     }
 
@@ -210,14 +209,6 @@ final class Resolver {
         // Reject invalid tags now: a later rejection would not show whether the name exists.
         spellings.forEach(Tag::parse);
         return spellings;
-    }
-
-    private static Collection<Instance> distinct(PeersByTag found) {
-        Map<Object, Instance> instances = new LinkedHashMap<>();
-        for (List<InstanceView> peers : found.peers().values()) {
-            addAll(peers, instances);
-        }
-        return instances.values();
     }
 
     private CompletionStage<Collection<Instance>> ofConcept(MatchQuery query, CallContext context) {

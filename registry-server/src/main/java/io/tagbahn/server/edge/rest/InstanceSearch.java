@@ -3,7 +3,6 @@ package io.tagbahn.server.edge.rest;
 
 import io.tagbahn.model.CallContext;
 import io.tagbahn.model.DegradedReason;
-import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InstanceSelector;
 import io.tagbahn.model.InstanceStatus;
@@ -29,7 +28,6 @@ import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
-import java.util.stream.Collectors;
 
 /** Finds instances in a given status. The index has only those that are up, so others take a scan of all registrations. */
 final class InstanceSearch {
@@ -56,7 +54,7 @@ final class InstanceSearch {
     CompletionStage<DiscoverResult> byService(
             String service, InstanceStatus status, Where wanted, CallContext context) {
         return status == InstanceStatus.UP
-                ? discovery.discover(service, wanted, context)
+                ? discovery.instancesOf(List.of(service), wanted, context)
                 : collect(Optional.of(new ServiceName(service)), status, context);
     }
 
@@ -79,14 +77,13 @@ final class InstanceSearch {
         });
     }
 
-    /** The tags may have been found further down the fallback list than the service, where equal ids mean other instances. */
+    /** The instances come from the lookup of the tags, which may have gone further down the fallback list. */
     private static DiscoverResult intersection(
             String service, DiscoverResult named, List<String> tags, PeersByTag tagged) {
-        Set<Instance> underName =
-                named.peers().stream().map(InstanceView::instance).collect(Collectors.toSet());
+        
         List<InstanceView> left = new ArrayList<>(tagged.peers().getOrDefault(tags.get(0), List.of()));
         left.removeIf(
-                peer -> !peer.instance().serviceName().value().equals(service) && !underName.contains(peer.instance()));
+                peer -> !peer.instance().serviceName().value().equals(service) );
         for (String tag : tags) {
             Set<InstanceId> carrying = new HashSet<>();
             tagged.peers()

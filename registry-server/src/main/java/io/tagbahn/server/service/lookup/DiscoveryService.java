@@ -12,6 +12,7 @@ import io.tagbahn.model.ServiceName;
 import io.tagbahn.model.Signal;
 import io.tagbahn.model.Tag;
 import io.tagbahn.model.Where;
+import io.tagbahn.server.access.Permission;
 import io.tagbahn.server.access.Permissions;
 import io.tagbahn.server.cluster.read.LookupResult;
 import io.tagbahn.server.cluster.read.ReadGap;
@@ -28,6 +29,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.IntFunction;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
@@ -49,29 +51,54 @@ public final class DiscoveryService {
     }
 
     /**
-     * Returns the live instances of a service.
+     * Returns the live instances that have a name as their service name or as a tag.
      *
      * @return fails with {@link NoPeersAvailable} or {@link InvalidServiceName}
      */
     public CompletionStage<DiscoverResult> discover(String serviceName, CallContext context) {
-        return discover(serviceName, Where.NONE, context);
-    }
-
-    /**
-     * Like {@link #discover(String, CallContext)}, for a caller that keeps only some instances.
-     *
-     * @param wanted a namespace without such an instance is left to its fallback; the caller still filters the result
-     */
-    public CompletionStage<DiscoverResult> discover(String serviceName, Where wanted, CallContext context) {
         return guard.read(context, Permissions.readName(serviceName), (deadlineNanos, gateway) -> {
             Lookups lookups = gateway.lookups();
             String name = new ServiceName(serviceName).value();
-            if (!lookups.isLocal()) {
-                return lookups.find(List.of(name), Fallback.lacking(wanted), deadlineNanos)
-                        .thenApply(found -> peers(name, found.peers().get(0), found.degradedReason(), found.gap()));
-            }
-            return completed(peers(name, lookups.findLocally(name), lookups.localReason(), Optional.empty()));
+            return lookups.isLocal()
+                    ? completed(peers(name, lookups.findLocally(name), lookups.localReason(), Optional.empty()))
+                    : lookups.find(List.of(name), LookupResult::isEmpty, deadlineNanos)
+                            .thenApply(found -> peers(name, found.peers().get(0), found.degradedReason(), found.gap()));
         });
+    }
+
+    /**
+     * Returns the live instances of a service. Instances of other services that have its name as a tag play no part, not even
+     * in the choice of a fallback.
+     *
+     * @param spellings the service's name; several if the caller ignores letter case
+     * @param wanted a namespace without such an instance is left to its fallback; the caller still filters the result
+     * @return fails with {@link NoPeersAvailable} or {@link InvalidServiceName}
+     */
+    public CompletionStage<DiscoverResult> instancesOf(List<String> spellings, Where wanted, CallContext context) {
+        Permission permission = spellings.stream().map(Permissions::readName).reduce(Permission::and).orElseThrow();
+        return guard.read(context, permission, (deadlineNanos, gateway) -> {
+            Lookups lookups = gateway.lookups();
+            List<String> names = spellings.stream().map(name -> new ServiceName(name).value()).toList();
+            if (lookups.isLocal()) {
+                List<InstanceView> peers = named(names, i -> lookups.findLocally(names.get(i)));
+                return completed(peers(names.get(0), peers, lookups.localReason(), Optional.empty()));
+            }
+            return lookups.find(names, found -> named(names, found.where(wanted).peers()::get).isEmpty(), deadlineNanos)
+                    .thenApply(found -> peers(names.get(0), named(names, found.peers()::get), found.degradedReason(), found.gap()));
+        });
+    }
+
+    /** @param under returns the instances under the entry at an index of the names */
+    private static List<InstanceView> named(List<String> names, IntFunction<List<InstanceView>> under) {
+        List<InstanceView> named = new ArrayList<>();
+        for (int i = 0; i < names.size(); i++) {
+            for (InstanceView peer : under.apply(i)) {
+                if (peer.instance().serviceName().value().equals(names.get(i))) {
+                    named.add(peer);
+                }
+            }
+        }
+        return named;
     }
 
     private DiscoverResult peers(String name, List<InstanceView> peers, DegradedReason reason, Optional<ReadGap> gap) {
@@ -101,7 +128,7 @@ public final class DiscoveryService {
         return tagDiscover(tags, Where.NONE, context);
     }
 
-    /** Like {@link #tagDiscover(List, CallContext)}; see {@link #discover(String, Where, CallContext)} for the filter. */
+    /** Like {@link #tagDiscover(List, CallContext)}; see {@link #instancesOf} for the filter. */
     public CompletionStage<PeersByTag> tagDiscover(List<String> tags, Where wanted, CallContext context) {
         return lookUpTags(tags, Fallback.lacking(wanted), context);
     }
