@@ -180,6 +180,11 @@ public final class Principal {
         return rules().isEmpty() && identity.anonymous() == null;
     }
 
+    /** Returns whether any rule covers this namespace. */
+    public boolean hasRuleHere() {
+        return !covering.isEmpty();
+    }
+
     /** @throws Unauthorized if no rule covers this namespace */
     void checkHasRule() {
         if (covering.isEmpty()) {

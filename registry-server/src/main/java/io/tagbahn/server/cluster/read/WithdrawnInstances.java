@@ -26,10 +26,11 @@ public final class WithdrawnInstances {
      * Asks the homes of the instances. A home that does not respond only makes the result shorter.
      *
      * @param visible selects the registered instances that the result may name
+     * @param visibleId selects the ids that the result may name although no registration is left to show whose they were
      */
     public static CompletionStage<List<InstanceId>> among(
             List<InstanceId> ids,
-            Predicate<Change.RecordCopy> visible,
+            Predicate<Change.RecordCopy> visible, Predicate<InstanceId> visibleId,
             ClusterView view,
             Replicas peers,
             long deadlineNanos) {
@@ -45,6 +46,7 @@ public final class WithdrawnInstances {
         return RecordBatch.read(ids, view, peers, deadlineNanos).thenCombine(overrides, (batch, done) -> {
             Set<InstanceId> withdrawn = new HashSet<>(batch.deregistered());
             batch.absent().stream().filter(overridden::contains).forEach(withdrawn::add);
+ withdrawn.removeIf(visibleId.negate());
             batch.present().stream()
                     .filter(record -> InstanceHealth.of(record).status() != InstanceStatus.UP && visible.test(record))
                     .forEach(record -> withdrawn.add(record.id()));

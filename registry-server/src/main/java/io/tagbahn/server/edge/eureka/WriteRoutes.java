@@ -63,7 +63,7 @@ record WriteRoutes(
             Function<HttpCall, CompletionStage<Void>> run) {
         HttpReply done = HttpReply.of(() -> EurekaDialect.empty(status));
         return EurekaDialect.route(method, path, operation, call -> {
-            services.guard().authenticate(call.context());
+            services.guard().checkNamespace(call.context());
             return run.apply(call).thenApply(written -> done).exceptionallyCompose(error -> {
                 if (Futures.cause(error) instanceof NotFound) {
                     // Otherwise the choice between 403 and 404 would tell any token which instances exist.

@@ -232,9 +232,10 @@ public final class RequestGuard {
     Principal caller(CallContext context, Permission permission) {
         return counted(() -> {
             Principal caller = permission.check(caller(context), closure);
-            // Checked last, so that a caller learns nothing about the namespaces that it may not use.
-            namespaces.checkExists(
-                    caller.namespace(), namespace -> caller.in(namespace).has(Scope.READ));
+            // A caller learns nothing about the namespaces that it may not use, not even from a request about the cluster.
+            if (caller.hasRuleHere()) {
+                namespaces.checkExists(caller.namespace(), namespace -> caller.in(namespace).has(Scope.READ));
+            }
             return caller;
         });
     }
@@ -266,6 +267,15 @@ public final class RequestGuard {
      */
     public void authenticate(CallContext context) {
         caller(context, Permissions.ANY_TOKEN);
+    }
+
+    /**
+     * Checks that the caller has a rule for the request's namespace, and that the namespace exists.
+     *
+     * @throws Unauthorized if it has none
+     */
+    public void checkNamespace(CallContext context) {
+        caller(context, Permissions.ANY_RULE);
     }
 
     /**
