@@ -53,7 +53,7 @@ public final class ConsulApi implements AutoCloseable {
         routes.addAll(new MemberRoutes(services, mirror, config, advertised).routes());
         routes.addAll(new WriteRoutes(services, checks, mirror, catalog, config, new InstanceWrites()).routes());
         routes.addAll(new UnsupportedRoutes(queries).routes());
-        routes.replaceAll(new Tenancy(config)::guarded);
+        routes.replaceAll(new Tenancy(config, services.guard())::guarded);
     }
 
     public List<Route> routes() {

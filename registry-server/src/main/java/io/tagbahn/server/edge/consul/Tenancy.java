@@ -3,10 +3,12 @@ package io.tagbahn.server.edge.consul;
 
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Namespace;
+import io.tagbahn.server.edge.Operation;
 import io.tagbahn.server.edge.http.HttpCall;
 import io.tagbahn.server.edge.http.LenientJson;
 import io.tagbahn.server.edge.http.Route;
 import io.tagbahn.server.edge.http.WebRequest;
+import io.tagbahn.server.service.gateway.RequestGuard;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -18,7 +20,9 @@ import java.util.concurrent.CompletableFuture;
  * Finds the namespace of a request, and refuses one that is meant for another datacenter, partition, peer or sameness group.
  * Tagbahn has none of those, so serving it would let one tenant's services replace or answer for another's.
  */
-record Tenancy(ConsulConfig config) {
+record Tenancy(ConsulConfig config, RequestGuard guard) {
+
+    private static final String WILDCARD = "*";
 
     private static final List<String> DATACENTER = List.of("dc", "datacenter");
     private static final List<String> NAMESPACE = List.of("ns", "namespace");
@@ -30,7 +34,7 @@ record Tenancy(ConsulConfig config) {
         Route.Handler handler = call -> {
             check(call);
             return isForOwnDatacenter(call)
-                    ? route.handler().run(call)
+                    ? route.handler().run(resolved(call, route.operation()))
                     : CompletableFuture.completedFuture(ConsulDialect.NO_PATH);
         };
         return route.handledBy(handler);
@@ -60,31 +64,56 @@ record Tenancy(ConsulConfig config) {
         call.parameters("peer").forEach(value -> requireEmpty("peer", value, "cluster peering"));
     }
 
-    /** Returns a request whose parameter {@code ns} names the namespace that Consul's parameters, or else its header, name. */
+    /** Returns a request whose parameter {@code ns} names the namespace that Consul's parameters, or else its header, name. If they give the wildcard, the parameter {@code namespace} holds it. */
     static WebRequest withNativeNamespace(WebRequest request) {
         Optional<Namespace> named = Optional.empty();
+        boolean hasWildcard = false;
         for (String name : NAMESPACE) {
             for (String value : request.parameters().getOrDefault(name, List.of())) {
                 named = agreed(named, name, readValue(request, value));
+                hasWildcard |= value.equals(WILDCARD);
             }
         }
-        if (named.isEmpty()) {
-            named = parse(
-                    "X-Consul-Namespace",
-                    readValue(request, request.header("x-consul-namespace").orElse("")));
+        if (named.isEmpty() && !hasWildcard) {
+            String header = request.header("x-consul-namespace").orElse("");
+            named = parse("X-Consul-Namespace", readValue(request, header));
+            hasWildcard = header.equals(WILDCARD);
         }
-        if (named.isEmpty() && !request.parameters().containsKey("ns")) {
+        if (named.isEmpty() && !hasWildcard && !request.parameters().containsKey("ns")) {
             return request;
         }
         Map<String, List<String>> parameters = new LinkedHashMap<>(request.parameters());
         parameters.remove("ns");
+ if (hasWildcard) {
+ parameters.put("namespace", List.of(WILDCARD));
+}
         named.ifPresent(namespace -> parameters.put("ns", List.of(namespace.name())));
         return request.with(parameters, request.context());
     }
 
-    /** A namespace acts as a registry of its own, so a read of all namespaces is one that names none. */
+    /** The wildcard names no namespace in a read; see {@link #resolved}. In a write it is an invalid name. */
     private static String readValue(WebRequest request, String value) {
-        return value.equals("*") && !request.method().equals("PUT") ? "" : value;
+        return value.equals(WILDCARD) && !request.method().equals("PUT") ? "" : value;
+    }
+
+    /** Each namespace acts as a registry of its own, so a read of all of them is served only if the caller can read just one. */
+    private HttpCall resolved(HttpCall call, Operation operation) {
+        boolean isOfCluster = operation == Operation.MEMBERS || operation == Operation.STATUS;
+        if (isOfCluster || call.context().namespace().isPresent() || !call.parameters("namespace").contains(WILDCARD)) {
+            return call;
+        }
+        List<Namespace> readable = guard.readableNamespaces(call.context());
+        if (readable.size() > 1) {
+            throw new InvalidArgument(
+                    "ns", "'*' stands for " + readable.size() + " namespaces, but a read covers only one; name one of them");
+        }
+        return readable.isEmpty() ? call : in(readable.get(0), call);
+    }
+
+    private static HttpCall in(Namespace namespace, HttpCall call) {
+        WebRequest request = call.request();
+        return new HttpCall(
+                request.with(request.parameters(), call.context().withNamespace(namespace)), call.pathVariables(), call.peer());
     }
 
     /**
@@ -103,11 +132,7 @@ record Tenancy(ConsulConfig config) {
         for (LenientJson check : CheckDefinition.listedIn(body)) {
             named = agreed(named, check);
         }
-        WebRequest request = call.request();
-        return new HttpCall(
-                request.with(request.parameters(), call.context().withNamespace(named.orElse(unnamed))),
-                call.pathVariables(),
-                call.peer());
+        return in(named.orElse(unnamed), call);
     }
 
     private static Optional<Namespace> agreed(Optional<Namespace> earlier, LenientJson object) {

@@ -6,6 +6,7 @@ import io.tagbahn.model.CallContext;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Namespace;
+import io.tagbahn.model.NamespaceInfo;
 import io.tagbahn.model.NotReady;
 import io.tagbahn.model.Overloaded;
 import io.tagbahn.model.RegistryException;
@@ -119,6 +120,17 @@ public final class RequestGuard {
      */
     public Namespace namespace(CallContext context) {
         return context.namespace().orElseGet(() -> caller(context).namespace());
+    }
+
+    /**
+     * Returns the namespaces in which the caller has the read scope.
+     *
+     * @throws Unauthorized if the token is invalid
+     */
+    public List<Namespace> readableNamespaces(CallContext context) {
+        checkPhase();
+        Principal caller = counted(() -> caller(context));
+        return namespaces.all().stream().map(NamespaceInfo::name).filter(name -> caller.in(name).has(Scope.READ)).toList();
     }
 
     /** Returns the facts about this node that belong to no namespace. */
