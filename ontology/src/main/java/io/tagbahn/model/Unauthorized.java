@@ -1,7 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.model;
 
-/** The caller is not authorized. The call was not executed. */
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** The caller is not authorized. The call was not executed, except as {@link #leases} reports. */
 public final class Unauthorized extends RegistryException {
 
     /** Why the call was denied. */
@@ -15,6 +18,7 @@ public final class Unauthorized extends RegistryException {
     }
 
     private final Reason reason;
+    private final transient @Nullable PartialHeartbeat leases;
 
     /** Creates an exception with the reason {@link Reason#NOT_ALLOWED}. */
     public Unauthorized(String message) {
@@ -24,6 +28,19 @@ public final class Unauthorized extends RegistryException {
     public Unauthorized(Reason reason, String message) {
         super(message);
         this.reason = reason;
+        this.leases = null;
+    }
+
+    /** Creates the denial of a heartbeat of which only some leases are outside the token's limits. */
+    public Unauthorized(String message, PartialHeartbeat leases) {
+        super(message);
+        this.reason = Reason.NOT_ALLOWED;
+        this.leases = leases;
+    }
+
+    /** Returns what became of each lease, if a heartbeat with several leases was denied for some of them. */
+    public Optional<PartialHeartbeat> leases() {
+        return Optional.ofNullable(leases);
     }
 
     public Reason reason() {

@@ -6,6 +6,7 @@ import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InstanceQuery;
 import io.tagbahn.model.Iri;
 import io.tagbahn.model.Namespace;
+import io.tagbahn.model.PartialHeartbeat;
 import io.tagbahn.model.Scope;
 import io.tagbahn.model.ServiceName;
 import io.tagbahn.model.Tag;
@@ -300,9 +301,15 @@ public final class Permissions {
         return limited(WRITING, (limits, closure) -> objectIf(isForeign(limits, service), MAY_NOT_MODIFY));
     }
 
-    /** Returns the denial for one lease of a batch. It names the id, which the caller has sent. */
-    public static Unauthorized renewalDenial(Principal caller, InstanceId id) {
-        return caller.limitDenial("may not modify instance " + id);
+    /** Returns the denial of a batch of leases. It names the first denied id, which the caller has sent. */
+    public static Unauthorized renewalDenial(Principal caller, PartialHeartbeat leases, int sent) {
+        int renewed = leases.renewed().size();
+        Unauthorized denial = caller.limitDenial(
+                "may not modify instance " + leases.denied().get(0).instanceId());
+        return new Unauthorized(
+                denial.getMessage() + "; " + renewed + " of the " + sent + " leases " + (renewed == 1 ? "was" : "were")
+                        + " renewed",
+                leases);
     }
 
     /** Requires that a registration is still within the caller's limits after the given tags are removed. */

@@ -319,7 +319,10 @@ public final class Cluster implements AutoCloseable {
 
     /** Returns those of the instances that were deregistered or are not {@code UP}. See {@link WithdrawnInstances}. */
     public CompletionStage<List<InstanceId>> withdrawn(
-            List<InstanceId> ids, Predicate<Change.RecordCopy> visible, Predicate<InstanceId> visibleId, long deadlineNanos) {
+            List<InstanceId> ids,
+            Predicate<Change.RecordCopy> visible,
+            Predicate<InstanceId> visibleId,
+            long deadlineNanos) {
         return WithdrawnInstances.among(ids, visible, visibleId, view(), peers, deadlineNanos);
     }
 

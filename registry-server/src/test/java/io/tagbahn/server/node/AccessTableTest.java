@@ -136,6 +136,16 @@ final class AccessTableTest {
     }
 
     @Test
+    void consulsWildcardMeansTheOnlyNamespaceThatTheCallerCanRead() {
+        succeed(shop.full().http("PUT", "namespaces/solo", "{}"));
+        succeed(shop.full().consul("PUT", "agent/service/register?ns=solo", "{'Name':'lonely','Port':7190}"));
+        Client reader = shop.withToken(shop.createToken(AccessShop.rules("read namespace=solo; register")));
+
+        assertThat(reader.consul("GET", "catalog/service/lonely?ns=*", "").ports())
+                .containsExactly("7190");
+    }
+
+    @Test
     void aHiddenTagAffectsNoFilter() {
         Client limited = shop.as(TokenKind.CONCEPT);
         // The word "retired" is a concept within the limits, and also a plain tag outside them.

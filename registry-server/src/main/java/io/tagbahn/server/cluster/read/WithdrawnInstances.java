@@ -30,7 +30,8 @@ public final class WithdrawnInstances {
      */
     public static CompletionStage<List<InstanceId>> among(
             List<InstanceId> ids,
-            Predicate<Change.RecordCopy> visible, Predicate<InstanceId> visibleId,
+            Predicate<Change.RecordCopy> visible,
+            Predicate<InstanceId> visibleId,
             ClusterView view,
             Replicas peers,
             long deadlineNanos) {
@@ -46,7 +47,7 @@ public final class WithdrawnInstances {
         return RecordBatch.read(ids, view, peers, deadlineNanos).thenCombine(overrides, (batch, done) -> {
             Set<InstanceId> withdrawn = new HashSet<>(batch.deregistered());
             batch.absent().stream().filter(overridden::contains).forEach(withdrawn::add);
- withdrawn.removeIf(visibleId.negate());
+            withdrawn.removeIf(visibleId.negate());
             batch.present().stream()
                     .filter(record -> InstanceHealth.of(record).status() != InstanceStatus.UP && visible.test(record))
                     .forEach(record -> withdrawn.add(record.id()));

@@ -84,9 +84,9 @@ record Tenancy(ConsulConfig config, RequestGuard guard) {
         }
         Map<String, List<String>> parameters = new LinkedHashMap<>(request.parameters());
         parameters.remove("ns");
- if (hasWildcard) {
- parameters.put("namespace", List.of(WILDCARD));
-}
+        if (hasWildcard) {
+            parameters.put("namespace", List.of(WILDCARD));
+        }
         named.ifPresent(namespace -> parameters.put("ns", List.of(namespace.name())));
         return request.with(parameters, request.context());
     }
@@ -99,13 +99,16 @@ record Tenancy(ConsulConfig config, RequestGuard guard) {
     /** Each namespace acts as a registry of its own, so a read of all of them is served only if the caller can read just one. */
     private HttpCall resolved(HttpCall call, Operation operation) {
         boolean isOfCluster = operation == Operation.MEMBERS || operation == Operation.STATUS;
-        if (isOfCluster || call.context().namespace().isPresent() || !call.parameters("namespace").contains(WILDCARD)) {
+        if (isOfCluster
+                || call.context().namespace().isPresent()
+                || !call.parameters("namespace").contains(WILDCARD)) {
             return call;
         }
         List<Namespace> readable = guard.readableNamespaces(call.context());
         if (readable.size() > 1) {
             throw new InvalidArgument(
-                    "ns", "'*' stands for " + readable.size() + " namespaces, but a read covers only one; name one of them");
+                    "ns",
+                    "'*' stands for " + readable.size() + " namespaces, but a read covers only one; name one of them");
         }
         return readable.isEmpty() ? call : in(readable.get(0), call);
     }
@@ -113,7 +116,9 @@ record Tenancy(ConsulConfig config, RequestGuard guard) {
     private static HttpCall in(Namespace namespace, HttpCall call) {
         WebRequest request = call.request();
         return new HttpCall(
-                request.with(request.parameters(), call.context().withNamespace(namespace)), call.pathVariables(), call.peer());
+                request.with(request.parameters(), call.context().withNamespace(namespace)),
+                call.pathVariables(),
+                call.peer());
     }
 
     /**

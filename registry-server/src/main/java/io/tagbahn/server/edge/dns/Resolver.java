@@ -180,7 +180,10 @@ final class Resolver {
         }
         return source instanceof Target.Service service
                 ? discovery
-                        .instancesOf(spellings(service, target.namespace()), Where.NONE, context).thenApply(found -> found.peers().stream().map(InstanceView::instance).toList())
+                        .instancesOf(spellings(service, target.namespace()), Where.NONE, context)
+                        .thenApply(found -> found.peers().stream()
+                                .map(InstanceView::instance)
+                                .toList())
                 : ofConcept(((Target.Concept) source).query(), context);
     }
 

@@ -4,11 +4,13 @@ package io.tagbahn.server.edge.http;
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.InvalidServiceName;
+import io.tagbahn.model.LeaseRef;
 import io.tagbahn.model.NoPeersAvailable;
 import io.tagbahn.model.NotFound;
 import io.tagbahn.model.NotReady;
 import io.tagbahn.model.OutcomeUnknown;
 import io.tagbahn.model.Overloaded;
+import io.tagbahn.model.PartialHeartbeat;
 import io.tagbahn.model.RegistryException;
 import io.tagbahn.model.Signal;
 import io.tagbahn.model.StaleGeneration;
@@ -17,6 +19,7 @@ import io.tagbahn.model.Unreachable;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -48,7 +51,8 @@ public final class Problems {
             Optional<String> field,
             Optional<Signal> signal,
             Optional<Duration> retryAfter,
-            OptionalLong current) {
+            OptionalLong current,
+            Optional<PartialHeartbeat> leases) {
 
         static Problem of(int status, String name, String title, String detail) {
             return new Problem(
@@ -59,27 +63,33 @@ public final class Problems {
                     Optional.empty(),
                     Optional.empty(),
                     Optional.empty(),
-                    OptionalLong.empty());
+                    OptionalLong.empty(),
+                    Optional.empty());
         }
 
         Problem at(String newField) {
-            return new Problem(status, name, title, detail, Optional.of(newField), signal, retryAfter, current);
+            return new Problem(status, name, title, detail, Optional.of(newField), signal, retryAfter, current, leases);
         }
 
         Problem signalling(Signal newSignal, Optional<Duration> wait) {
-            return new Problem(status, name, title, detail, field, Optional.of(newSignal), wait, current);
+            return new Problem(status, name, title, detail, field, Optional.of(newSignal), wait, current, leases);
         }
 
         Problem after(Optional<Duration> wait) {
-            return new Problem(status, name, title, detail, field, signal, wait, current);
+            return new Problem(status, name, title, detail, field, signal, wait, current, leases);
         }
 
         Problem known(long generation) {
-            return new Problem(status, name, title, detail, field, signal, retryAfter, OptionalLong.of(generation));
+            return new Problem(
+                    status, name, title, detail, field, signal, retryAfter, OptionalLong.of(generation), leases);
+        }
+
+        Problem with(Optional<PartialHeartbeat> outcome) {
+            return new Problem(status, name, title, detail, field, signal, retryAfter, current, outcome);
         }
 
         Problem withStatus(int newStatus) {
-            return new Problem(newStatus, name, title, detail, field, signal, retryAfter, current);
+            return new Problem(newStatus, name, title, detail, field, signal, retryAfter, current, leases);
         }
 
         /** Returns true if the same request may succeed later. */
@@ -120,7 +130,26 @@ public final class Problems {
             if (current.isPresent()) {
                 json.writeNumberField("current", current.getAsLong());
             }
+            if (leases.isPresent()) {
+                json.writeObjectFieldStart("leases");
+                write(json, "renewed", leases.get().renewed());
+                write(json, "denied", leases.get().denied());
+                write(json, "unknown", leases.get().unknown());
+                write(json, "superseded", leases.get().superseded());
+                json.writeEndObject();
+            }
             json.writeEndObject();
+        }
+
+        private static void write(JsonGenerator json, String name, List<LeaseRef> leases) throws IOException {
+            json.writeArrayFieldStart(name);
+            for (LeaseRef lease : leases) {
+                json.writeStartObject();
+                json.writeStringField("instanceId", lease.instanceId().value());
+                json.writeNumberField("generation", lease.generation());
+                json.writeEndObject();
+            }
+            json.writeEndArray();
         }
     }
 
@@ -149,7 +178,8 @@ public final class Problems {
             return switch (e.reason()) {
                 case NO_TOKEN -> Problem.of(401, "unauthorized", "Token required", detail);
                 case BAD_TOKEN -> Problem.of(401, "bad-token", "Invalid token", detail);
-                case NOT_ALLOWED -> Problem.of(403, "forbidden", "Permission denied", detail);
+                case NOT_ALLOWED ->
+                    Problem.of(403, "forbidden", "Permission denied", detail).with(e.leases());
             };
         } else if (error instanceof Unreachable) {
             return Problem.of(503, "unreachable", "Node unreachable", detail).after(Optional.of(Duration.ofSeconds(1)));

@@ -80,10 +80,9 @@ final class InstanceSearch {
     /** The instances come from the lookup of the tags, which may have gone further down the fallback list. */
     private static DiscoverResult intersection(
             String service, DiscoverResult named, List<String> tags, PeersByTag tagged) {
-        
+
         List<InstanceView> left = new ArrayList<>(tagged.peers().getOrDefault(tags.get(0), List.of()));
-        left.removeIf(
-                peer -> !peer.instance().serviceName().value().equals(service) );
+        left.removeIf(peer -> !peer.instance().serviceName().value().equals(service));
         for (String tag : tags) {
             Set<InstanceId> carrying = new HashSet<>();
             tagged.peers()

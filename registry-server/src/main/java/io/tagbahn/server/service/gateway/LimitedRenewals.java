@@ -4,6 +4,7 @@ package io.tagbahn.server.service.gateway;
 import io.tagbahn.concurrent.Futures;
 import io.tagbahn.model.HeartbeatResult;
 import io.tagbahn.model.LeaseRef;
+import io.tagbahn.model.PartialHeartbeat;
 import io.tagbahn.model.StoreKeys;
 import io.tagbahn.model.Unauthorized;
 import io.tagbahn.semantics.Closure;
@@ -12,14 +13,17 @@ import io.tagbahn.server.access.Principal;
 import io.tagbahn.server.cluster.Cluster;
 import io.tagbahn.server.protocol.Change;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
@@ -29,7 +33,7 @@ import java.util.function.Supplier;
  * keeps those reads out of regular heartbeats.
  *
  * <p>A batch fails if a lease is forbidden or its registration cannot be read, but its other leases are renewed.
- * Otherwise all instances of a client would expire because of one.
+ * Otherwise all instances of a client would expire because of one. A denial says what became of each lease.
  */
 final class LimitedRenewals {
 
@@ -111,12 +115,27 @@ final class LimitedRenewals {
                     return CompletableFuture.failedFuture(
                             leases.size() == 1
                                     ? denial
-                                    : Permissions.renewalDenial(caller, StoreKeys.plain(lease.instanceId())));
+                                    : Permissions.renewalDenial(caller, outcome(leases, result), leases.size()));
                 }
             }
             return unread.isEmpty()
                     ? CompletableFuture.completedFuture(result)
                     : CompletableFuture.failedFuture(unread.values().iterator().next());
+        }
+
+        private PartialHeartbeat outcome(List<LeaseRef> leases, HeartbeatResult result) {
+            Set<LeaseRef> notRenewed = new HashSet<>(result.unknown());
+            notRenewed.addAll(result.superseded());
+            Predicate<LeaseRef> isPermitted = lease -> !denied.containsKey(lease) && !unread.containsKey(lease);
+            return new PartialHeartbeat(
+                    Writes.plain(leases.stream()
+                            .filter(isPermitted)
+                            .filter(lease -> !notRenewed.contains(lease))
+                            .toList()),
+                    Writes.plain(leases.stream().filter(denied::containsKey).toList()),
+                    Writes.plain(result.unknown()),
+                    Writes.plain(
+                            result.superseded().stream().filter(isPermitted).toList()));
         }
 
         private CompletionStage<HeartbeatResult> renewPermitted(List<LeaseRef> leases) {

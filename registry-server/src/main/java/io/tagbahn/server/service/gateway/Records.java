@@ -106,7 +106,8 @@ public final class Records {
         List<InstanceId> keys =
                 ids.stream().map(id -> StoreKeys.key(caller.namespace(), id)).toList();
         return cluster()
-                .withdrawn(keys, isVisible(), key -> guard.visibility(caller).showsId(StoreKeys.plain(key)), deadlineNanos)
+                .withdrawn(
+                        keys, isVisible(), key -> guard.visibility(caller).showsId(StoreKeys.plain(key)), deadlineNanos)
                 .thenApply(found -> found.stream().map(StoreKeys::plain).toList());
     }
 

@@ -130,7 +130,10 @@ public final class RequestGuard {
     public List<Namespace> readableNamespaces(CallContext context) {
         checkPhase();
         Principal caller = counted(() -> caller(context));
-        return namespaces.all().stream().map(NamespaceInfo::name).filter(name -> caller.in(name).has(Scope.READ)).toList();
+        return namespaces.all().stream()
+                .map(NamespaceInfo::name)
+                .filter(name -> caller.in(name).has(Scope.READ))
+                .toList();
     }
 
     /** Returns the facts about this node that belong to no namespace. */
@@ -244,9 +247,11 @@ public final class RequestGuard {
     Principal caller(CallContext context, Permission permission) {
         return counted(() -> {
             Principal caller = permission.check(caller(context), closure);
-            // A caller learns nothing about the namespaces that it may not use, not even from a request about the cluster.
+            // A caller learns nothing about the namespaces that it may not use, not even from a request about the
+            // cluster.
             if (caller.hasRuleHere()) {
-                namespaces.checkExists(caller.namespace(), namespace -> caller.in(namespace).has(Scope.READ));
+                namespaces.checkExists(
+                        caller.namespace(), namespace -> caller.in(namespace).has(Scope.READ));
             }
             return caller;
         });

@@ -261,7 +261,7 @@ public final class Writes {
         return new LeaseRef(key(lease.instanceId()), lease.generation());
     }
 
-    private static List<LeaseRef> plain(List<LeaseRef> leases) {
+    static List<LeaseRef> plain(List<LeaseRef> leases) {
         return leases.stream()
                 .map(lease -> new LeaseRef(StoreKeys.plain(lease.instanceId()), lease.generation()))
                 .toList();

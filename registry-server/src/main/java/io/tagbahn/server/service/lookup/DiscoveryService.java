@@ -75,16 +75,26 @@ public final class DiscoveryService {
      * @return fails with {@link NoPeersAvailable} or {@link InvalidServiceName}
      */
     public CompletionStage<DiscoverResult> instancesOf(List<String> spellings, Where wanted, CallContext context) {
-        Permission permission = spellings.stream().map(Permissions::readName).reduce(Permission::and).orElseThrow();
+        Permission permission = spellings.stream()
+                .map(Permissions::readName)
+                .reduce(Permission::and)
+                .orElseThrow();
         return guard.read(context, permission, (deadlineNanos, gateway) -> {
             Lookups lookups = gateway.lookups();
-            List<String> names = spellings.stream().map(name -> new ServiceName(name).value()).toList();
+            List<String> names = spellings.stream()
+                    .map(name -> new ServiceName(name).value())
+                    .toList();
             if (lookups.isLocal()) {
                 List<InstanceView> peers = named(names, i -> lookups.findLocally(names.get(i)));
                 return completed(peers(names.get(0), peers, lookups.localReason(), Optional.empty()));
             }
-            return lookups.find(names, found -> named(names, found.where(wanted).peers()::get).isEmpty(), deadlineNanos)
-                    .thenApply(found -> peers(names.get(0), named(names, found.peers()::get), found.degradedReason(), found.gap()));
+            return lookups.find(
+                            names,
+                            found -> named(names, found.where(wanted).peers()::get)
+                                    .isEmpty(),
+                            deadlineNanos)
+                    .thenApply(found ->
+                            peers(names.get(0), named(names, found.peers()::get), found.degradedReason(), found.gap()));
         });
     }
 
