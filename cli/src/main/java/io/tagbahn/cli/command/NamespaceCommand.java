@@ -13,7 +13,10 @@ import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Namespace;
 import io.tagbahn.model.NamespaceInfo;
 import io.tagbahn.model.NamespaceStatus;
+import io.tagbahn.model.RegistryException;
+import io.tagbahn.model.TokenInfo;
 import io.tagbahn.text.Suggestions;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -128,6 +131,9 @@ public final class NamespaceCommand {
                 client.namespaces().put(wanted);
                 environment.printStatus(
                         existing.isPresent() ? "namespace " + name + " already exists" : "created namespace " + name);
+                if (existing.isEmpty()) {
+                    warnOfTokens(client, wanted.name(), "already have access to it", environment);
+                }
             }
             return ExitCode.DONE;
         }
@@ -177,6 +183,32 @@ public final class NamespaceCommand {
                     + Suggestions.nearest(name, names)
                             .map(nearest -> "did you mean '" + nearest + "'?")
                             .orElse("create it with 'tagbahn namespace create " + name + "'"));
+        }
+    }
+
+    /** Names the valid tokens whose rules name a namespace. They outlive it, because a rule holds only the name. */
+    private static void warnOfTokens(RegistryClient client, Namespace name, String effect, Environment environment) {
+        List<TokenInfo> tokens;
+        try {
+            tokens = client.tokens().list();
+        } catch (RegistryException e) {
+            // The namespace has been changed, so the command has not failed.
+            environment.printWarning("cannot list the tokens that name '" + name + "': " + e.getMessage());
+            return;
+        }
+        Instant now = Instant.now();
+        List<String> naming = tokens.stream()
+                .filter(token -> token.revoked().isEmpty()
+                        && token.expires().map(now::isBefore).orElse(true))
+                .filter(token -> token.rules().stream()
+                        .anyMatch(rule -> rule.namespaces().contains(name.name())))
+                .map(token ->
+                        token.id() + token.note().map(note -> " (" + note + ")").orElse(""))
+                .toList();
+        if (!naming.isEmpty()) {
+            environment.printWarning(
+                    "these tokens name '" + name + "' and " + effect + ": " + String.join(", ", naming));
+            environment.printHint("revoke those that should not with 'tagbahn token revoke ID'");
         }
     }
 
@@ -293,8 +325,9 @@ public final class NamespaceCommand {
                 } else {
                     client.namespaces().delete(namespace);
                 }
+                environment.printStatus("deleted namespace " + name);
+                warnOfTokens(client, namespace, "will have access to a new namespace of that name", environment);
             }
-            environment.printStatus("deleted namespace " + name);
             return ExitCode.DONE;
         }
     }

@@ -10,7 +10,7 @@ import io.tagbahn.model.TokenRule;
 import io.tagbahn.model.Unauthorized;
 import java.util.List;
 
-/** Decides which tokens a caller may create, list and revoke. What anyone may do without a token does not count. */
+/** Decides what access a caller may give to others or take from them. For tokens, what anyone may do without one does not count. */
 public final class Grants {
 
     private static final String ONLY_DEFAULT = " only for namespace 'default'; others need 'operate namespace=*'";
@@ -38,14 +38,14 @@ public final class Grants {
                         && (rule.namespaces().isEmpty() || rule.coversAllNamespaces()));
     }
 
-    /** Returns whether a caller that manages tokens may list and revoke this one. */
+    /** Returns whether a caller that manages tokens may list this one. A token without rules is always listed. */
     public static boolean manages(Principal caller, TokenInfo token) {
         return reaches(caller, token.rules());
     }
 
     /** @throws Unauthorized if the token covers a namespace in which the caller may not manage tokens */
     public static void checkRevocable(Principal caller, TokenInfo token) {
-        if (!manages(caller, token)) {
+        if (!reaches(caller, token.effectiveRules())) {
             throw caller.denial("may revoke tokens" + ONLY_DEFAULT);
         }
     }

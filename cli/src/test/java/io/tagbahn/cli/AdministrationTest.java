@@ -1,0 +1,111 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.tagbahn.cli.TestingRun.Outcome;
+import io.tagbahn.cli.command.AccessOptions;
+import io.tagbahn.cli.command.RegistryOptions;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Managing tokens and namespaces: who may do what, and what the commands tell an operator. */
+final class AdministrationTest {
+
+    @TempDir
+    private static Path folder;
+
+    private static TestingNode node;
+    private static String root;
+
+    @BeforeAll
+    static void start() throws IOException {
+        Path data = folder.resolve("node");
+        root = TestingRun.of("token", "bootstrap", "--data-dir", data.toString())
+                .out()
+                .strip();
+        node = TestingNode.start(data, Map.of("access.mode", "tokens"));
+        await().atMost(Duration.ofMinutes(1))
+                .until(() -> run(root, "token list").exitCode() == 0);
+        String taxonomy = "ontology: https://shop.example/ns\nprefix: shop\nconcepts:\n  payment: {}\n  shipping: {}\n";
+        succeed(root, "ontology put " + Files.writeString(folder.resolve("shop.yaml"), taxonomy));
+        succeed(root, "namespace create prod");
+    }
+
+    @AfterAll
+    static void stop() {
+        node.close();
+    }
+
+    /** @param rules each is passed with {@code --allow} */
+    private static Outcome run(String token, String command, String... rules) {
+        List<String> arguments = new ArrayList<>(List.of(command.split(" ")));
+        List.of(rules).forEach(rule -> arguments.add("--allow=" + rule));
+        return new TestingRun()
+                .with(RegistryOptions.VARIABLE, node.address())
+                .with(AccessOptions.TOKEN, token)
+                .run(arguments.toArray(String[]::new));
+    }
+
+    private static Outcome succeed(String token, String command, String... rules) {
+        Outcome outcome = run(token, command, rules);
+        assertThat(outcome.exitCode()).as("%s: %s", command, outcome).isZero();
+        return outcome;
+    }
+
+    private static void assertRefused(String token, String command, String message) {
+        Outcome outcome = run(token, command);
+        assertThat(outcome.exitCode()).as("%s: %s", command, outcome).isEqualTo(2);
+        assertThat(outcome.err()).contains(message);
+    }
+
+    private static String token(String... rules) {
+        return succeed(root, "token create", rules).out().strip();
+    }
+
+    private static String id(String token) {
+        return token.split("_", -1)[1];
+    }
+
+    @Test
+    void aTokenCannotRevokeOneThatReachesFurther() {
+        String full = succeed(root, "token create --scope read,register,operate,ontology")
+                .out()
+                .strip();
+        String local = succeed(root, "token create --scope read,register").out().strip();
+
+        for (String operator : List.of(
+                token("operate"),
+                succeed(root, "token create --scope operate").out().strip())) {
+            assertRefused(operator, "token revoke " + id(full), "operate namespace=*");
+            succeed(operator, "token revoke " + id(local));
+        }
+        succeed(full, "token list");
+        succeed(token("operate namespace=*"), "token revoke " + id(full));
+    }
+
+    @Test
+    void deletingAndCreatingANamespaceNameItsTokens() {
+        succeed(root, "namespace create reused");
+        String team = token("read namespace=prod", "register namespace=reused");
+        String revoked = token("read namespace=reused");
+        String other = token("read namespace=*");
+        succeed(root, "token revoke " + id(revoked));
+
+        for (String command : List.of("namespace delete reused", "namespace create reused")) {
+            assertThat(succeed(root, command).err())
+                    .contains("warning", id(team), "token revoke")
+                    .doesNotContain(id(revoked), id(other), id(root));
+        }
+    }
+}
