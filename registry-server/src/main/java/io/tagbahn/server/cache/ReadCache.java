@@ -34,10 +34,7 @@ public final class ReadCache {
     /** The oldest confirmation that a {@link ReadMode#STALE} read accepts. */
     public static final Duration STALE_MAX = ClusterConfig.STALE_READ_MAX;
 
-    /** The usual size limit, unless the heap is small. */
-    private static final long BYTES_MAX = 32 << 20;
-
-    private static final int HEAP_SHARE = 16;
+    
 
     /** A stale read renews an older confirmation in the background, so that later ones need not wait. */
     private static final long REFRESH_NANOS = STALE_MAX.toNanos() / 2;
@@ -66,10 +63,7 @@ public final class ReadCache {
         this.bytesMax = bytesMax;
     }
 
-    /** Returns the size limit for a heap of this size. */
-    public static long bytesMaxFor(long heapBytes) {
-        return Math.min(BYTES_MAX, heapBytes / HEAP_SHARE);
-    }
+    
 
     /** Starts the periodic release of results that nobody reads. */
     public void start() {

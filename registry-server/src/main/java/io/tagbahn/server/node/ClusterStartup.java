@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.node;
 
+import io.tagbahn.server.limits.CacheBudget;
 import io.tagbahn.concurrent.ThreadScheduler;
 import io.tagbahn.model.HostPort;
 import io.tagbahn.model.MemberState;
@@ -139,7 +140,7 @@ record ClusterStartup(
         ReadCache cache = new ReadCache(
                 cluster,
                 engine::closure,
-                ReadCache.bytesMaxFor(Runtime.getRuntime().maxMemory()));
+                CacheBudget.READS.bytesMax());
         ClusterInference inference = new ClusterInference(engine, cluster, cache, matchers.withLocal(matcher));
         TokenReplicator tokens = new TokenReplicator(
                 resources.access().tokens(), cluster.context(), connections.role(PeerClient::features));

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.edge.consul;
 
+import io.tagbahn.server.limits.CacheBudget;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.tagbahn.concurrent.Scheduler;
@@ -43,7 +44,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class BlockingQueries implements AutoCloseable {
 
-    private static final long CACHE_BYTES_MAX = 32 << 20;
+    
     private static final int CACHE_ENTRY_BYTES = 512;
 
     /** Beyond this total size, the responses of one wake-up share memory outside the heap. */
@@ -63,7 +64,7 @@ final class BlockingQueries implements AutoCloseable {
     private final LongSupplier ticker;
     private final InstantSource clock;
     private final Cache<Key, Cached> cache = Caffeine.newBuilder()
-            .maximumWeight(CACHE_BYTES_MAX)
+            .maximumWeight(CacheBudget.CONSUL_RESPONSES.bytesMax())
             .<Key, Cached>weigher((key, cached) -> CACHE_ENTRY_BYTES
                     + 2 * key.toString().length()
                     + cached.result().body().capacity())

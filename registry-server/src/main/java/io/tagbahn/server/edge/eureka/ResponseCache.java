@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.edge.eureka;
 
+import io.tagbahn.server.limits.CacheBudget;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.tagbahn.server.edge.http.Accepted;
@@ -26,7 +27,7 @@ import java.util.zip.GZIPOutputStream;
 /** Renders a response once per change of the registry, off the event loops, and shares its bytes. Thread-safe. */
 final class ResponseCache {
 
-    private static final long BYTES_MAX = 128 << 20;
+    
     private static final int ENTRY_BYTES = 1024;
     private static final Duration IDLE_MAX = Duration.ofMinutes(2);
     private static final String GZIP = "gzip";
@@ -79,7 +80,7 @@ final class ResponseCache {
     private final Cache<Key, Rendered> cache = Caffeine.newBuilder()
             .executor(Runnable::run)
             .expireAfterAccess(IDLE_MAX)
-            .maximumWeight(BYTES_MAX)
+            .maximumWeight(CacheBudget.EUREKA_RESPONSES.bytesMax())
             .<Key, Rendered>weigher((key, rendered) -> ENTRY_BYTES
                     + 2 * key.resource().toString().length()
                     + rendered.response().body().remaining())

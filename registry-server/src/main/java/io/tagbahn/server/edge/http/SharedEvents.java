@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.edge.http;
 
+import io.tagbahn.server.limits.CacheBudget;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.ByteBufUtil;
@@ -22,7 +23,7 @@ final class SharedEvents {
     static final int EVENTS_MAX = 512;
 
     /** The maximum total size of cached events. A larger event is not cached. */
-    static final int BYTES_MAX = 16 << 20;
+    static final int BYTES_MAX = Math.toIntExact(CacheBudget.EVENTS.bytesMax());
 
     private final ByteBufAllocator memory;
     /** In access order. */

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.edge.sparql;
 
+import java.lang.ref.SoftReference;
 import io.tagbahn.model.CallContext;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Iri;
@@ -19,7 +20,10 @@ import org.apache.jena.graph.impl.GraphBase;
 import org.apache.jena.sparql.graph.GraphFactory;
 import org.apache.jena.util.iterator.ExtendedIterator;
 
-/** An LRU cache of ontology documents as RDF graphs. A document is parsed when a query first reads it. */
+/**
+ * An LRU cache of ontology documents as RDF graphs. A document is parsed when a query first reads it. The size of a graph in
+ * memory is unknown, so the garbage collector may drop any that no query is reading.
+ */
 final class OntologyGraphs {
 
     private final OntologyService ontologies;
@@ -27,7 +31,7 @@ final class OntologyGraphs {
     /** In access order, least recently used first. */
     private final Map<Iri, Parsed> parsed = new LinkedHashMap<>(16, 0.75f, true);
 
-    private record Parsed(String contentHash, Graph graph) {}
+    private record Parsed(String contentHash, long triples, SoftReference<Graph> graph) {}
 
     OntologyGraphs(OntologyService ontologies, SparqlTerms config) {
         this.ontologies = ontologies;
@@ -68,9 +72,10 @@ final class OntologyGraphs {
 
     private synchronized Graph load(OntologyInfo info, CallContext context, Budget budget) {
         Parsed known = parsed.get(info.iri());
-        if (known != null && known.contentHash().equals(info.contentHash())) {
-            return known.graph();
-        }
+        Graph cached = known != null && known.contentHash().equals(info.contentHash()) ? known.graph().get() : null;
+if (cached != null) {
+return cached;
+}
         if (info.triples() > config.ontologyTriples()) {
             throw new InvalidArgument(
                     "query",
@@ -84,19 +89,20 @@ final class OntologyGraphs {
         } catch (NotFound e) {
             return GraphFactory.createDefaultGraph(); // removed after the snapshot was taken
         }
-        parsed.put(info.iri(), new Parsed(ontology.contentHash(), ontology.graph()));
-        evict();
-        return ontology.graph();
+        Graph graph = ontology.graph();
+parsed.put(info.iri(), new Parsed(ontology.contentHash(), graph.size(), new SoftReference<>(graph)));
+evict();
+return graph;
     }
 
     private void evict() {
         long triples = 0;
         for (Parsed each : parsed.values()) {
-            triples += each.graph().size();
+            triples += each.triples();
         }
         Iterator<Parsed> oldest = parsed.values().iterator();
         while (triples > config.ontologyTriples() && parsed.size() > 1 && oldest.hasNext()) {
-            triples -= oldest.next().graph().size();
+            triples -= oldest.next().triples();
             oldest.remove();
         }
     }

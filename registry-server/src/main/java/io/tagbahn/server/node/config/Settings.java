@@ -79,8 +79,13 @@ public final class Settings {
      * {@code heapDivisor}.
      */
     long withinHeap(Setting<? extends Number> setting, int heapDivisor) {
+        return within(setting, Runtime.getRuntime().maxMemory() / heapDivisor);
+    }
+
+    /** Returns the value of a limit on memory. Unless the operator gave one, it is at most {@code bytesMax}. */
+    long within(Setting<? extends Number> setting, long bytesMax) {
         long value = get(setting).longValue();
-        return isSet(setting) ? value : Math.min(value, Runtime.getRuntime().maxMemory() / heapDivisor);
+        return isSet(setting) ? value : Math.min(value, bytesMax);
     }
 
     /** Returns whether the operator gave a non-empty value. */

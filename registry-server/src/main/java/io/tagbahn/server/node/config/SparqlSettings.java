@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.node.config;
 
+import io.tagbahn.server.limits.CacheBudget;
 import io.tagbahn.server.edge.sparql.SparqlTerms;
 import java.time.Duration;
 import java.util.List;
@@ -49,7 +50,8 @@ public final class SparqlSettings {
             "sparql.copy-bytes",
             "256MiB",
             65_536,
-            "Approximate memory for the snapshot. Queries fail on a larger registry.");
+            "Approximate memory for the snapshot. Queries fail on a larger registry. Unless set, at most its"
++ " share of the cache budget.");
 
     public static final Setting<Integer> ONTOLOGY_TRIPLES = Setting.count(
             "sparql.ontology-triples", 500_000, 0, 100_000_000, "Ontology triples kept as queryable graphs.");
@@ -80,7 +82,7 @@ public final class SparqlSettings {
                 settings.get(ANSWER_BYTES),
                 settings.get(ROWS_HELD),
                 settings.get(COPY_AGE),
-                settings.get(COPY_BYTES),
+                settings.within(COPY_BYTES, CacheBudget.SPARQL_SNAPSHOTS.bytesMax()),
                 settings.get(ONTOLOGY_TRIPLES));
         return settings.get(ENABLED) ? Optional.of(config) : Optional.empty();
     }

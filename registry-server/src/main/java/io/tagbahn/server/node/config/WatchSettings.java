@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.node.config;
 
+import io.tagbahn.server.changes.ChangeLogs;
+import io.tagbahn.server.limits.CacheBudget;
 import io.tagbahn.server.watch.WatchTerms;
 import java.util.List;
 
@@ -15,7 +17,7 @@ public final class WatchSettings {
             "64MiB",
             65_536,
             "Memory for watched queries and their results. Beyond it, new queries are rejected and results"
-                    + " are not cached.");
+                    + " are not cached. Unless set, at most its share of the cache budget.");
 
     public static final Setting<Integer> READERS =
             Setting.count("watch.readers", 50_000, 1, 100_000_000, "Requests waiting for a change.");
@@ -32,7 +34,7 @@ public final class WatchSettings {
             "watch.change-bytes",
             "16MiB",
             65_536,
-            "Memory for each of the two change logs, for the catalog and for watches.");
+            "Memory for each of the three change logs. Unless set, at most its share of the cache budget.");
 
     static final List<Setting<?>> ALL = List.of(TARGETS, BYTES, READERS, CHANGES, CHANGE_BYTES);
 
@@ -41,9 +43,9 @@ public final class WatchSettings {
     public static WatchTerms read(Settings settings) {
         return new WatchTerms(
                 settings.get(TARGETS),
-                settings.get(BYTES),
+                settings.within(BYTES, CacheBudget.WATCHES.bytesMax()),
                 settings.get(READERS),
                 settings.get(CHANGES),
-                settings.get(CHANGE_BYTES));
+                settings.within(CHANGE_BYTES, CacheBudget.CHANGE_LOGS.bytesMax() / ChangeLogs.Log.values().length));
     }
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.node.disk;
 
+import io.tagbahn.server.limits.CacheBudget;
 import io.tagbahn.server.ontology.OntologyFiles;
 import io.tagbahn.server.ontology.Sha256;
 import io.tagbahn.server.protocol.OntologyHead;
@@ -40,7 +41,7 @@ public final class OntologyFolder implements OntologyFiles {
     private static final int HEADER_LINES = 7;
 
     /** Documents may be larger than the heap, so only this many bytes are kept to restore a lost file. */
-    private static final long COPY_BYTES_MAX = Runtime.getRuntime().maxMemory() / 32;
+    private static final long COPY_BYTES_MAX = CacheBudget.ONTOLOGY_FILES.bytesMax();
 
     private final DataDirectory directory;
     private final Path folder;

@@ -1,0 +1,6 @@
+// SPDX-License-Identifier: Apache-2.0
+/** How a node divides its memory among caches and responses, and its capacity among namespaces. */
+@NullMarked
+package io.tagbahn.server.limits;
+
+import org.jspecify.annotations.NullMarked;
