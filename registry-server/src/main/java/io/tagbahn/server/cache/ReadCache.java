@@ -34,8 +34,6 @@ public final class ReadCache {
     /** The oldest confirmation that a {@link ReadMode#STALE} read accepts. */
     public static final Duration STALE_MAX = ClusterConfig.STALE_READ_MAX;
 
-    
-
     /** A stale read renews an older confirmation in the background, so that later ones need not wait. */
     private static final long REFRESH_NANOS = STALE_MAX.toNanos() / 2;
 
@@ -62,8 +60,6 @@ public final class ReadCache {
         this.closure = closure;
         this.bytesMax = bytesMax;
     }
-
-    
 
     /** Starts the periodic release of results that nobody reads. */
     public void start() {

@@ -196,12 +196,14 @@ final class InProcessReplica implements Replica {
             found.add(new LookupResponse.Found<>(
                     peers, complete && ownership.view().ownsForWrites(entry)));
         }
-        return CompletableFuture.completedFuture(new LookupResponse<>(ownership.status(), found));
+        // A lookup is for one namespace.
+        Namespace namespace = entries.isEmpty() ? Namespace.DEFAULT : StoreKeys.namespace(entries.get(0));
+        return CompletableFuture.completedFuture(new LookupResponse<>(ownership.status(namespace), found));
     }
 
     @Override
     public CompletionStage<EntryList> entries(String prefix, Optional<String> after, int limit, long deadlineNanos) {
-        ScanScope scope = ownership.scanScope();
+        ScanScope scope = ownership.scanScope(StoreKeys.namespace(prefix));
         List<String> entries = new ArrayList<>();
         boolean[] more = new boolean[1];
         local.visitEntries(prefix, after, entry -> {
@@ -220,13 +222,13 @@ final class InProcessReplica implements Replica {
     @Override
     public CompletionStage<CopyPage> registrations(
             ScanCursor cursor, Set<String> among, int limit, long deadlineNanos) {
-        return records(any -> true, InstanceSelector.ALL, cursor, among, limit, deadlineNanos);
+        return records(ownership.status(), any -> true, InstanceSelector.ALL, cursor, among, limit, deadlineNanos);
     }
 
     @Override
     public CompletionStage<CountPage> countServices(
             Namespace namespace, int bucket, Set<String> among, long deadlineNanos) {
-        ReplicaStatus node = ownership.status();
+        ReplicaStatus node = ownership.status(namespace);
         BucketCounter counter = BucketCounter.byService(ownership.view(), namespace, among, bucket, copyBytesMax);
         return local.walk(deadlineNanos, counter).thenApply(done -> counter.page(node));
     }
@@ -246,10 +248,18 @@ final class InProcessReplica implements Replica {
             Set<String> among,
             int limit,
             long deadlineNanos) {
-        return records(key -> StoreKeys.isIn(namespace, key.value()), selector, cursor, among, limit, deadlineNanos);
+        return records(
+                ownership.status(namespace),
+                key -> StoreKeys.isIn(namespace, key.value()),
+                selector,
+                cursor,
+                among,
+                limit,
+                deadlineNanos);
     }
 
     private CompletionStage<CopyPage> records(
+            ReplicaStatus node,
             Predicate<InstanceId> keys,
             InstanceSelector selector,
             ScanCursor cursor,
@@ -260,7 +270,6 @@ final class InProcessReplica implements Replica {
         if (error.isPresent()) {
             return CompletableFuture.failedFuture(error.get());
         }
-        ReplicaStatus node = ownership.status();
         ClusterView view = ownership.view();
         return local.write(
                 deadlineNanos,

@@ -3,6 +3,8 @@ package io.tagbahn.server.health;
 
 import io.tagbahn.model.HealthCheck;
 import io.tagbahn.model.Instance;
+import io.tagbahn.model.Namespace;
+import io.tagbahn.model.StoreKeys;
 import io.tagbahn.server.protocol.HealthVerdict;
 import io.tagbahn.server.protocol.ProbeOptions;
 
@@ -12,6 +14,7 @@ final class CheckState {
     private static final long LONG_AGO_NANOS = Long.MAX_VALUE;
 
     final CheckKey key;
+    final Namespace namespace;
     Instance instance;
     final ProbeOptions options;
     HealthVerdict verdict;
@@ -54,6 +57,7 @@ final class CheckState {
 
     CheckState(Instance instance, String checkId, HealthVerdict verdict) {
         this.key = new CheckKey(instance.id(), checkId);
+        this.namespace = StoreKeys.namespace(instance.id());
         this.instance = instance;
         this.options = ProbeOptions.of(instance);
         this.verdict = verdict;

@@ -3,19 +3,21 @@ package io.tagbahn.server.health;
 
 import io.tagbahn.model.HealthCheck;
 import io.tagbahn.model.Instance;
+import io.tagbahn.model.Namespace;
+import io.tagbahn.model.StoreKeys;
+import io.tagbahn.server.limits.FairQueue;
 import io.tagbahn.server.protocol.CheckResponse;
 import io.tagbahn.server.protocol.HealthVerdict;
 import io.tagbahn.server.protocol.ProbeOptions;
 import java.time.Duration;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.PriorityQueue;
-import java.util.Queue;
 import java.util.Set;
 import java.util.random.RandomGenerator;
 
@@ -31,7 +33,7 @@ import java.util.random.RandomGenerator;
  * <p>The verdict's reason follows the probes, also while the instance stays in service.
  *
  * <p>Instances that are not known to respond quickly get at most half of the concurrent probes, so that unresponsive
- * instances cannot starve the others.
+ * instances cannot starve the others. At the limits, namespaces get equal shares of the slots and of the probes.
  */
 public final class HealthChecks {
 
@@ -50,10 +52,12 @@ public final class HealthChecks {
             new PriorityQueue<>(Comparator.comparingLong(ScheduledProbe::atNanos));
     private final Set<Long> inFlight = new HashSet<>();
     private final Set<Long> slowInFlight = new HashSet<>();
-    /** Due probes of slow instances, at most one per instance. */
-    private final Queue<ScheduledProbe> slowDue = new ArrayDeque<>();
+    /** Due probes, at most one per instance. */
+    private final FairQueue<ScheduledProbe> due = new FairQueue<>();
+    /** Due probes of slow instances that wait for their half of the concurrent probes. */
+    private final FairQueue<ScheduledProbe> slowDue = new FairQueue<>();
 
-    private final MassFailureGuard guard = new MassFailureGuard();
+    private final Map<Namespace, MassFailureGuard> guards = new HashMap<>();
     private long sequence;
     private double budget;
     private long budgetNanos;
@@ -81,6 +85,10 @@ public final class HealthChecks {
         CheckKey key() {
             return new CheckKey(instance.id(), checkId);
         }
+
+        Namespace namespace() {
+            return StoreKeys.namespace(instance.id());
+        }
     }
 
     public HealthChecks(HealthLimits limits, RandomGenerator random, long nowNanos) {
@@ -92,7 +100,7 @@ public final class HealthChecks {
 
     /**
      * Replaces the set of instances that this node checks. If there are too many, those already being checked keep
-     * their slots.
+     * their slots, as far as their namespace's share allows.
      *
      * @return effects that mark the instances without a slot as not checked, at most as many as the in-flight
      *     limit; if there are any, call again for the rest
@@ -100,20 +108,21 @@ public final class HealthChecks {
     public List<HealthEffect> watch(List<Subject> subjects, long nowNanos) {
         List<HealthEffect> effects = new ArrayList<>();
         Set<CheckKey> kept = new HashSet<>();
+        Map<Namespace, Integer> slots = slots(subjects);
         unchecked = 0;
         for (Subject subject : subjects) {
             if (subject.instance().check().isEmpty()) {
                 throw new IllegalArgumentException(
                         "instance has no health check: " + subject.instance().id());
             }
-            if (all.containsKey(subject.key())) {
+            if (all.containsKey(subject.key()) && takeSlot(slots, subject)) {
                 kept.add(subject.key());
             }
         }
         all.keySet().retainAll(kept);
         for (Subject subject : subjects) {
             Instance instance = subject.instance();
-            if (kept.contains(subject.key()) || all.size() < limits.instancesMax()) {
+            if (kept.contains(subject.key()) || takeSlot(slots, subject)) {
                 CheckState known = all.get(subject.key());
                 HealthVerdict verdict = subject.verdict();
                 if (known != null
@@ -138,8 +147,36 @@ public final class HealthChecks {
             }
         }
         schedule.removeIf(this::isObsolete);
+        due.removeIf(this::isObsolete);
         slowDue.removeIf(this::isObsolete);
+        guards.keySet().retainAll(slots.keySet());
+        guards.values().forEach(guard -> guard.checks().clear());
+        all.values().forEach(state -> guard(state).checks().add(state));
         return effects;
+    }
+
+    /** Divides the slots by max-min fairness: what a small namespace does not need goes to the larger ones. */
+    private Map<Namespace, Integer> slots(List<Subject> subjects) {
+        Map<Namespace, Integer> slots = new LinkedHashMap<>();
+        subjects.forEach(subject -> slots.merge(subject.namespace(), 1, Integer::sum));
+        List<Map.Entry<Namespace, Integer>> smallestFirst = new ArrayList<>(slots.entrySet());
+        smallestFirst.sort(Map.Entry.<Namespace, Integer>comparingByValue()
+                .thenComparing(each -> each.getKey().name()));
+        int slotsLeft = limits.instancesMax();
+        int namespacesLeft = slots.size();
+        for (Map.Entry<Namespace, Integer> each : smallestFirst) {
+            each.setValue(Math.min(each.getValue(), slotsLeft / namespacesLeft--));
+            slotsLeft -= each.getValue();
+        }
+        return slots;
+    }
+
+    private static boolean takeSlot(Map<Namespace, Integer> slots, Subject subject) {
+        return slots.merge(subject.namespace(), -1, Integer::sum) >= 0;
+    }
+
+    private MassFailureGuard guard(CheckState state) {
+        return guards.computeIfAbsent(state.namespace, first -> new MassFailureGuard());
     }
 
     private boolean isObsolete(ScheduledProbe turn) {
@@ -157,16 +194,22 @@ public final class HealthChecks {
         budget = Math.min(limits.perSecondMax(), budget + more);
         budgetNanos = nowNanos;
         List<HealthEffect> effects = new ArrayList<>();
+        while (!schedule.isEmpty() && schedule.element().atNanos() - nowNanos <= 0) {
+            ScheduledProbe next = schedule.remove();
+            due.add(next.state().namespace, next);
+        }
         while (budget >= 1 && inFlight.size() < limits.inFlightMax()) {
-            ScheduledProbe next = schedule.peek();
             if (!slowDue.isEmpty() && slowInFlight.size() < Math.max(1, limits.inFlightMax() / 2)) {
                 begin(slowDue.remove(), nowNanos, effects);
-            } else if (next == null || next.atNanos() - nowNanos > 0) {
+            } else if (due.isEmpty()) {
                 break;
-            } else if (next.state().slow && next.state().probing == 0) {
-                slowDue.add(schedule.remove());
             } else {
-                begin(schedule.remove(), nowNanos, effects);
+                ScheduledProbe next = due.remove();
+                if (next.state().slow && next.state().probing == 0) {
+                    slowDue.add(next.state().namespace, next);
+                } else {
+                    begin(next, nowNanos, effects);
+                }
             }
         }
         return effects;
@@ -217,7 +260,7 @@ public final class HealthChecks {
     private List<HealthEffect> onPassed(CheckState state, ProbeResult result, long nowNanos) {
         passed++;
         state.reachedAt(nowNanos);
-        guard.responded(nowNanos);
+        guard(state).responded(nowNanos);
         state.passed();
         if (!state.isFailing()) {
             boolean recovers = !NamedProbes.isWarning(state.verdict.reason())
@@ -234,7 +277,7 @@ public final class HealthChecks {
         state.failed(result.reason(), nowNanos);
         if (result.kind() == ProbeResult.Kind.FAILED) {
             state.reachedAt(nowNanos);
-            guard.responded(nowNanos);
+            guard(state).responded(nowNanos);
         } else {
             state.reached = false;
         }
@@ -251,7 +294,7 @@ public final class HealthChecks {
         }
         return NamedProbes.isWarning(state.verdict.reason())
                 || (state.failedInRow >= state.options.warnAfter()
-                        && (state.reached || !guard.isMassFailure(all.values(), nowNanos)));
+                        && (state.reached || !guard(state).isMassFailure(nowNanos)));
     }
 
     private List<HealthEffect> onSkipped(CheckState state, ProbeResult result) {
@@ -294,7 +337,7 @@ public final class HealthChecks {
         confirmations++;
         state.confirming = ++sequence;
         // A firewall can refuse the connections of several nodes, and the guard does not count refusals.
-        boolean everyone = state.reached || guard.isMassFailure(all.values(), nowNanos);
+        boolean everyone = state.reached || guard(state).isMassFailure(nowNanos);
         return List.of(new HealthEffect.Confirm(state.instance, state.key.checkId(), state.confirming, everyone));
     }
 
@@ -311,7 +354,7 @@ public final class HealthChecks {
             return List.of();
         }
         if (!state.reached && !outcomes.contains(CheckResponse.Outcome.FAILED)) {
-            if (guard.protects(state, all.values(), nowNanos)) {
+            if (guard(state).protects(state, nowNanos)) {
                 heldByGuard++;
                 state.heldByGuard = true;
                 return List.of();

@@ -2,6 +2,7 @@
 package io.tagbahn.server.health;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collection;
 
 /**
@@ -10,7 +11,7 @@ import java.util.Collection;
  * that number responded. An error response or a refused connection counts as a response.
  *
  * <p>Instances that responded before that point, or were never probed, say nothing about the current state of this node's
- * network.
+ * network. Each namespace has a guard of its own, so that its failures keep no instance of another in service.
  */
 final class MassFailureGuard {
 
@@ -25,11 +26,17 @@ final class MassFailureGuard {
     /** How long the result is cached. During a mass failure, every instance triggers an evaluation. */
     private static final long CACHE_NANOS = Duration.ofMillis(50).toNanos();
 
+    private final Collection<CheckState> all = new ArrayList<>();
     private boolean known;
     private boolean massFailure;
     private long evaluatedNanos;
     private boolean anyResponded;
     private long respondedNanos;
+
+    /** Returns the namespace's checks, which the caller keeps up to date. */
+    Collection<CheckState> checks() {
+        return all;
+    }
 
     /** Records that any instance responded. */
     void responded(long nowNanos) {
@@ -41,12 +48,12 @@ final class MassFailureGuard {
      * Returns whether a mass failure protects an instance. Protection ends once any instance responds a full window after
      * the instance started failing.
      */
-    boolean protects(CheckState state, Collection<CheckState> all, long nowNanos) {
+    boolean protects(CheckState state, long nowNanos) {
         boolean outlasted = anyResponded && respondedNanos - state.firstFailedNanos >= WINDOW.toNanos();
-        return !outlasted && isMassFailure(all, nowNanos);
+        return !outlasted && isMassFailure(nowNanos);
     }
 
-    boolean isMassFailure(Collection<CheckState> all, long nowNanos) {
+    boolean isMassFailure(long nowNanos) {
         if (!known || nowNanos - evaluatedNanos >= CACHE_NANOS) {
             massFailure = evaluate(all, nowNanos);
             known = true;

@@ -93,7 +93,7 @@ public final class LocalMatcher implements InferencePeer {
     /** @param briefly whether to give up, and return empty, if the query proves expensive */
     private Optional<MatchResponse<InstanceView>> matched(MatchRequest request, boolean briefly) {
         // Read the coverage before the data. Otherwise data that state transfer adds in between would be missing.
-        ScanScope scope = ownership.scanScope();
+        ScanScope scope = ownership.scanScope(request.namespace());
         boolean isCurrent = ontologiesCurrent.getAsBoolean();
         Optional<TagIndex> index =
                 briefly ? engine.indexIfCurrent(request.namespace()) : Optional.of(engine.index(request.namespace()));

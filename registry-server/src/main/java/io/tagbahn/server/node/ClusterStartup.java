@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.node;
 
-import io.tagbahn.server.limits.CacheBudget;
 import io.tagbahn.concurrent.ThreadScheduler;
 import io.tagbahn.model.HostPort;
 import io.tagbahn.model.MemberState;
@@ -38,6 +37,7 @@ import io.tagbahn.server.inference.ClusterInference;
 import io.tagbahn.server.inference.InferenceEngine;
 import io.tagbahn.server.inference.InferencePeer;
 import io.tagbahn.server.inference.LocalMatcher;
+import io.tagbahn.server.limits.CacheBudget;
 import io.tagbahn.server.namespace.Namespaces;
 import io.tagbahn.server.namespace.cluster.NamespaceReplicator;
 import io.tagbahn.server.node.disk.MemberFiles;
@@ -137,10 +137,7 @@ record ClusterStartup(
         LocalMatcher matcher = new LocalMatcher(engine, store, ownership, ontologies::isReady, ontologies::isCurrent);
         PeerLookup<InferencePeer> matchers = connections.role(PeerClient::features);
         cluster.reportOntologyVersion(matcher::ontologyVersion);
-        ReadCache cache = new ReadCache(
-                cluster,
-                engine::closure,
-                CacheBudget.READS.bytesMax());
+        ReadCache cache = new ReadCache(cluster, engine::closure, CacheBudget.READS.bytesMax());
         ClusterInference inference = new ClusterInference(engine, cluster, cache, matchers.withLocal(matcher));
         TokenReplicator tokens = new TokenReplicator(
                 resources.access().tokens(), cluster.context(), connections.role(PeerClient::features));

@@ -9,7 +9,8 @@ import java.util.OptionalLong;
  *
  * @param ring hash of its pending ring
  * @param bootstrapped whether it is bootstrapped for that ring
- * @param selfPreserving whether self-preservation is pausing lease expiry
+ * @param selfPreserving whether self-preservation is pausing lease expiry in the namespace that was read, or in any
+ *     namespace if the call has none
  * @param completeRings hashes of the rings for which it has complete data, which may include previous ones
  * @param layout hash of its pending and its current ring; nodes of earlier releases do not send it
  */
@@ -22,6 +23,10 @@ public record ReplicaStatus(
 
     public ReplicaStatus(long ring, boolean bootstrapped, boolean selfPreserving, List<Long> completeRings) {
         this(ring, bootstrapped, selfPreserving, completeRings, OptionalLong.empty());
+    }
+
+    public ReplicaStatus withSelfPreserving(boolean paused) {
+        return new ReplicaStatus(ring, bootstrapped, paused, completeRings, layout);
     }
 
     /** Returns true if the node copied all it could and is still incomplete, because too many nodes were lost. */

@@ -7,7 +7,7 @@ import java.time.Duration;
  * A pause of lease expiry by self-preservation, as it was when it started.
  *
  * @param silent the leases that had lost their heartbeats; an estimate on a large node
- * @param total all leases of the node
+ * @param total all of the namespace's leases on the node
  * @param limit the longest time that the pause can last
  */
 public record ExpiryPause(int silent, int total, Duration limit) {}

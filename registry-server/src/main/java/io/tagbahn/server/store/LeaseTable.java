@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The leases of a node, including lapsed ones that {@link SelfPreservation} retains.
+ * The leases of one namespace on a node, including lapsed ones that {@link SelfPreservation} retains.
  *
  * <p>Each heartbeat entitles a lease to one hold, counted from its expiry. The short extensions that homes give each
  * other during a pause do not move the end of the hold, or the homes would keep a dead instance alive in turns.
@@ -33,8 +33,7 @@ final class LeaseTable {
         this.preservation = new SelfPreservation(config);
     }
 
-    /** Returns whether self-preservation has paused expiry. Thread-safe. */
-    boolean isExpiryPaused() {
+    private boolean isExpiryPaused() {
         return preservation.isPaused();
     }
 

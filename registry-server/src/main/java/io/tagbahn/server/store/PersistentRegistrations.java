@@ -147,13 +147,13 @@ public final class PersistentRegistrations {
                             + " bytes of UTF-8, got " + bytes);
         }
         PersistentCopy known = table.get(id);
-        if ((known == null || !known.isLive()) && table.liveCount() >= state.limits.instancesMax()) {
+        if ((known == null || !known.isLive()) && !table.hasRoomForRecord(id)) {
             throw new InvalidArgument(
                     "instance",
                     "the limit of " + state.limits.instancesMax()
                             + " persistent registrations is reached; deregister some or raise limits.instances");
         }
-        if (known == null && table.size() >= SIZE_MAX) {
+        if (known == null && !table.hasRoomForId(id)) {
             throw new InvalidArgument(
                     "instance",
                     "the limit of " + SIZE_MAX + " persistent ids, including those deregistered in the last "
@@ -161,7 +161,7 @@ public final class PersistentRegistrations {
         }
         StoredInstance stored = state.find(id);
         if (stored == null && isHome.test(id)) {
-            state.checkInstanceLimit();
+            state.checkInstanceLimit(id);
         }
         state.checkEntryLimit(state.postingDiff(stored, state.ownedOf(entries)).added());
     }

@@ -2,6 +2,9 @@
 package io.tagbahn.server.store;
 
 import io.tagbahn.model.InstanceId;
+import io.tagbahn.model.Namespace;
+import io.tagbahn.model.StoreKeys;
+import io.tagbahn.server.limits.SharedLimit;
 import io.tagbahn.server.protocol.DigestScope;
 import io.tagbahn.server.protocol.HealthVerdict;
 import io.tagbahn.server.protocol.PersistentCopy;
@@ -20,12 +23,15 @@ final class PersistentTable {
     private final List<NavigableMap<InstanceId, PersistentCopy>> buckets = new ArrayList<>(Buckets.COUNT);
     private final long[] digests = new long[Buckets.COUNT];
     private final long[] verdictDigests = new long[Buckets.COUNT];
+    private final SharedLimit liveLimit;
+    private final SharedLimit sizeLimit = new SharedLimit(PersistentRegistrations.SIZE_MAX);
     private long digest;
     private long verdictDigest;
     private volatile int liveCount;
     private volatile int size;
 
-    PersistentTable() {
+    PersistentTable(int liveMax) {
+        this.liveLimit = new SharedLimit(liveMax);
         for (int i = 0; i < Buckets.COUNT; i++) {
             buckets.add(new ConcurrentSkipListMap<>());
         }
@@ -81,6 +87,17 @@ final class PersistentTable {
         }
         size += sign;
         liveCount += copy.isLive() ? sign : 0;
+        Namespace namespace = StoreKeys.namespace(copy.id());
+        sizeLimit.add(namespace, sign);
+        liveLimit.add(namespace, copy.isLive() ? sign : 0);
+    }
+
+    boolean hasRoomForRecord(InstanceId id) {
+        return liveLimit.allows(StoreKeys.namespace(id), 1);
+    }
+
+    boolean hasRoomForId(InstanceId id) {
+        return sizeLimit.allows(StoreKeys.namespace(id), 1);
     }
 
     long digest(DigestScope scope) {

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.store;
 
+import io.tagbahn.model.StoreKeys;
+import io.tagbahn.server.limits.SharedLimit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ConcurrentHashMap;
@@ -17,7 +19,13 @@ final class Postings {
 
     private final ConcurrentMap<String, Posting> byEntry = new ConcurrentHashMap<>();
     private volatile NameIndex names = NameIndex.EMPTY;
+    private final SharedLimit entryLimit;
     private EntryListener listener = EntryListener.NONE;
+
+    /** @param entryLimit is told of added and removed entries */
+    Postings(SharedLimit entryLimit) {
+        this.entryLimit = entryLimit;
+    }
 
     /** Notifies the listener that instances under these entries have changed. */
     void touched(List<String> entries) {
@@ -92,6 +100,7 @@ final class Postings {
         }
         if (!added.isEmpty()) {
             names = present.plus(added);
+            entryLimit.add(StoreKeys.namespace(instance.id()), added.size());
             listener.added(added);
         }
         if (added.size() < shared.size()) {
@@ -113,6 +122,7 @@ final class Postings {
         }
         if (!removed.isEmpty()) {
             names = names.minus(removed);
+            entryLimit.add(StoreKeys.namespace(instance.id()), -removed.size());
             listener.removed(removed);
         }
         if (removed.size() < entries.size()) {

@@ -7,6 +7,7 @@ import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InstanceStatus;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.LeaseRef;
+import io.tagbahn.model.Namespace;
 import io.tagbahn.model.NotFound;
 import io.tagbahn.model.RegisterMode;
 import io.tagbahn.model.StaleGeneration;
@@ -21,6 +22,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.ObjLongConsumer;
@@ -126,7 +128,7 @@ public final class RegistrationStore {
         PostingDiff diff = state.postingDiff(known, state.ownedOf(entries));
         state.checkEntryLimit(diff.added());
         if (known == null) {
-            state.checkInstanceLimit();
+            state.checkInstanceLimit(instance.id());
         }
         StoredInstance stored = state.upsert(known, instance, newVerdict(known, instance, now), now);
         state.record(stored, entries, diff);
@@ -302,7 +304,7 @@ public final class RegistrationStore {
         for (StoredInstance stored : due) {
             if (usesGracePeriod && !stored.isEnding()) {
                 ending.add(state.snapshot(stored, now));
-                state.leases().extend(stored, now.nanos() + GRACE_PERIOD.toNanos());
+                state.leases().of(stored).extend(stored, now.nanos() + GRACE_PERIOD.toNanos());
                 stored.ending(true);
             } else {
                 ended.add(state.snapshot(stored, now));
@@ -487,14 +489,9 @@ public final class RegistrationStore {
         return state.leaseLimits.leaseDefault();
     }
 
-    /** Returns whether self-preservation has paused expiry because too many heartbeats were lost. */
-    public boolean isExpiryPaused() {
-        return state.leases().isExpiryPaused();
-    }
-
-    /** Returns the current pause of expiry, if there is one. */
-    public Optional<ExpiryPause> expiryPause() {
-        return state.leases().expiryPause();
+    /** Returns the namespaces in which self-preservation has paused expiry, because too many heartbeats were lost. */
+    public Map<Namespace, ExpiryPause> expiryPauses() {
+        return state.leases().pauses();
     }
 
     // Reads

@@ -72,7 +72,7 @@ final class ReplicaMerge {
                 ? EntrySets.union(Arrays.asList(known.entries()), copy.entries())
                 : copy.entries();
         PostingDiff diff = state.postingDiff(known, state.ownedOf(entries));
-        checkLimits(known, diff);
+        checkLimits(copy.id(), known, diff);
         mergeOverride(copy.id(), copy.override(), now);
         List<String> removed = EntrySets.minus(recorded(known), entries);
         StoredInstance stored = state.upsert(known, copy.instance(), copy.verdict(), now);
@@ -117,7 +117,7 @@ final class ReplicaMerge {
             return applied(copy.generation());
         }
         PostingDiff diff = state.postingDiff(known, entries);
-        checkLimits(known, diff);
+        checkLimits(copy.id(), known, diff);
         mergeOverride(copy.id(), copy.override(), now);
         if (known != null && order == Order.NEWER) {
             // The local record is outdated; another home will send the new one.
@@ -130,9 +130,9 @@ final class ReplicaMerge {
         return applied(copy.generation());
     }
 
-    private void checkLimits(@Nullable StoredInstance known, PostingDiff diff) {
+    private void checkLimits(InstanceId id, @Nullable StoredInstance known, PostingDiff diff) {
         if (known == null) {
-            state.checkInstanceLimit();
+            state.checkInstanceLimit(id);
         }
         state.checkEntryLimit(diff.added());
     }

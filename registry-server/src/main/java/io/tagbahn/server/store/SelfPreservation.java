@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 final class SelfPreservation {
 
     private final SelfPreservationConfig config;
-    private volatile @Nullable ExpiryPause pause;
+    private @Nullable ExpiryPause pause;
     private long limitNanos;
     private long endsNanos;
     private long heartbeatIntervalNanos;
@@ -24,12 +24,11 @@ final class SelfPreservation {
         this.config = config;
     }
 
-    /** Returns the current pause. Thread-safe. */
+    /** Returns the current pause. */
     Optional<ExpiryPause> pause() {
         return Optional.ofNullable(pause);
     }
 
-    /** Thread-safe. */
     boolean isPaused() {
         return pause != null;
     }

@@ -4,7 +4,7 @@ package io.tagbahn.server.store;
 /**
  * Thresholds of self-preservation, which pauses lease expiry when many instances stop sending heartbeats together.
  *
- * @param percent a pause starts when more than this share of a node's leases is silent, from 0 to 100
+ * @param percent a pause starts when more than this share of a namespace's leases on a node is silent, from 0 to 100
  * @param leasesMin the smallest number of silent leases that starts a pause
  * @param holdLeases how long a lapsed lease is retained at most, as a multiple of its own duration; 0 turns
  *     self-preservation off

@@ -4,13 +4,18 @@ package io.tagbahn.server.store;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InstanceStatus;
 import io.tagbahn.model.InvalidArgument;
+import io.tagbahn.model.Namespace;
 import io.tagbahn.model.NotFound;
+import io.tagbahn.model.StoreKeys;
 import io.tagbahn.server.protocol.OverrideCopy;
 import io.tagbahn.server.protocol.StatusOverride;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
 import java.util.Optional;
@@ -39,6 +44,15 @@ public final class StatusOverrides {
             .thenComparing(StatusOverride::status)
             .thenComparing(StatusOverride::reason);
 
+    private static final Comparator<Entry> OLDEST_FIRST = Comparator.comparingLong(
+                    (Entry entry) -> entry.override().version())
+            .thenComparing(Entry::id);
+
+    /** A namespace loses a tombstone only while no other has more. The outcome does not depend on the order of merges. */
+    private static final Comparator<NavigableSet<Entry>> EVICTION_ORDER = Comparator.comparingInt(
+                    (NavigableSet<Entry> tombstones) -> -tombstones.size())
+            .thenComparing(NavigableSet::first, OLDEST_FIRST);
+
     /** @param seenNanos when the instance was last known to be registered; irrelevant while it is stored here */
     private record Entry(InstanceId id, StatusOverride override, long seenNanos) {
 
@@ -53,18 +67,21 @@ public final class StatusOverrides {
     }
 
     private final NavigableMap<InstanceId, Entry> entries = new TreeMap<>();
-    private final NavigableSet<Entry> cleared = new TreeSet<>(
-            Comparator.comparingLong((Entry entry) -> entry.override().version())
-                    .thenComparing(Entry::id));
+    /** The tombstones of each namespace that has any, oldest first. */
+    private final Map<Namespace, NavigableSet<Entry>> cleared = new HashMap<>();
+    /** The number of overrides in effect in each namespace that has any. */
+    private final Map<Namespace, Integer> inEffect = new HashMap<>();
 
     private final int countMax;
     private final Predicate<InstanceId> isStored;
     private final Consumer<InstanceId> listener;
+    private int clearedCount;
     private long digest;
     private long changes;
     private long sightings;
 
     /**
+     * @param countMax the most overrides in effect in one namespace
      * @param isStored whether this node stores a registration of the instance
      * @param listener receives each instance whose override has changed
      */
@@ -116,11 +133,11 @@ public final class StatusOverrides {
      */
     public void checkLimit(InstanceId id, InstanceStatus status) {
         boolean adds = status != InstanceStatus.UP && newest(id).status() == InstanceStatus.UP;
-        if (adds && entries.size() - cleared.size() >= countMax) {
+        if (adds && inEffect.getOrDefault(StoreKeys.namespace(id), 0) >= countMax) {
             throw new InvalidArgument(
                     "instanceId",
-                    "the limit of " + countMax + " status overrides is reached; set some instances back to UP or raise"
-                            + " limits.operator-statuses");
+                    "the limit of " + countMax + " status overrides is reached in this namespace; set some instances"
+                            + " back to UP or raise limits.operator-statuses");
         }
     }
 
@@ -145,12 +162,18 @@ public final class StatusOverrides {
         entries.put(entry.id(), entry);
         digest += entry.hash();
         changes++;
+        Namespace namespace = StoreKeys.namespace(entry.id());
         if (entry.isCleared()) {
-            cleared.add(entry);
+            cleared.computeIfAbsent(namespace, first -> new TreeSet<>(OLDEST_FIRST))
+                    .add(entry);
+            clearedCount++;
+        } else {
+            inEffect.merge(namespace, 1, Integer::sum);
         }
         listener.accept(entry.id());
-        if (cleared.size() > CLEARED_MAX) {
-            InstanceId oldest = cleared.first().id();
+        if (clearedCount > CLEARED_MAX) {
+            InstanceId oldest =
+                    Collections.min(cleared.values(), EVICTION_ORDER).first().id();
             remove(oldest);
             listener.accept(oldest);
         }
@@ -158,9 +181,16 @@ public final class StatusOverrides {
 
     private void remove(InstanceId id) {
         Entry entry = entries.remove(id);
-        if (entry != null) {
-            digest -= entry.hash();
-            cleared.remove(entry);
+        if (entry == null) {
+            return;
+        }
+        digest -= entry.hash();
+        if (entry.isCleared()) {
+            cleared.computeIfPresent(
+                    StoreKeys.namespace(id), (same, rest) -> rest.remove(entry) && rest.isEmpty() ? null : rest);
+            clearedCount--;
+        } else {
+            inEffect.computeIfPresent(StoreKeys.namespace(id), (same, count) -> count == 1 ? null : count - 1);
         }
     }
 

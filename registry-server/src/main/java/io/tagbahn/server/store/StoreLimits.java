@@ -9,7 +9,7 @@ package io.tagbahn.server.store;
  * @param tagsPerRegistrationMax most entries of one instance, not counting its service name
  * @param tagBytesMax most UTF-8 bytes in the entries of one instance, which are replicated in one message
  * @param tombstonesMax most tombstones; beyond it the oldest is evicted early
- * @param operatorStatusesMax most instances with a status override
+ * @param operatorStatusesMax most instances of one namespace with a status override
  */
 public record StoreLimits(
         int instancesMax,

@@ -5,6 +5,8 @@ import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InstanceStatus;
 import io.tagbahn.model.InvalidArgument;
+import io.tagbahn.model.StoreKeys;
+import io.tagbahn.server.limits.SharedLimit;
 import io.tagbahn.server.protocol.Change;
 import io.tagbahn.server.protocol.HealthVerdict;
 import java.util.ArrayList;
@@ -26,16 +28,18 @@ final class StoreState {
 
     final StoreLimits limits;
     final LeaseTerms leaseLimits;
-    final Postings postings = new Postings();
+    final Postings postings;
     final Tombstones tombstones;
     final StatusOverrides overrides;
-    final PersistentTable persistent = new PersistentTable();
+    final PersistentTable persistent;
     final HybridClock clock = new HybridClock();
     final CheckedInstances checked = new CheckedInstances();
 
     private final InstanceTable instances = new InstanceTable();
     private final long[] changesByBucket = new long[Buckets.COUNT];
-    private final LeaseTable leases;
+    private final Leases leases;
+    private final SharedLimit instanceLimit;
+    private final SharedLimit entryLimit;
     private Predicate<String> owned = ALL;
     private volatile int instanceCount;
     /** Incremented each time all instances are marked unconfirmed. */
@@ -44,7 +48,11 @@ final class StoreState {
     StoreState(StoreLimits limits, LeaseTerms leaseLimits, SelfPreservationConfig preservation) {
         this.limits = limits;
         this.leaseLimits = leaseLimits;
-        this.leases = new LeaseTable(preservation);
+        this.leases = new Leases(preservation);
+        this.instanceLimit = new SharedLimit(limits.instancesMax());
+        this.entryLimit = new SharedLimit(limits.entriesMax());
+        this.postings = new Postings(entryLimit);
+        this.persistent = new PersistentTable(limits.instancesMax());
         this.tombstones =
                 new Tombstones(limits.tombstonesMax(), leaseLimits.tombstone().toNanos());
         this.overrides = new StatusOverrides(limits.operatorStatusesMax(), id -> find(id) != null, this::overridden);
@@ -97,7 +105,7 @@ final class StoreState {
         return stored.confirmedAt() == confirmationEpoch;
     }
 
-    LeaseTable leases() {
+    Leases leases() {
         return leases;
     }
 
@@ -152,8 +160,8 @@ final class StoreState {
         }
     }
 
-    void checkInstanceLimit() {
-        if (instances.size() >= limits.instancesMax()) {
+    void checkInstanceLimit(InstanceId id) {
+        if (!instanceLimit.allows(StoreKeys.namespace(id), 1)) {
             throw new InvalidArgument(
                     "instance", "this node has reached its limit of " + limits.instancesMax() + " instances");
         }
@@ -177,8 +185,8 @@ final class StoreState {
     }
 
     void checkEntryLimit(List<String> added) {
-        if (postings.names().size() + added.size() > limits.entriesMax()
-                && postings.names().size() + postings.countNew(added) > limits.entriesMax()) {
+        int count = postings.names().size() + added.size() > limits.entriesMax() ? postings.countNew(added) : 0;
+        if (count > 0 && !entryLimit.allows(StoreKeys.namespace(added.get(0)), count)) {
             throw new InvalidArgument(
                     "serviceTags", "this node would exceed its limit of " + limits.entriesMax() + " entries");
         }
@@ -213,6 +221,7 @@ final class StoreState {
         confirm(stored);
         if (known == null) {
             instances.add(stored);
+            instanceLimit.add(StoreKeys.namespace(instance.id()), 1);
             instanceCount = instances.size();
             overrides.seen(instance.id(), now.nanos());
         }
@@ -280,12 +289,12 @@ final class StoreState {
         long expiresNanos = now.nanos() + leftMillis * NANOS_PER_MILLI;
         if (leaseMillis == Change.RecordCopy.NO_LEASE) {
             if (hadLease) {
-                leases.remove(stored);
+                leases.of(stored).remove(stored);
             }
         } else if (hadLease) {
-            leases.renew(stored, expiresNanos, now.nanos());
+            leases.of(stored).renew(stored, expiresNanos, now.nanos());
         } else {
-            leases.add(stored, expiresNanos, now.nanos());
+            leases.of(stored).add(stored, expiresNanos, now.nanos());
         }
         if (!stored.isHome()) {
             stored.home(true);
@@ -303,14 +312,14 @@ final class StoreState {
         }
         return stored.isPersistent()
                 ? Change.RecordCopy.NO_LEASE
-                : leases.promisedNanos(stored, now.nanos()) / NANOS_PER_MILLI;
+                : leases.of(stored).promisedNanos(stored, now.nanos()) / NANOS_PER_MILLI;
     }
 
     /** Drops the record and its lease but keeps the postings. */
     void dropRecord(StoredInstance stored) {
         changed(stored);
         if (stored.hasLease()) {
-            leases.remove(stored);
+            leases.of(stored).remove(stored);
         }
         if (stored.isHome()) {
             stored.home(false);
@@ -346,6 +355,7 @@ final class StoreState {
         postings.remove(Arrays.asList(stored.posted()), stored);
         stored.entries(new String[0], new String[0]);
         instances.remove(stored.id());
+        instanceLimit.add(StoreKeys.namespace(stored.id()), -1);
         instanceCount = instances.size();
         overrides.seen(stored.id(), now.nanos());
     }

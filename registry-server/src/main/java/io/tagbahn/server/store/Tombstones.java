@@ -2,19 +2,24 @@
 package io.tagbahn.server.store;
 
 import io.tagbahn.model.InstanceId;
+import io.tagbahn.model.Namespace;
+import io.tagbahn.model.StoreKeys;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
  * The tombstones of removed instances, which keep a delayed message from restoring them.
  *
  * <p>They are stored in a preallocated ring buffer, so memory use does not depend on churn. If the buffer is full, the
- * oldest tombstone is evicted early; a delayed message can then restore its instance until the lease expires. Lookup is
+ * oldest tombstone is evicted early; a delayed message can then restore its instance until the lease expires. A namespace
+ * with few tombstones is spared, so that the churn of another does not cost it any. Lookup is
  * by a 64-bit hash of the id. If two ids ever collide, one instance needs a generation above the other's. The ids
  * themselves are stored as bytes, for replication.
  */
@@ -50,6 +55,8 @@ final class Tombstones {
 
     private final int[] bucketLast = new int[Buckets.COUNT];
     private final int[] bucketNext;
+
+    private final Map<Namespace, Integer> counts = new HashMap<>();
 
     private int oldest;
     private int count;
@@ -138,18 +145,40 @@ final class Tombstones {
         }
         byte[] text = id.value().getBytes(StandardCharsets.UTF_8);
         while (count == hashes.length || idBytesUsed + text.length > idBytes.length) {
-            forgetOldest();
+            evictOrSpareOldest();
         }
         long kept = keptMillis >= lifetimeNanos / NANOS_PER_MILLI ? lifetimeNanos : keptMillis * NANOS_PER_MILLI;
-        long hash = hash(id);
-        int replaced = table[slotOf(hash)] - 1;
+        int replaced = table[slotOf(hash(id))] - 1;
         long keptBefore = before == 0 || replaced < 0 ? 0 : expiresAtNanos[replaced] - nowNanos;
+        append(id, text, newest, nowNanos + Math.max(kept, keptBefore), byLease);
+    }
+
+    /** A spared tombstone moves to the end of the ring. Fewer than half of all are spared, so eviction stays cheap. */
+    private void evictOrSpareOldest() {
+        int position = oldest;
+        InstanceId id = id(position);
+        boolean spared = table[slotOf(hashes[position])] == position + 1
+                && 2L * counts.getOrDefault(StoreKeys.namespace(id), 0) * counts.size() < count;
+        forgetOldest();
+        if (spared) {
+            append(
+                    id,
+                    id.value().getBytes(StandardCharsets.UTF_8),
+                    generations[position],
+                    expiresAtNanos[position],
+                    ended.get(position));
+        }
+    }
+
+    private void append(InstanceId id, byte[] text, long generation, long expiresNanos, boolean byLease) {
+        long hash = hash(id);
         int position = (oldest + count) % hashes.length;
         write(position, text);
         count++;
+        counts.merge(StoreKeys.namespace(id), 1, Integer::sum);
         hashes[position] = hash;
-        generations[position] = newest;
-        expiresAtNanos[position] = nowNanos + Math.max(kept, keptBefore);
+        generations[position] = generation;
+        expiresAtNanos[position] = expiresNanos;
         ended.set(position, byLease);
         table[slotOf(hash)] = position + 1;
         chain(position, Buckets.of(id));
@@ -196,7 +225,9 @@ final class Tombstones {
         if (table[slot] == oldest + 1) {
             free(slot);
         }
-        int bucket = Buckets.of(id(oldest));
+        InstanceId id = id(oldest);
+        counts.computeIfPresent(StoreKeys.namespace(id), (same, kept) -> kept == 1 ? null : kept - 1);
+        int bucket = Buckets.of(id);
         bucketFirst[bucket] = bucketNext[oldest];
         if (bucketFirst[bucket] == NONE) {
             bucketLast[bucket] = NONE;

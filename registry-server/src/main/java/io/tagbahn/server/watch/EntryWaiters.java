@@ -70,10 +70,6 @@ final class EntryWaiters {
         return version.get();
     }
 
-    int count() {
-        return waiting.size();
-    }
-
     /** @param seen the version that the caller last saw */
     void add(long seen, Duration wait, CompletableFuture<Boolean> woken) {
         feed.request();

@@ -5,6 +5,7 @@ import io.tagbahn.concurrent.Futures;
 import io.tagbahn.concurrent.Scheduler;
 import io.tagbahn.concurrent.ThreadScheduler;
 import io.tagbahn.model.InvalidArgument;
+import io.tagbahn.model.Namespace;
 import io.tagbahn.model.NotReady;
 import io.tagbahn.model.Overloaded;
 import io.tagbahn.model.Signal;
@@ -14,6 +15,7 @@ import io.tagbahn.server.cluster.read.ChangeFeed;
 import io.tagbahn.server.cluster.read.LogFollower;
 import io.tagbahn.server.cluster.read.ReadGap;
 import io.tagbahn.server.inference.ClusterInference;
+import io.tagbahn.server.limits.SharedLimit;
 import io.tagbahn.server.protocol.LoggedChange;
 import io.tagbahn.server.trace.Span;
 import java.time.Duration;
@@ -85,7 +87,10 @@ public final class WatchHub implements AutoCloseable {
     private String closureVersion = "";
     private int runningQueries;
     private int readers;
-    private long bytes;
+    private final SharedLimit targets;
+    private final SharedLimit targetBytes;
+    private final SharedLimit polls;
+    private long resultBytes;
     private boolean stopping;
     private long polledNanos;
 
@@ -124,6 +129,9 @@ public final class WatchHub implements AutoCloseable {
         this.queries = new WatchQueries(cluster, inference);
         this.inference = inference;
         this.config = config;
+        this.targets = new SharedLimit(config.targetsMax());
+        this.targetBytes = new SharedLimit(config.bytesMax());
+        this.polls = new SharedLimit(config.readersMax());
         this.ticker = ticker;
         this.thread = new WatchThread(timer, endTimer);
         this.entryWaiters = new EntryWaiters(cluster, thread, COALESCE, ticker);
@@ -193,7 +201,7 @@ public final class WatchHub implements AutoCloseable {
 
     public CompletionStage<WatchStats> stats() {
         CompletableFuture<WatchStats> stats = new CompletableFuture<>();
-        thread.submit(stats, () -> stats.complete(new WatchStats(subscriptions.size(), readers, bytes)));
+        thread.submit(stats, () -> stats.complete(new WatchStats(subscriptions.size(), readers, bytes())));
         return stats;
     }
 
@@ -205,17 +213,21 @@ public final class WatchHub implements AutoCloseable {
     /**
      * Completes with true once entries may have been added or removed since a version, or with false on timeout.
      *
+     * @param namespace the one to which the wait is charged
      * @param seen the version that the caller last saw
      */
-    public CompletionStage<Boolean> awaitEntries(long seen, Duration wait) {
+    public CompletionStage<Boolean> awaitEntries(Namespace namespace, long seen, Duration wait) {
         CompletableFuture<Boolean> woken = new CompletableFuture<>();
         thread.submit(woken, () -> {
             if (stopping) {
                 woken.completeExceptionally(WatchThread.stopping());
-            } else if (isFull()) {
+            } else if (!polls.allows(namespace, 1)) {
                 woken.completeExceptionally(tooMany());
             } else {
+                polls.add(namespace, 1);
                 entryWaiters.add(seen, wait, woken);
+                CompletionStage<Boolean> ended = woken;
+                ended.whenComplete((changed, error) -> polls.add(namespace, -1));
             }
         });
         return woken;
@@ -227,7 +239,7 @@ public final class WatchHub implements AutoCloseable {
             return;
         }
         Subscription of = subscriptions.get(target);
-        if (isFull() || (of == null && !hasCapacityFor(target))) {
+        if (!polls.allows(target.namespace(), 1) || (of == null && !hasCapacityFor(target))) {
             reader.response.completeExceptionally(tooMany());
             return;
         }
@@ -239,12 +251,14 @@ public final class WatchHub implements AutoCloseable {
         if (of == null) {
             of = new Subscription(target);
             subscriptions.put(target, of);
-            bytes += target.bytes();
+            count(target, 1);
+            evictResults();
             index.add(target);
             due.add(of);
         }
         Subscription subscription = of;
         readers++;
+        polls.add(target.namespace(), 1);
         subscription.readers.add(reader);
         reader.end = thread.later(
                 reader.token.isPresent() ? reader.wait : reader.timeout, () -> timeOut(subscription, reader));
@@ -266,12 +280,25 @@ public final class WatchHub implements AutoCloseable {
         }
     }
 
-    private boolean isFull() {
-        return readers + entryWaiters.count() >= config.readersMax();
+    private void count(WatchTarget target, int sign) {
+        targets.add(target.namespace(), sign);
+        targetBytes.add(target.namespace(), sign * target.bytes());
+    }
+
+    private long bytes() {
+        return targetBytes.total() + resultBytes;
+    }
+
+    /** Results give way to new queries, because they can be computed again. */
+    private void evictResults() {
+        Iterator<Subscription> each = subscriptions.values().iterator();
+        while (resultBytes > 0 && bytes() > config.bytesMax() && each.hasNext()) {
+            cache(each.next(), null);
+        }
     }
 
     private boolean hasCapacityFor(WatchTarget target) {
-        return subscriptions.size() < config.targetsMax() && bytes + target.bytes() <= config.bytesMax();
+        return targets.allows(target.namespace(), 1) && targetBytes.allows(target.namespace(), target.bytes());
     }
 
     private static Overloaded tooMany() {
@@ -313,6 +340,7 @@ public final class WatchHub implements AutoCloseable {
     private void leave(Subscription subscription, Subscription.Reader reader) {
         if (subscription.readers.remove(reader)) {
             readers--;
+            polls.add(subscription.target.namespace(), -1);
             if (reader.end != null) {
                 reader.end.cancel();
             }
@@ -376,7 +404,7 @@ public final class WatchHub implements AutoCloseable {
                     && nowNanos - subscription.idleSinceNanos > IDLE_RETENTION.toNanos()) {
                 each.remove();
                 cache(subscription, null);
-                bytes -= subscription.target.bytes();
+                count(subscription.target, -1);
                 index.remove(subscription.target);
                 due.remove(subscription);
             }
@@ -470,9 +498,9 @@ public final class WatchHub implements AutoCloseable {
 
     /** Caches a result for later readers if it fits in the memory limit. */
     private void cache(Subscription subscription, @Nullable WatchAnswer result) {
-        bytes -= subscription.result == null ? 0 : subscription.result.bytes();
-        subscription.result = result != null && bytes + result.bytes() <= config.bytesMax() ? result : null;
-        bytes += subscription.result == null ? 0 : subscription.result.bytes();
+        resultBytes -= subscription.result == null ? 0 : subscription.result.bytes();
+        subscription.result = result != null && bytes() + result.bytes() <= config.bytesMax() ? result : null;
+        resultBytes += subscription.result == null ? 0 : subscription.result.bytes();
     }
 
     /** A briefly incomplete result would look like a removal to a reader that has a complete one. */

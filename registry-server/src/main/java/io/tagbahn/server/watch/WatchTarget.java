@@ -2,6 +2,7 @@
 package io.tagbahn.server.watch;
 
 import io.tagbahn.model.InstanceQuery;
+import io.tagbahn.model.Namespace;
 import io.tagbahn.model.Selector;
 import io.tagbahn.model.Where;
 import io.tagbahn.semantics.MatchQuery;
@@ -20,6 +21,11 @@ public sealed interface WatchTarget {
 
     /** Returns what the readers may see, and in which namespaces they look. */
     Visibility visibility();
+
+    /** Returns the namespace of the readers. */
+    default Namespace namespace() {
+        return visibility().namespace();
+    }
 
     /**
      * An exact lookup of entries.

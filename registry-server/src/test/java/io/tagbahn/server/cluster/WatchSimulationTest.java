@@ -8,6 +8,7 @@ import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.LeaseRef;
+import io.tagbahn.model.Namespace;
 import io.tagbahn.model.NotReady;
 import io.tagbahn.model.Overloaded;
 import io.tagbahn.model.RegisterMode;
@@ -144,10 +145,10 @@ class WatchSimulationTest {
 
     /** Starts a catalog poll, once the feed has reported that it began. */
     private static CompletableFuture<Boolean> awaitEntries(SimulatedCluster cluster, WatchHub hub) {
-        hub.awaitEntries(hub.entriesVersion(), LONG);
+        hub.awaitEntries(Namespace.DEFAULT, hub.entriesVersion(), LONG);
         cluster.run(Duration.ofSeconds(1));
         CompletableFuture<Boolean> woken =
-                hub.awaitEntries(hub.entriesVersion(), LONG).toCompletableFuture();
+                hub.awaitEntries(Namespace.DEFAULT, hub.entriesVersion(), LONG).toCompletableFuture();
         cluster.run(Duration.ofSeconds(1));
         assertThat(woken).isNotDone();
         return woken;
@@ -388,7 +389,7 @@ class WatchSimulationTest {
         WatchTarget target = new WatchTarget.Entries(List.of(tag(1)));
         CompletableFuture<WatchHub.Update> before = watch(hub, target, Optional.empty(), LONG);
         CompletableFuture<Boolean> entries =
-                hub.awaitEntries(hub.entriesVersion(), LONG).toCompletableFuture();
+                hub.awaitEntries(Namespace.DEFAULT, hub.entriesVersion(), LONG).toCompletableFuture();
         Thread.currentThread().interrupt(); // only this thread advances virtual time, so it must not block
         hub.close();
         assertThat(Thread.interrupted()).isTrue();

@@ -81,7 +81,7 @@ class SelfPreservationTest {
             do {
                 expiry = store.tick(now());
             } while (expiry.more());
-            everPaused |= store.isExpiryPaused();
+            everPaused |= !store.expiryPauses().isEmpty();
         }
     }
 
@@ -129,10 +129,10 @@ class SelfPreservationTest {
         run(8_000); // the first lease lapses 2.1 s from now, and the last 3 s from now
 
         assertThat(store.instanceCount()).isEqualTo(of);
-        assertThat(store.expiryPause().orElseThrow().limit()).isEqualTo(Duration.ofSeconds(6));
+        assertThat(store.expiryPauses().values()).extracting(ExpiryPause::limit).containsExactly(Duration.ofSeconds(6));
         run(TICK_MILLIS);
         assertThat(store.instanceCount()).isEqualTo(of - silent);
-        assertThat(store.isExpiryPaused()).isFalse();
+        assertThat(store.expiryPauses()).isEmpty();
     }
 
     @Test
@@ -143,7 +143,7 @@ class SelfPreservationTest {
         run(1_000);
 
         assertThat(store.instanceCount()).isEqualTo(100);
-        assertThat(store.isExpiryPaused()).isFalse();
+        assertThat(store.expiryPauses()).isEmpty();
     }
 
     @Test
@@ -156,7 +156,7 @@ class SelfPreservationTest {
 
         run(500);
         assertThat(store.instanceCount()).isEqualTo(90);
-        assertThat(store.isExpiryPaused()).isFalse();
+        assertThat(store.expiryPauses()).isEmpty();
     }
 
     @Test
@@ -206,7 +206,7 @@ class SelfPreservationTest {
 
         run(TICK_MILLIS);
         assertThat(store.instanceCount()).isEqualTo(100);
-        assertThat(store.isExpiryPaused()).isTrue();
+        assertThat(store.expiryPauses()).isNotEmpty();
     }
 
     @Test
@@ -266,7 +266,7 @@ class SelfPreservationTest {
         run(1_000 + RegistrationStore.GRACE_PERIOD.toMillis());
 
         assertThat(store.instanceCount()).isZero();
-        assertThat(store.isExpiryPaused()).isFalse();
+        assertThat(store.expiryPauses()).isEmpty();
     }
 
     @Test

@@ -3,6 +3,7 @@ package io.tagbahn.server.cluster.ownership;
 
 import io.tagbahn.concurrent.Futures;
 import io.tagbahn.concurrent.Scheduler;
+import io.tagbahn.model.Namespace;
 import io.tagbahn.model.NotReady;
 import io.tagbahn.server.cluster.ClusterConfig;
 import io.tagbahn.server.cluster.replica.LocalStore;
@@ -174,6 +175,15 @@ public final class Ownership {
         return status(now, coverage(now));
     }
 
+    /** Returns the status for the response to a read of one namespace. */
+    public ReplicaStatus status(Namespace namespace) {
+        return narrowed(status(), namespace);
+    }
+
+    private ReplicaStatus narrowed(ReplicaStatus status, Namespace namespace) {
+        return status.selfPreserving() ? status.withSelfPreserving(local.isSelfPreserving(namespace)) : status;
+    }
+
     private ReplicaStatus status(OwnershipState now, Coverage coverage) {
         return new ReplicaStatus(
                 now.view().hash(),
@@ -232,7 +242,7 @@ public final class Ownership {
     }
 
     /** Returns the scope of a scan that begins now. Data that state transfer adds later may be missing from it. */
-    public ScanScope scanScope() {
+    public ScanScope scanScope(Namespace namespace) {
         OwnershipState now = state;
         Coverage coverage = coverage(now);
         boolean settled =
@@ -240,7 +250,7 @@ public final class Ownership {
         // Without any coverage the result is degraded anyway, and as much as possible is better than nothing.
         Predicate<String> reportable =
                 settled ? entry -> true : coverage.rings().isEmpty() ? now.view()::ownsForWrites : coverage::covers;
-        return new ScanScope(status(now, coverage), coverage, reportable);
+        return new ScanScope(narrowed(status(now, coverage), namespace), coverage, reportable);
     }
 
     public DroppedCopies droppedCopies() {

@@ -5,6 +5,7 @@ import io.tagbahn.model.HeartbeatResult;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InstanceStatus;
 import io.tagbahn.model.LeaseRef;
+import io.tagbahn.model.Namespace;
 import io.tagbahn.server.protocol.ApplyOutcome;
 import io.tagbahn.server.protocol.Change;
 import io.tagbahn.server.protocol.OverrideCopy;
@@ -15,6 +16,7 @@ import io.tagbahn.server.store.Buckets;
 import io.tagbahn.server.store.DeregisterResult;
 import io.tagbahn.server.store.EntryListener;
 import io.tagbahn.server.store.Expiry;
+import io.tagbahn.server.store.ExpiryPause;
 import io.tagbahn.server.store.HybridClock;
 import io.tagbahn.server.store.InstanceSnapshot;
 import io.tagbahn.server.store.InstanceView;
@@ -29,6 +31,7 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -278,11 +281,9 @@ public final class LocalStore implements AutoCloseable {
     }
 
     private boolean tick(Now now) {
-        boolean wasPaused = store.isExpiryPaused();
+        Map<Namespace, ExpiryPause> pausesBefore = store.expiryPauses();
         Expiry expiry = store.tick(now);
-        if (store.isExpiryPaused() != wasPaused) {
-            logSelfPreservation();
-        }
+        logSelfPreservation(pausesBefore, store.expiryPauses());
         if (!expiry.ended().isEmpty() || !expiry.ending().isEmpty()) {
             expiryListener.accept(expiry);
         }
@@ -296,16 +297,22 @@ public final class LocalStore implements AutoCloseable {
         return expiry.more();
     }
 
-    private void logSelfPreservation() {
-        store.expiryPause()
-                .ifPresentOrElse(
-                        pause -> log.warn(
-                                "self-preservation started: {} of {} leases get no heartbeats; expiry is paused for up to {} s, "
-                                        + "so results may include dead instances (see lease.self-preservation)",
-                                pause.silent(),
-                                pause.total(),
-                                pause.limit().toMillis() / 1000.0),
-                        () -> log.info("self-preservation ended: leases expire again"));
+    private static void logSelfPreservation(Map<Namespace, ExpiryPause> before, Map<Namespace, ExpiryPause> after) {
+        after.forEach((namespace, pause) -> {
+            if (!before.containsKey(namespace)) {
+                log.warn(
+                        "self-preservation started: {} of {} leases in the namespace {} get no heartbeats; expiry is paused"
+                                + " there for up to {} s, so results may include dead instances (see lease.self-preservation)",
+                        pause.silent(),
+                        pause.total(),
+                        namespace,
+                        pause.limit().toMillis() / 1000.0);
+            }
+        });
+        before.keySet().stream()
+                .filter(namespace -> !after.containsKey(namespace))
+                .forEach(namespace ->
+                        log.info("self-preservation ended: leases in the namespace {} expire again", namespace));
     }
 
     // ------------------------------------------------------------ reads
@@ -360,9 +367,13 @@ public final class LocalStore implements AutoCloseable {
         return store.leaseDefault();
     }
 
-    /** Returns true while self-preservation pauses lease expiry. */
+    /** Returns true while self-preservation pauses lease expiry in any namespace. */
     public boolean isSelfPreserving() {
-        return store.isExpiryPaused();
+        return !store.expiryPauses().isEmpty();
+    }
+
+    public boolean isSelfPreserving(Namespace namespace) {
+        return store.expiryPauses().containsKey(namespace);
     }
 
     /** Returns the number of leases on this node, as of the last tick. */

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.edge.consul;
 
-import io.tagbahn.server.limits.CacheBudget;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.tagbahn.concurrent.Scheduler;
@@ -14,6 +13,8 @@ import io.tagbahn.server.edge.consul.ConsulCatalog.Group;
 import io.tagbahn.server.edge.http.HttpCall;
 import io.tagbahn.server.edge.http.HttpReply;
 import io.tagbahn.server.edge.http.Route;
+import io.tagbahn.server.limits.CacheBudget;
+import io.tagbahn.server.limits.SharedLimit;
 import io.tagbahn.server.service.gateway.RegistryMirror;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -30,7 +31,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -44,7 +44,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class BlockingQueries implements AutoCloseable {
 
-    
     private static final int CACHE_ENTRY_BYTES = 512;
 
     /** Beyond this total size, the responses of one wake-up share memory outside the heap. */
@@ -70,7 +69,8 @@ final class BlockingQueries implements AutoCloseable {
                     + cached.result().body().capacity())
             .executor(Runnable::run)
             .build();
-    private final AtomicInteger waiting = new AtomicInteger();
+    private final SharedLimit waiting;
+    private final SharedLimit watched;
     private final Set<Group> touched = ConcurrentHashMap.newKeySet();
     private final AtomicBoolean wakeScheduled = new AtomicBoolean();
 
@@ -127,6 +127,8 @@ final class BlockingQueries implements AutoCloseable {
         this.mirror = mirror;
         this.catalog = catalog;
         this.config = config;
+        this.waiting = new SharedLimit(config.waitingMax());
+        this.watched = new SharedLimit(config.queriesMax());
         this.thread = thread;
         this.ticker = ticker;
         this.clock = clock;
@@ -189,16 +191,17 @@ final class BlockingQueries implements AutoCloseable {
 
     private CompletionStage<HttpReply> submit(Request request) {
         // Parked requests must not lock out plain reads, which their connections and admission control bound.
-        if (waiting.incrementAndGet() > config.waitingMax() && request.options().mayBlock()) {
-            waiting.decrementAndGet();
+        Namespace namespace = request.key().namespace();
+        if (request.options().mayBlock() && !waiting.allows(namespace, 1)) {
             throw full("requests are waiting", config.waitingMax(), "watch.readers");
         }
+        waiting.add(namespace, 1);
         if (request.options().mustCatchUp()) {
             catchUp(request);
         } else {
             thread.execute(() -> begin(request, false));
         }
-        return request.reply().whenComplete((reply, error) -> waiting.decrementAndGet());
+        return request.reply().whenComplete((reply, error) -> waiting.add(namespace, -1));
     }
 
     private static Overloaded full(String what, int max, String setting) {
@@ -279,12 +282,13 @@ final class BlockingQueries implements AutoCloseable {
     // ------------------------------------------------------------ waiting
 
     private void park(Request request, Cached cached, Duration patience) {
-        if (!watches.containsKey(request.key()) && watches.size() >= config.queriesMax()) {
+        if (!watches.containsKey(request.key()) && !watched.allows(request.key().namespace(), 1)) {
             request.reply().completeExceptionally(full("queries are watched", config.queriesMax(), "watch.targets"));
             return;
         }
         Watch watch = watches.computeIfAbsent(request.key(), key -> new Watch(ticker.getAsLong()));
         if (watch.parked.isEmpty()) {
+            watched.add(request.key().namespace(), 1);
             subscribe(
                     watch,
                     Group.of(cached.version().namespaces(), request.query().topics()));
@@ -316,6 +320,7 @@ final class BlockingQueries implements AutoCloseable {
         parked.timer().cancel();
         if (watch.parked.isEmpty()) {
             watches.remove(request.key());
+            watched.add(request.key().namespace(), -1);
             subscribe(watch, List.of());
         }
         return Optional.of(parked);
@@ -386,7 +391,7 @@ final class BlockingQueries implements AutoCloseable {
 
     /** Returns the number of requests that wait for a change or for their result. */
     int waiting() {
-        return waiting.get();
+        return (int) waiting.total();
     }
 
     /** Ends all waits as if they had timed out, so that clients move to another node without seeing an error. */

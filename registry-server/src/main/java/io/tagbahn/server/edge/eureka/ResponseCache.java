@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.edge.eureka;
 
-import io.tagbahn.server.limits.CacheBudget;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.tagbahn.server.edge.http.Accepted;
 import io.tagbahn.server.edge.http.HttpCall;
 import io.tagbahn.server.edge.http.Json;
 import io.tagbahn.server.edge.http.WebResponse;
+import io.tagbahn.server.limits.CacheBudget;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -27,7 +27,6 @@ import java.util.zip.GZIPOutputStream;
 /** Renders a response once per change of the registry, off the event loops, and shares its bytes. Thread-safe. */
 final class ResponseCache {
 
-    
     private static final int ENTRY_BYTES = 1024;
     private static final Duration IDLE_MAX = Duration.ofMinutes(2);
     private static final String GZIP = "gzip";

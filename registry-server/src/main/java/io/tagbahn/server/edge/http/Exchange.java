@@ -275,14 +275,10 @@ final class Exchange {
         if (parsed == null) {
             throw new IllegalArgumentException("request has no target");
         }
-        CallContext context = operation
-                .criticality()
-                .map(criticality -> admitted(criticality, requested))
-                .orElse(requested);
         // The audit log records the address of callers that change something.
         CallContext known = request.method().equals(HttpMethod.GET)
-                ? context
-                : context.withFrom(AdmissionController.formatAddress(peer));
+                ? requested
+                : requested.withFrom(AdmissionController.formatAddress(peer));
         Map<String, List<String>> parameters = parsed.parameters();
         List<String> variables = at.names();
         Optional<String> inQuery = variables.equals(List.of(Route.IN_QUERY))
@@ -298,6 +294,10 @@ final class Exchange {
         }
         WebRequest web = new WebRequest(request.method().name(), parsed.path(), parameters, headers, body, known);
         web = at.route().dialect().scoped(web, at.route(), variables);
+        if (operation.criticality().isPresent()) {
+            // This follows the choice of the namespace, because each has its own quotas.
+            web = web.with(web.parameters(), admitted(operation.criticality().get(), web.context()));
+        }
         Router.check(at.route(), web);
         HttpCall call = new HttpCall(web, variables, ((InetSocketAddress) peer).getAddress());
         return at.route().handler().run(call).thenCompose(reply -> outcome(reply, call));

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.edge.http;
 
-import io.tagbahn.server.limits.CacheBudget;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.ByteBufUtil;
 import io.tagbahn.server.edge.http.Events.Data;
 import io.tagbahn.server.edge.http.Events.Event;
+import io.tagbahn.server.limits.CacheBudget;
 import java.nio.ByteBuffer;
 import java.util.Iterator;
 import java.util.LinkedHashMap;

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.edge.sparql;
 
-import java.lang.ref.SoftReference;
 import io.tagbahn.model.CallContext;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Iri;
@@ -10,6 +9,7 @@ import io.tagbahn.model.OntologyInfo;
 import io.tagbahn.model.RegistryException;
 import io.tagbahn.semantics.Ontology;
 import io.tagbahn.server.service.ontology.OntologyService;
+import java.lang.ref.SoftReference;
 import java.time.Duration;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -72,10 +72,12 @@ final class OntologyGraphs {
 
     private synchronized Graph load(OntologyInfo info, CallContext context, Budget budget) {
         Parsed known = parsed.get(info.iri());
-        Graph cached = known != null && known.contentHash().equals(info.contentHash()) ? known.graph().get() : null;
-if (cached != null) {
-return cached;
-}
+        Graph cached = known != null && known.contentHash().equals(info.contentHash())
+                ? known.graph().get()
+                : null;
+        if (cached != null) {
+            return cached;
+        }
         if (info.triples() > config.ontologyTriples()) {
             throw new InvalidArgument(
                     "query",
@@ -90,9 +92,9 @@ return cached;
             return GraphFactory.createDefaultGraph(); // removed after the snapshot was taken
         }
         Graph graph = ontology.graph();
-parsed.put(info.iri(), new Parsed(ontology.contentHash(), graph.size(), new SoftReference<>(graph)));
-evict();
-return graph;
+        parsed.put(info.iri(), new Parsed(ontology.contentHash(), graph.size(), new SoftReference<>(graph)));
+        evict();
+        return graph;
     }
 
     private void evict() {

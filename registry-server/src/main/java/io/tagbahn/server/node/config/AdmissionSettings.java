@@ -43,7 +43,7 @@ public final class AdmissionSettings {
             0,
             0,
             100_000_000,
-            "Cluster-wide rate per token and caller name, or else address. 0 is unlimited. Requests that maintain"
+            "Cluster-wide rate per token, namespace and caller name, or else address. 0 is unlimited. Requests that maintain"
                     + " leases are exempt. Same on all nodes.");
 
     public static final Setting<Integer> QUOTA_BURST = Setting.count(

@@ -27,7 +27,7 @@ public final class LimitSettings {
             "Remembered removed instances; the oldest is evicted. About 100 bytes each, allocated at start.");
 
     public static final Setting<Integer> OPERATOR_STATUSES =
-            Setting.count("limits.operator-statuses", 10_000, 1, 1_000_000, "Status overrides.");
+            Setting.count("limits.operator-statuses", 10_000, 1, 1_000_000, "Status overrides in one namespace.");
 
     public static final Setting<Integer> TAGS_PER_QUERY =
             Setting.count("limits.tags-per-query", 10_000, 1, 1_000_000, "Tags in one `tagDiscover`.");

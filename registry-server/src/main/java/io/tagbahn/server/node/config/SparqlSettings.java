@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.node.config;
 
-import io.tagbahn.server.limits.CacheBudget;
 import io.tagbahn.server.edge.sparql.SparqlTerms;
+import io.tagbahn.server.limits.CacheBudget;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -51,7 +51,7 @@ public final class SparqlSettings {
             "256MiB",
             65_536,
             "Approximate memory for the snapshot. Queries fail on a larger registry. Unless set, at most its"
-+ " share of the cache budget.");
+                    + " share of the cache budget.");
 
     public static final Setting<Integer> ONTOLOGY_TRIPLES = Setting.count(
             "sparql.ontology-triples", 500_000, 0, 100_000_000, "Ontology triples kept as queryable graphs.");

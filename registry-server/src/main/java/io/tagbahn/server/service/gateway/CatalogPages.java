@@ -111,7 +111,7 @@ record CatalogPages(
                     && page.removed().isEmpty()
                     && !page.more()
                     && left.compareTo(Duration.ZERO) > 0) {
-                return hub.awaitEntries(version, left)
+                return hub.awaitEntries(scope.orElse(Namespace.DEFAULT), version, left)
                         .thenCompose(woken ->
                                 changes(part.get().next(), limit, woken ? remaining(untilNanos) : Duration.ZERO));
             }

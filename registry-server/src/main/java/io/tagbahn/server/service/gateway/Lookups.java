@@ -63,7 +63,9 @@ public final class Lookups {
 
     /** The store of a single node is complete, but it may retain dead instances. */
     public DegradedReason localReason() {
-        return guard.data().store().isSelfPreserving() ? DegradedReason.EXPIRY_PAUSED : DegradedReason.NONE;
+        return guard.data().store().isSelfPreserving(visibility.namespace())
+                ? DegradedReason.EXPIRY_PAUSED
+                : DegradedReason.NONE;
     }
 
     /** Returns true if this node stores the text as an entry, which proves that its spelling is canonical. */

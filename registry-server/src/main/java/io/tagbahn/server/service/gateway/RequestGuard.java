@@ -323,7 +323,12 @@ public final class RequestGuard {
      * do the requests without a valid token.
      */
     public String quotaAccount(CallContext context, String caller) {
-        return access.mode() == AccessMode.OPEN ? caller : access.holder(context.token()) + " " + caller;
+        // A name stands for one caller only within a namespace.
+        String named = context.namespace()
+                .filter(namespace -> !namespace.isDefault())
+                .map(namespace -> namespace + "/" + caller)
+                .orElse(caller);
+        return access.mode() == AccessMode.OPEN ? named : access.holder(context.token()) + " " + named;
     }
 
     /** Authenticates again after a long poll, because the token or the namespace may have been deleted in the meantime. */

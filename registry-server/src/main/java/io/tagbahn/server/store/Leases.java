@@ -1,0 +1,54 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.server.store;
+
+import io.tagbahn.model.Namespace;
+import io.tagbahn.model.StoreKeys;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * The leases of a node. Each namespace has a {@link LeaseTable} of its own, so that its silent leases neither pause expiry in
+ * another namespace nor hide a mass loss there.
+ */
+final class Leases {
+
+    private final SelfPreservationConfig config;
+    private final Map<Namespace, LeaseTable> tables = new LinkedHashMap<>();
+    private volatile Map<Namespace, ExpiryPause> pauses = Map.of();
+
+    Leases(SelfPreservationConfig config) {
+        this.config = config;
+    }
+
+    /** Returns the table for an instance's lease. It is valid until the next {@link #due}. */
+    LeaseTable of(StoredInstance instance) {
+        return tables.computeIfAbsent(StoreKeys.namespace(instance.id()), first -> new LeaseTable(config));
+    }
+
+    /** Returns the namespaces in which self-preservation has paused expiry. Thread-safe. */
+    Map<Namespace, ExpiryPause> pauses() {
+        return pauses;
+    }
+
+    int size() {
+        return tables.values().stream().mapToInt(LeaseTable::size).sum();
+    }
+
+    /** See {@link LeaseTable#due}. */
+    List<StoredInstance> due(int max, long nowNanos) {
+        tables.values().removeIf(table -> table.size() == 0);
+        List<StoredInstance> due = new ArrayList<>();
+        Map<Namespace, ExpiryPause> paused = new HashMap<>();
+        tables.forEach((namespace, table) -> {
+            if (due.size() < max) {
+                due.addAll(table.due(max - due.size(), nowNanos));
+            }
+            table.expiryPause().ifPresent(pause -> paused.put(namespace, pause));
+        });
+        pauses = Map.copyOf(paused);
+        return due;
+    }
+}
