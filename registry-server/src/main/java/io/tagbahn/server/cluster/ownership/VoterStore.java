@@ -11,4 +11,9 @@ public interface VoterStore {
 
     /** Queues a write. Completes once it is durable, or has failed and will be retried. */
     CompletionStage<Void> save(VoterSet voters);
+
+    /** Returns how many other members this node knew in its last run. They stand in for voters that it has lost. */
+    default int formerPeers() {
+        return 0;
+    }
 }

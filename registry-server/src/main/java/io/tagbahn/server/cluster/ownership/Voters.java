@@ -80,6 +80,9 @@ public final class Voters {
     /** Members that left while they ran a release that does not resign. */
     private final Set<String> leftUnresigned = new HashSet<>();
 
+    /** The members that have exchanged voters with this node, and have not run an earlier release since. */
+    private final Set<String> upgraded = new HashSet<>();
+
     private final List<BooleanSupplier> requirements = new ArrayList<>();
 
     private PeerLookup<Replica> peers = (node, view) -> Optional.empty();
@@ -129,6 +132,17 @@ public final class Voters {
         requirements.add(caughtUp);
     }
 
+    /**
+     * Returns the members that may run a release without voters, namespaces and tokens with rules, which were introduced
+     * together. A member that is down is remembered as it last ran.
+     */
+    public synchronized Set<String> possiblyOutdated() {
+        Set<String> members = new TreeSet<>(quorum.members());
+        members.addAll(view.reachable().keySet());
+        members.removeAll(upgraded);
+        return members;
+    }
+
     /** Returns true once this node's voters are on disk. */
     public synchronized boolean isSaved() {
         return saved.isDone();
@@ -144,6 +158,7 @@ public final class Voters {
         view = next;
         contacts.keySet().retainAll(view.reachable().keySet());
         leftUnresigned.removeAll(view.reachable().keySet());
+        upgraded.removeIf(node -> !view.knows(node) && !voters.voters().contains(node));
         update();
     }
 
@@ -156,7 +171,7 @@ public final class Voters {
         if (!view.reachable().containsKey(sender) || sender.equals(self)) {
             throw new NotReady("node " + sender + " is not a member yet", Optional.empty());
         }
-        contact(sender).release = Release.CURRENT;
+        noteRelease(sender, contact(sender), Release.CURRENT);
         adopt(offered.voters());
         // To have caught up with the voters of another cluster means nothing here.
         contact(sender).candidate = offered.candidate()
@@ -221,8 +236,9 @@ public final class Voters {
     private VoterSet next() {
         if (!voters.isKnown()) {
             // A node with voters would have sent them by now. The others may run an earlier release.
-            return VoterSet.first(
-                    listed(member -> member.state() != MemberState.LEFT && member.stage() != NodeStage.JOINING));
+            Set<String> founders =
+                    listed(member -> member.state() != MemberState.LEFT && member.stage() != NodeStage.JOINING);
+            return 2 * founders.size() > formerSize() ? VoterSet.first(founders) : voters;
         }
         long consenting = voters.voters().stream()
                 .filter(voter -> quorum.confirmed().contains(voter) || leftUnresigned.contains(voter))
@@ -248,12 +264,21 @@ public final class Voters {
         return voters.withMembers(members);
     }
 
+    /** Returns the size of the cluster in the last run, unless the operator has declared nodes lost. */
+    private int formerSize() {
+        return config.lostNodes().isEmpty() ? store.formerPeers() + 1 : 1;
+    }
+
     /** Carries out {@link ClusterConfig#lostNodes}, once per start. */
     private void dropLostNodes() {
         if (lostNodesHandled || config.lostNodes().isEmpty()) {
             return;
         }
         lostNodesHandled = true;
+        if (!voters.isKnown()) {
+            log.warn("going on without the former members. Remove cluster.lost-nodes before the next start");
+            return;
+        }
         Set<String> lost = new TreeSet<>(config.lostNodes());
         lost.retainAll(voters.voters());
         lost.removeAll(view.reachable().keySet());
@@ -311,6 +336,10 @@ public final class Voters {
         });
         if (!voters.isKnown()) {
             Set<String> members = listed(member -> member.state() != MemberState.LEFT);
+            // A node that has lost its voters knows only how many peers it had, not their ids.
+            for (int missing = 1; members.size() < formerSize(); missing++) {
+                members.add("former-peer-" + missing);
+            }
             return new Quorum(members, members, confirmed, caughtUp);
         }
         // A member that was last seen joining may have become a voter on the other side of a partition.
@@ -357,6 +386,15 @@ public final class Voters {
         return contacts.computeIfAbsent(node, id -> new Contact());
     }
 
+    private void noteRelease(String node, Contact contact, Release release) {
+        contact.release = release;
+        if (release == Release.CURRENT) {
+            upgraded.add(node);
+        } else {
+            upgraded.remove(node);
+        }
+    }
+
     private void exchangeIfDue(ClusterMember member) {
         Contact contact = contact(member.id());
         VoterOffer offered = new VoterOffer(voters, isCandidate(self));
@@ -371,7 +409,7 @@ public final class Voters {
             synchronized (this) {
                 contact.exchanging = false;
                 if (error == null) {
-                    contact.release = theirs.isPresent() ? Release.CURRENT : Release.EARLIER;
+                    noteRelease(member.id(), contact, theirs.isPresent() ? Release.CURRENT : Release.EARLIER);
                     contact.candidate &= theirs.isPresent();
                     contact.incarnation = member.incarnation();
                     VoterSet known = theirs.orElse(offered.voters());

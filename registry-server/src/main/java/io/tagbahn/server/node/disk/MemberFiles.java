@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -78,6 +79,16 @@ public final class MemberFiles implements MembershipStore {
 
     @Override
     public List<HostPort> peers() {
+        return addresses(peers);
+    }
+
+    /** Counts the members of the last run. Call before the node joins its cluster. */
+    static int countPeers(DataDirectory directory) {
+        return Set.copyOf(addresses(new StoredFile(directory, PEERS, DiskWriter.Content.MEMBERS)))
+                .size();
+    }
+
+    private static List<HostPort> addresses(StoredFile peers) {
         List<HostPort> known = new ArrayList<>();
         for (String line : read(peers)) {
             try {

@@ -157,8 +157,7 @@ final class StartupCheck {
             allowRemoval(present, entries);
         }
         if (names.contains(VoterFile.NAME)) {
-            sentences.add(
-                    "Either way, start this node only while other nodes are running, so that it learns the voters");
+            sentences.add("Without its voters, this node makes no durable changes until other nodes are running");
         }
         String message = String.join(". ", sentences);
         return new UncheckedIOException(message, new IOException(message));

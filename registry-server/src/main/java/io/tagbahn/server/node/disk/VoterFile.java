@@ -40,6 +40,7 @@ public final class VoterFile implements VoterStore, AutoCloseable {
     private final StoredFile file;
     private final DiskWriter disk;
     private final VoterSet loaded;
+    private final int formerPeers;
     private final ExecutorService writer = Executors.newSingleThreadExecutor(Threads.daemon("voter-file"));
 
     /**
@@ -60,6 +61,7 @@ public final class VoterFile implements VoterStore, AutoCloseable {
             Optional<byte[]> content = file.read();
             this.loaded = content.isEmpty() ? VoterSet.UNKNOWN : parse(content.get());
             content.ifPresent(file::adopt);
+            this.formerPeers = MemberFiles.countPeers(directory);
         } catch (IOException e) {
             throw new UncheckedIOException(file.path() + ": " + Causes.reason(e), e);
         }
@@ -77,12 +79,17 @@ public final class VoterFile implements VoterStore, AutoCloseable {
             }
         }
         throw new IOException(
-                "the list of voters is damaged; move the file away, and start this node while other nodes are running");
+                "the list of voters is damaged; move the file away, and the node learns it from the other nodes");
     }
 
     @Override
     public VoterSet load() {
         return loaded;
+    }
+
+    @Override
+    public int formerPeers() {
+        return formerPeers;
     }
 
     @Override
