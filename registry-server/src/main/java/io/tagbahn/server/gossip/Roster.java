@@ -2,6 +2,7 @@
 package io.tagbahn.server.gossip;
 
 import io.tagbahn.server.cluster.view.ClusterMember;
+import io.tagbahn.server.cluster.view.MemberSettings;
 import io.tagbahn.server.cluster.view.NodeStage;
 import io.tagbahn.server.swim.MemberView;
 import java.util.ArrayList;
@@ -11,7 +12,9 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.function.Function;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /** The latest member list and this node's own stage. Thread-safe. */
@@ -19,6 +22,9 @@ public final class Roster {
 
     private static final String STAGE = "stage";
     private static final String COMMIT = "commit";
+    private static final String REPLICAS = "replicas";
+    private static final String SETTINGS = "settings";
+    private static final Pattern COUNT = Pattern.compile("[1-9][0-9]{0,8}");
     private static final Map<String, NodeStage> STAGES = Arrays.stream(NodeStage.values())
             .collect(Collectors.toUnmodifiableMap(Roster::encode, Function.identity()));
 
@@ -41,10 +47,12 @@ public final class Roster {
         return Map.of(STAGE, encode(stage));
     }
 
-    /** Returns this node's gossip metadata at a stage, which includes its commit. */
+    /** Returns this node's gossip metadata at a stage, which includes its commit and its settings. */
     Map<String, String> ownMetadata(NodeStage announced) {
         Map<String, String> metadata = new HashMap<>(metadata(announced));
         self.commit().ifPresent(commit -> metadata.put(COMMIT, commit));
+        self.settings().replicas().ifPresent(replicas -> metadata.put(REPLICAS, Integer.toString(replicas)));
+        metadata.put(SETTINGS, self.settings().digests());
         return metadata;
     }
 
@@ -72,9 +80,17 @@ public final class Roster {
                     me ? stage : stage(view.record().metadata()),
                     view.state(),
                     view.incarnation(),
-                    Optional.ofNullable(view.record().metadata().get(COMMIT))));
+                    Optional.ofNullable(view.record().metadata().get(COMMIT)),
+                    settings(view.record().metadata())));
         }
         members = List.copyOf(seen);
+    }
+
+    private static MemberSettings settings(Map<String, String> metadata) {
+        String replicas = metadata.getOrDefault(REPLICAS, "");
+        return new MemberSettings(
+                COUNT.matcher(replicas).matches() ? OptionalInt.of(Integer.parseInt(replicas)) : OptionalInt.empty(),
+                metadata.getOrDefault(SETTINGS, ""));
     }
 
     /** A member with a missing or unknown stage counts as joining, so it is not asked for data. */

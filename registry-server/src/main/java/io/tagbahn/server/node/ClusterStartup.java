@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.node;
 
+import io.tagbahn.concurrent.Scheduler;
 import io.tagbahn.concurrent.ThreadScheduler;
 import io.tagbahn.model.HostPort;
 import io.tagbahn.model.MemberState;
@@ -252,7 +253,8 @@ record ClusterStartup(
                 resources.sources()));
         joined.listening(opening);
         opening.awaitJoined();
-        return opening.gossip();
+        Scheduler retries = opened.add(new ThreadScheduler("settings-check", ThreadScheduler.OnClose.DISCARD));
+        return CheckedMembership.join(opening.gossip(), resources.id(), agreedSettings(), opening::replicasOf, retries);
     }
 
     private RpcService methods() {
@@ -283,6 +285,11 @@ record ClusterStartup(
                 NodeStage.JOINING,
                 MemberState.ALIVE,
                 1,
-                Build.commit());
+                Build.commit(),
+                agreedSettings().announced());
+    }
+
+    private AgreedSettings agreedSettings() {
+        return AgreedSettings.of(resources.config(), resources.access().access().mode());
     }
 }

@@ -30,6 +30,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
@@ -56,8 +57,16 @@ final class MemberPort implements AutoCloseable {
     private final PacketCipher cipher;
     private final RpcServer server;
     private final Gossip gossip;
+    private final GossipClient others;
 
-    private MemberPort(NodeConfig config, ClusterMember self, RpcServer server, Gossip gossip, PacketCipher cipher) {
+    private MemberPort(
+            NodeConfig config,
+            ClusterMember self,
+            RpcServer server,
+            Gossip gossip,
+            GossipClient others,
+            PacketCipher cipher) {
+        this.others = others;
         this.config = config;
         this.cipher = cipher;
         this.self = self;
@@ -180,7 +189,7 @@ final class MemberPort implements AutoCloseable {
                                 sources.ticker(),
                                 sources.random()));
                 others.onRejection(gossip::refused);
-                return new MemberPort(config, self, server, gossip, cipher);
+                return new MemberPort(config, self, server, gossip, others, cipher);
             } catch (RuntimeException e) {
                 server.close();
                 if (listen.getPort() != 0 || attempt == ATTEMPTS_MAX || !(e instanceof UncheckedIOException)) {
@@ -193,6 +202,11 @@ final class MemberPort implements AutoCloseable {
     /** Returns the address at which other members reach this node. */
     HostPort address() {
         return self.peerAddress();
+    }
+
+    /** Asks a member of an earlier release for its number of replicas. */
+    CompletionStage<Integer> replicasOf(ClusterMember member) {
+        return others.replicas(member.address());
     }
 
     Gossip gossip() {

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * TLS to a seed's public port, which accepts any server certificate.
  *
- * <p>The only request is for the seed's gossip address, and nothing secret is sent. An impostor gains nothing: members
+ * <p>The only requests are for a node's gossip address and its status, and nothing secret is sent. An impostor gains nothing: members
  * authenticate each other with the cluster's keys, and without keys anyone may join anyway.
  */
 public final class SeedTls implements TlsProvider {

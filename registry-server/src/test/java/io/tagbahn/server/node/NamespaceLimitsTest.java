@@ -5,7 +5,6 @@ import static io.tagbahn.server.node.AccessShop.succeed;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import org.junit.jupiter.api.Tag;
 import io.tagbahn.server.node.AccessShop.Client;
 import io.tagbahn.server.node.AccessShop.Reply;
 import java.nio.file.Path;
@@ -17,6 +16,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -64,17 +64,17 @@ class NamespaceLimitsTest {
     }
 
     @Test
-void lapsedLeasesPauseExpiryAndMarkResultsOnlyInTheirNamespace() {
-lapseInPreview("a");
-}
+    void lapsedLeasesPauseExpiryAndMarkResultsOnlyInTheirNamespace() {
+        lapseInPreview("a");
+    }
 
-@Test
-@Tag("slow")
-void otherNodesReportAPauseOnlyForItsNamespace() {
-lapseInPreview("a", "b");
-}
+    @Test
+    @Tag("slow")
+    void otherNodesReportAPauseOnlyForItsNamespace() {
+        lapseInPreview("a", "b");
+    }
 
-private void lapseInPreview(String... nodes) {
+    private void lapseInPreview(String... nodes) {
         start(Map.of("lease.self-preservation-min", "3", "lease.self-preservation-hold", "10"), nodes);
         succeed(register("prod", "alive", 600_000));
         IntStream.range(0, 12).forEach(i -> succeed(register("preview", "cards-" + i, 1_500)));

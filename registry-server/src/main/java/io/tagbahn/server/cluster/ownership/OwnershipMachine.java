@@ -126,7 +126,7 @@ final class OwnershipMachine {
     OwnershipState state() {
         return new OwnershipState(
                 view,
-                coverage,
+                view.hasPlacementConflict() ? Coverage.nothing(self) : coverage,
                 phase instanceof Phase.Complete,
                 store instanceof Store.UpToDate,
                 dataLostUntilNanos.isPresent(),
@@ -246,6 +246,12 @@ final class OwnershipMachine {
         }
         if (phase instanceof Phase.Transferring transfer ? !isSameLayout(transfer.view(), view) : mayOwnMore(before)) {
             becomeIncomplete(nowNanos);
+        }
+        if (before.hasPlacementConflict() && !view.hasPlacementConflict()) {
+            missedWrites(
+                    "members used different numbers of replicas",
+                    trust == Trust.CUT_OFF ? trust : Trust.UNCONFIRMED,
+                    nowNanos);
         }
         countLosses(before, nowNanos);
         detectHealing(before, nowNanos);

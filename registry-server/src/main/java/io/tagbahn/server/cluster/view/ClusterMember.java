@@ -16,6 +16,7 @@ import java.util.Optional;
  * @param stage as announced by the node itself
  * @param state as judged by the failure detector; alive and suspected members receive calls
  * @param commit the commit that it was built from, if it announces one
+ * @param settings what it announces of the settings on which nodes must agree
  */
 public record ClusterMember(
         String id,
@@ -26,9 +27,10 @@ public record ClusterMember(
         NodeStage stage,
         MemberState state,
         long incarnation,
-        Optional<String> commit) {
+        Optional<String> commit,
+        MemberSettings settings) {
 
-    /** Creates a member whose commit is unknown. */
+    /** Creates a member whose commit and settings are unknown. */
     public ClusterMember(
             String id,
             HostPort address,
@@ -38,7 +40,17 @@ public record ClusterMember(
             NodeStage stage,
             MemberState state,
             long incarnation) {
-        this(id, address, peerAddress, locality, weight, stage, state, incarnation, Optional.empty());
+        this(
+                id,
+                address,
+                peerAddress,
+                locality,
+                weight,
+                stage,
+                state,
+                incarnation,
+                Optional.empty(),
+                MemberSettings.UNKNOWN);
     }
 
     /** Returns true unless the member is dead or has left. */
@@ -47,7 +59,23 @@ public record ClusterMember(
     }
 
     public ClusterMember withStage(NodeStage newStage) {
-        return new ClusterMember(id, address, peerAddress, locality, weight, newStage, state, incarnation, commit);
+        return new ClusterMember(
+                id, address, peerAddress, locality, weight, newStage, state, incarnation, commit, settings);
+    }
+
+    public ClusterMember withState(MemberState newState) {
+        return new ClusterMember(
+                id, address, peerAddress, locality, weight, stage, newState, incarnation, commit, settings);
+    }
+
+    public ClusterMember withSettings(MemberSettings newSettings) {
+        return new ClusterMember(
+                id, address, peerAddress, locality, weight, stage, state, incarnation, commit, newSettings);
+    }
+
+    /** Returns true if the member is reachable and has joined. */
+    public boolean isServing() {
+        return isReachable() && stage != NodeStage.JOINING;
     }
 
     RingMember onRing() {

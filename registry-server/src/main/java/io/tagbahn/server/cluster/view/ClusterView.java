@@ -58,6 +58,7 @@ public final class ClusterView {
     private final long hash;
     private final long layout;
     private final boolean hasJoiningMembers;
+    private final boolean hasPlacementConflict;
     private final Digests digests;
 
     /** A ring over which all entries can be listed. */
@@ -162,6 +163,10 @@ public final class ClusterView {
         this.hash = hashOf(pendingRing);
         this.layout = hashOf(hash, currentRing);
         this.hasJoiningMembers = joining;
+        List<ClusterMember> serving =
+                all.stream().filter(ClusterMember::isServing).toList();
+        this.hasPlacementConflict =
+                serving.stream().anyMatch(member -> member.settings().placesOtherwise(replicas, serving.size()));
         this.digests = before != null && pendingRing.equals(previousPending)
                 ? before.digests
                 : new Digests(self, expectedCopiesBy(this::pendingHomes, this::pendingOwners));
@@ -274,6 +279,11 @@ public final class ClusterView {
     /** Returns true if any reachable member is still bootstrapping. */
     public boolean hasJoiningMembers() {
         return hasJoiningMembers;
+    }
+
+    /** Returns true if a serving member uses another number of replicas, so that its writes miss owners or its reads miss writes. */
+    public boolean hasPlacementConflict() {
+        return hasPlacementConflict;
     }
 
     /** Returns true if the member is still bootstrapping. */

@@ -14,6 +14,7 @@ import io.tagbahn.rpc.RpcClientConfig;
 import io.tagbahn.server.gossip.SeedLookup;
 import io.tagbahn.server.gossip.Streams;
 import io.tagbahn.server.protocol.ProtocolVersion;
+import io.tagbahn.thrift.Discovery;
 import io.tagbahn.thrift.peer.Gossip;
 import io.tagbahn.wire.WireErrors;
 import java.net.InetSocketAddress;
@@ -107,7 +108,7 @@ public final class GossipClient implements Streams, SeedLookup {
         Map<String, HostPort> found = new ConcurrentHashMap<>();
         List<CompletableFuture<?>> asked = new ArrayList<>();
         for (String seed : seeds) {
-            asked.add(askSeed(HostPort.parse(seed))
+            asked.add(askPublicPort(encrypted -> askSeed(HostPort.parse(seed), encrypted))
                     .thenAccept(address -> found.put(seed, address))
                     .whenComplete((done, error) -> note(seed, error))
                     .toCompletableFuture());
@@ -115,17 +116,26 @@ public final class GossipClient implements Streams, SeedLookup {
         return CompletableFuture.allOf(asked.toArray(CompletableFuture[]::new)).handle((all, error) -> found);
     }
 
-    /**
-     * Asks a seed's public port for its member address. Tries this node's own transport (TLS or plain) first, then the
-     * other.
-     */
-    private CompletionStage<HostPort> askSeed(HostPort seed) {
-        return askSeed(seed, encryptsFirst).exceptionallyCompose(error -> {
+    /** Asks a node's public port for its {@code cluster.replicas}. Every release reports it in every phase, without a token. */
+    public CompletionStage<Integer> replicas(HostPort node) {
+        return askPublicPort(encrypted -> call(
+                node,
+                encrypted ? Optional.of(seedTls) : Optional.empty(),
+                "status",
+                new Discovery.status_args(),
+                Discovery.status_result::new,
+                result -> result.getSuccess().getReplicas(),
+                SEED_TIMEOUT));
+    }
+
+    /** Tries this node's own transport (TLS or plain) first, then the other. The request is told whether to encrypt. */
+    private <T> CompletionStage<T> askPublicPort(Function<Boolean, CompletionStage<T>> request) {
+        return request.apply(encryptsFirst).exceptionallyCompose(error -> {
             Throwable cause = Futures.cause(error);
             // If no connection was made at all, the other transport cannot help.
             boolean otherWay = cause instanceof OutcomeUnknown || cause.getCause() instanceof SSLException;
             return otherWay
-                    ? askSeed(seed, !encryptsFirst)
+                    ? request.apply(!encryptsFirst)
                             .exceptionallyCompose(same -> CompletableFuture.failedFuture(
                                     Futures.cause(same) instanceof RegistryException reported
                                                     && !(reported instanceof Unreachable)

@@ -25,13 +25,13 @@ public final class AccessSettings {
             Setting.Kind.TEXT,
             "none",
             Setting.oneOf(List.of("none", "read")).andThen("read"::equals),
-            "Permission of requests without a token: `none` or `read`.");
+            "Permission of requests without a token: `none` or `read`. Same on all nodes.");
 
     public static final Setting<Optional<List<String>>> ANONYMOUS_NAMESPACES = Setting.optional(
             "access.anonymous-namespaces",
             Setting.Kind.TEXT,
             AccessSettings::namespaces,
-            "Namespaces that `access.anonymous=read` covers besides `default`, separated by commas, or `*` for all.");
+            "Namespaces that `access.anonymous=read` covers besides `default`, separated by commas, or `*` for all. Same on all nodes.");
 
     public static final Setting<Boolean> PLAIN = Setting.flag(
             "access.plain", false, "Accepts unencrypted tokens beyond loopback, for example behind a TLS proxy.");

@@ -34,7 +34,8 @@ public final class ClusterSettings {
             3,
             1,
             Placement.REPLICAS_MAX,
-            "Nodes that store each entry; all but one may fail at once. Same on all nodes.");
+            "Nodes that store each entry; all but one may fail at once. Same on all nodes: a node that"
+                    + " would choose other owners refuses to start.");
 
     public static final Setting<List<HostPort>> SEEDS = Setting.list(
             "cluster.seeds",
@@ -69,14 +70,14 @@ public final class ClusterSettings {
             "1s",
             Duration.ofMillis(50),
             Duration.ofMinutes(1),
-            "Timeout of a request to another node.");
+            "Timeout of a request to another node. Same on all nodes.");
 
     public static final Setting<Duration> SETTLE = Setting.duration(
             "cluster.settle",
             "5s",
             Duration.ofMillis(50),
             Duration.ofMinutes(10),
-            "Time allowed for a membership change to reach all nodes.");
+            "Time allowed for a membership change to reach all nodes. Same on all nodes.");
 
     public static final Setting<Duration> REPAIR_INTERVAL = Setting.duration(
             "cluster.repair-interval",

@@ -10,7 +10,9 @@ public final class HealthSettings {
     private static final int RANGES_MAX = 256;
 
     public static final Setting<Boolean> CHECKS = Setting.flag(
-            "health.checks", true, "Runs the health checks that instances request. If `false`, only heartbeats count.");
+            "health.checks",
+            true,
+            "Runs the health checks that instances request. If `false`, only heartbeats count. Same on all nodes.");
 
     public static final Setting<List<AddressRange>> ALLOW = Setting.list(
             "health.allow",

@@ -14,13 +14,21 @@ public final class LeaseSettings {
             "30s",
             Duration.ofSeconds(1),
             LeaseTerms.LEASE_LIMIT,
-            "Lease of a registration that requests none.");
+            "Lease of a registration that requests none. Same on all nodes.");
 
     public static final Setting<Duration> MIN = Setting.duration(
-            "lease.min", "1s", Duration.ofMillis(100), LeaseTerms.LEASE_LIMIT, "Shorter leases are raised to this.");
+            "lease.min",
+            "1s",
+            Duration.ofMillis(100),
+            LeaseTerms.LEASE_LIMIT,
+            "Shorter leases are raised to this. Same on all nodes.");
 
     public static final Setting<Duration> MAX = Setting.duration(
-            "lease.max", "24h", Duration.ofSeconds(1), LeaseTerms.LEASE_LIMIT, "Longer leases are lowered to this.");
+            "lease.max",
+            "24h",
+            Duration.ofSeconds(1),
+            LeaseTerms.LEASE_LIMIT,
+            "Longer leases are lowered to this. Same on all nodes.");
 
     public static final Setting<Duration> TOMBSTONE = Setting.duration(
             "lease.tombstone",
@@ -34,7 +42,7 @@ public final class LeaseSettings {
             "7d",
             Duration.ofMinutes(1),
             Duration.ofDays(365),
-            "Time a status override outlives its instance.");
+            "Time a status override outlives its instance. Same on all nodes.");
 
     public static final Setting<Boolean> SELF_PRESERVATION = Setting.flag(
             "lease.self-preservation",

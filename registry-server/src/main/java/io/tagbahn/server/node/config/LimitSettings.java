@@ -17,7 +17,7 @@ public final class LimitSettings {
             100_000,
             1,
             1_000_000,
-            "Tags of one instance. They must also fit in three quarters of `rpc.frame-bytes`.");
+            "Tags of one instance. They must also fit in three quarters of `rpc.frame-bytes`. Same on all nodes.");
 
     public static final Setting<Integer> TOMBSTONES = Setting.count(
             "limits.tombstones",

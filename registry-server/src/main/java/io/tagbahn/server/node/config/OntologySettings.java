@@ -23,11 +23,15 @@ public final class OntologySettings {
     public static final Setting<Long> BYTES =
             Setting.longBytes("ontology.bytes", "256MiB", 1_024, "Total size of all ontologies.");
 
-    public static final Setting<Integer> DOCUMENT_BYTES =
-            Setting.bytes("ontology.document-bytes", "64MiB", 1_024, 1 << 30, "Uncompressed size of one ontology.");
+    public static final Setting<Integer> DOCUMENT_BYTES = Setting.bytes(
+            "ontology.document-bytes",
+            "64MiB",
+            1_024,
+            1 << 30,
+            "Uncompressed size of one ontology. Same on all nodes.");
 
-    public static final Setting<Integer> DOCUMENT_TRIPLES =
-            Setting.count("ontology.document-triples", 5_000_000, 1, 100_000_000, "Triples in one ontology.");
+    public static final Setting<Integer> DOCUMENT_TRIPLES = Setting.count(
+            "ontology.document-triples", 5_000_000, 1, 100_000_000, "Triples in one ontology. Same on all nodes.");
 
     static final List<Setting<?>> ALL = List.of(SCOPE, DOCUMENTS, BYTES, DOCUMENT_BYTES, DOCUMENT_TRIPLES);
 

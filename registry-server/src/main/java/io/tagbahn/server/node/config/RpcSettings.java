@@ -16,7 +16,8 @@ public final class RpcSettings {
             "16384000",
             65_536,
             RpcLimits.FRAME_BYTES_MAX,
-            "Size of one message. A larger request closes the connection; a larger response is paged or" + " fails.");
+            "Size of one message. A larger request closes the connection; a larger response is paged or"
+                    + " fails. Same on all nodes.");
 
     public static final Setting<Integer> STRING_BYTES = Setting.bytes(
             "rpc.string-bytes", "16384000", 16_384, RpcLimits.FRAME_BYTES_MAX, "Size of one string in a request.");

@@ -1,0 +1,247 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.server.node;
+
+import io.tagbahn.concurrent.Futures;
+import io.tagbahn.concurrent.Scheduler;
+import io.tagbahn.model.MemberState;
+import io.tagbahn.server.cluster.view.ClusterMember;
+import io.tagbahn.server.cluster.view.MemberSettings;
+import io.tagbahn.server.cluster.view.Membership;
+import io.tagbahn.server.cluster.view.NodeStage;
+import io.tagbahn.server.node.config.ClusterSettings;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalInt;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The member list, checked against the settings on which nodes must agree. It logs every difference. Thread-safe.
+ *
+ * <p>A node with another number of replicas would read from nodes that get no writes, so it refuses to start. An earlier
+ * release neither announces the number nor compares it. This node therefore asks such a member, and takes it for dead while
+ * it tries to join with another number, which keeps it from becoming ready.
+ */
+final class CheckedMembership implements Membership {
+
+    private static final Duration RETRY = Duration.ofSeconds(10);
+    private static final Logger log = LoggerFactory.getLogger(CheckedMembership.class);
+
+    /** The question to one incarnation of a member for its number of replicas. */
+    private static final class Inquiry {
+        private final long incarnation;
+        private final CompletableFuture<Void> tried = new CompletableFuture<>();
+        private OptionalInt replicas;
+
+        Inquiry(long incarnation, OptionalInt replicas) {
+            this.incarnation = incarnation;
+            this.replicas = replicas;
+        }
+    }
+
+    private final Membership gossip;
+    private final String self;
+    private final AgreedSettings settings;
+    private final Function<ClusterMember, CompletionStage<Integer>> ask;
+    private final Scheduler timer;
+    private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
+
+    // Guarded by this. The keys are the ids of members.
+    private final Map<String, Inquiry> inquiries = new HashMap<>();
+    private Map<String, List<String>> reported = Map.of();
+
+    private CheckedMembership(
+            Membership gossip,
+            String self,
+            AgreedSettings settings,
+            Function<ClusterMember, CompletionStage<Integer>> ask,
+            Scheduler timer) {
+        this.gossip = gossip;
+        this.self = self;
+        this.settings = settings;
+        this.ask = ask;
+        this.timer = timer;
+    }
+
+    /**
+     * Checks the cluster that this node has just found.
+     *
+     * @param ask gets the number of replicas from a member that does not announce it, within a time limit
+     * @throws InvalidConfig if the cluster uses another number of replicas; the node has then left it
+     */
+    static Membership join(
+            Membership gossip,
+            String self,
+            AgreedSettings settings,
+            Function<ClusterMember, CompletionStage<Integer>> ask,
+            Scheduler timer) {
+        CheckedMembership checked = new CheckedMembership(gossip, self, settings, ask, timer);
+        gossip.onChange(checked::changed);
+        checked.awaitInquiries();
+        checked.refuseOtherReplicas();
+        checked.report();
+        return checked;
+    }
+
+    private void awaitInquiries() {
+        List<Inquiry> begun;
+        synchronized (this) {
+            described();
+            begun = List.copyOf(inquiries.values());
+        }
+        begun.forEach(inquiry -> inquiry.tried.join());
+    }
+
+    private void refuseOtherReplicas() {
+        List<ClusterMember> others = described().stream()
+                .filter(member -> member.isReachable() && !member.id().equals(self))
+                .toList();
+        List<ClusterMember> serving =
+                others.stream().filter(ClusterMember::isServing).toList();
+        // Beside a running cluster, another node that is joining says nothing about the right number.
+        List<ClusterMember> compared = serving.isEmpty() ? others : serving;
+        String conflicts = compared.stream()
+                .filter(member -> member.settings().placesOtherwise(settings.replicas(), compared.size() + 1))
+                .map(member ->
+                        member.id() + " uses " + member.settings().replicas().orElseThrow())
+                .sorted()
+                .collect(Collectors.joining(", "));
+        if (!conflicts.isEmpty()) {
+            gossip.close();
+            throw ClusterSettings.REPLICAS.invalid(
+                    Integer.toString(settings.replicas()),
+                    "must be the same on all nodes, but " + conflicts
+                            + "; use the cluster's value, or stop all nodes to change it");
+        }
+    }
+
+    @Override
+    public synchronized List<ClusterMember> members() {
+        List<ClusterMember> members = described();
+        long serving = members.stream().filter(ClusterMember::isServing).count();
+        return members.stream()
+                .map(member -> isKeptOut(member, serving) ? member.withState(MemberState.DEAD) : member)
+                .toList();
+    }
+
+    private boolean isKeptOut(ClusterMember member, long serving) {
+        Inquiry inquiry = inquiries.get(member.id());
+        return member.isReachable()
+                && !member.isServing()
+                && ((inquiry != null && !inquiry.tried.isDone())
+                        || member.settings().placesOtherwise(settings.replicas(), serving + 1));
+    }
+
+    /** Returns the members with the numbers of replicas that are known, and asks for the others. */
+    private synchronized List<ClusterMember> described() {
+        List<ClusterMember> members = gossip.members();
+        Set<String> unannounced = new HashSet<>();
+        List<ClusterMember> described = new ArrayList<>(members.size());
+        for (ClusterMember member : members) {
+            if (member.isReachable() && member.settings().replicas().isEmpty()) {
+                unannounced.add(member.id());
+                described.add(member.withSettings(new MemberSettings(inquiry(member).replicas, "")));
+            } else {
+                described.add(member);
+            }
+        }
+        inquiries.keySet().retainAll(unannounced);
+        return described;
+    }
+
+    /** A member that has joined keeps its number. One that is joining may have restarted whenever its incarnation rises. */
+    private Inquiry inquiry(ClusterMember member) {
+        Inquiry last = inquiries.get(member.id());
+        if (last != null && last.incarnation == member.incarnation()) {
+            return last;
+        }
+        Inquiry inquiry = new Inquiry(
+                member.incarnation(), last != null && member.isServing() ? last.replicas : OptionalInt.empty());
+        inquiries.put(member.id(), inquiry);
+        timer.execute(() -> inquire(member, inquiry));
+        return inquiry;
+    }
+
+    private void inquire(ClusterMember member, Inquiry inquiry) {
+        ask.apply(member)
+                .whenComplete((replicas, error) -> timer.execute(() -> {
+                    synchronized (this) {
+                        if (error == null) {
+                            inquiry.replicas = OptionalInt.of(replicas);
+                        } else if (inquiries.get(member.id()) == inquiry) {
+                            if (!inquiry.tried.isDone() && inquiry.replicas.isEmpty()) {
+                                log.warn(
+                                        "cannot ask node {} at {} for its cluster.replicas, which must be {}: {}",
+                                        member.id(),
+                                        member.address(),
+                                        settings.replicas(),
+                                        Futures.cause(error).getMessage());
+                            }
+                            timer.after(RETRY, () -> inquire(member, inquiry));
+                        }
+                    }
+                    inquiry.tried.complete(null);
+                    changed();
+                }));
+    }
+
+    private void changed() {
+        report();
+        listeners.forEach(Runnable::run);
+    }
+
+    private synchronized void report() {
+        Map<String, List<String>> differences = new HashMap<>();
+        for (ClusterMember member : described()) {
+            List<String> keys = member.isReachable() ? settings.differences(member.settings()) : List.of();
+            if (!keys.isEmpty() && !keys.equals(reported.get(member.id()))) {
+                log.warn(
+                        "node {} differs from this node in {}, which must be the same on all nodes",
+                        member.id(),
+                        String.join(", ", keys));
+            }
+            differences.put(member.id(), keys);
+        }
+        reported = differences;
+    }
+
+    @Override
+    public void onChange(Runnable listener) {
+        listeners.add(listener);
+    }
+
+    @Override
+    public void onDeclaredDead(Runnable listener) {
+        gossip.onDeclaredDead(listener);
+    }
+
+    @Override
+    public void announce(NodeStage stage) {
+        gossip.announce(stage);
+    }
+
+    @Override
+    public void lost(String id) {
+        gossip.lost(id);
+    }
+
+    @Override
+    public void synchronize(String id) {
+        gossip.synchronize(id);
+    }
+
+    @Override
+    public void close() {
+        gossip.close();
+    }
+}
