@@ -145,6 +145,11 @@ final class QueryJoin {
         return rows;
     }
 
+    /** Returns an upper bound on the rows that the join of all clauses builds. */
+    long rowsMax() {
+        return plan.clauses().stream().mapToLong(this::size).min().orElse(0);
+    }
+
     private long size(QueryPlan.Clause clause) {
         return hits.subList(clause.from(), clause.to()).stream()
                 .mapToLong(Hit::count)

@@ -7,6 +7,7 @@ import io.tagbahn.model.QueryResult;
 import io.tagbahn.model.Rank;
 import io.tagbahn.model.RankedInstance;
 import io.tagbahn.model.TermMatch;
+import io.tagbahn.server.limits.ResponseMemory;
 import io.tagbahn.server.store.Utf8;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -39,6 +40,10 @@ final class QueryLookup {
     /** A join of up to this many instances takes less time than handing it to a matching thread. */
     private static final int BRIEF_JOIN_MAX = 256;
 
+    /** The approximate heap for one instance in the join and in the result. */
+    private static final int ROW_BYTES = 200;
+
+    private final ResponseMemory memory = new ResponseMemory();
     private final QueryPlan plan;
     private final InferenceEngine engine;
     private final TermReads reads;
@@ -61,6 +66,10 @@ final class QueryLookup {
 
     /** Returns the result, or empty if the ontologies changed meanwhile. */
     CompletionStage<Optional<QueryLookupResult>> find() {
+        return readAndJoin().whenComplete((result, error) -> memory.close());
+    }
+
+    private CompletionStage<Optional<QueryLookupResult>> readAndJoin() {
         CompletionStage<List<Hit>> before = exclusionReads.read(plan.excluded());
         return TermReads.inOrder(plan.terms().stream()
                         .map(term -> reads.read(List.of(term)))
@@ -79,6 +88,7 @@ final class QueryLookup {
     private CompletionStage<List<QueryJoin.Row>> join() {
         return exclusionReads.read(plan.excluded()).thenCompose(after -> {
             excluded.addAll(after);
+            memory.add(ROW_BYTES * new QueryJoin(plan, hits, excluded, null).rowsMax());
             return compute(size(), () -> rows(plan.clauses()));
         });
     }

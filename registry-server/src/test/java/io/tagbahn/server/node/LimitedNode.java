@@ -2,10 +2,11 @@
 package io.tagbahn.server.node;
 
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.util.HashMap;
 import java.util.Map;
 
-/** Runs a node, prints {@code ready HOST:PORT HTTP-PORT}, and exits when standard input closes. */
+/** Runs a node, prints {@code ready HOST:PORT HTTP-PORT DNS-PORT}, and exits when standard input closes. */
 final class LimitedNode {
 
     private LimitedNode() {}
@@ -19,7 +20,8 @@ final class LimitedNode {
         }
         try (Node node = Node.start(NodeConfig.parse(settings))) {
             System.out.println("ready " + node.advertised() + " "
-                    + node.httpAddress().orElseThrow().getPort());
+                    + node.httpAddress().orElseThrow().getPort() + " "
+                    + node.dnsAddress().map(InetSocketAddress::getPort).orElse(0));
             int end = System.in.read();
             assert end < 0;
         }

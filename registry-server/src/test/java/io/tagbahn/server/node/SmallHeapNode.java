@@ -21,6 +21,7 @@ final class SmallHeapNode implements AutoCloseable {
     private final Process process;
     private final Path log;
     private final InetSocketAddress address;
+    private final InetSocketAddress dnsAddress;
     private final TestingWeb web;
 
     /** @param settings as {@code key=value} */
@@ -47,6 +48,7 @@ final class SmallHeapNode implements AutoCloseable {
         String[] words = ready.split(" ", -1);
         address = new InetSocketAddress(
                 InetAddress.getLoopbackAddress(), HostPort.parse(words[1]).port());
+        dnsAddress = new InetSocketAddress(InetAddress.getLoopbackAddress(), Integer.parseInt(words[3]));
         web = new TestingWeb(new InetSocketAddress(InetAddress.getLoopbackAddress(), Integer.parseInt(words[2])));
     }
 
@@ -58,6 +60,10 @@ final class SmallHeapNode implements AutoCloseable {
 
     InetSocketAddress address() {
         return address;
+    }
+
+    InetSocketAddress dnsAddress() {
+        return dnsAddress;
     }
 
     TestingWeb web() {

@@ -8,11 +8,11 @@ import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Namespace;
 import io.tagbahn.model.ServiceName;
 import io.tagbahn.server.edge.http.Json;
+import io.tagbahn.server.edge.http.ResponseBody;
 import io.tagbahn.server.protocol.CheckStatus;
 import io.tagbahn.server.protocol.HealthVerdict;
 import io.tagbahn.server.service.gateway.MirroredInstance;
 import io.tagbahn.server.service.gateway.RegistrationView;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -169,16 +169,14 @@ record Documents(String datacenter) {
 
     /** Writes a tree. A {@link Stream} becomes an array without being collected, and an empty {@link Optional} null. */
     static ByteBuffer json(Object document) {
-        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-        try (JsonGenerator json = Json.FACTORY.createGenerator(bytes)) {
-            write(json, document, bytes);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e); // cannot happen with an in-memory stream
-        }
-        return ByteBuffer.wrap(bytes.toByteArray());
+        return ResponseBody.of(body -> {
+            try (JsonGenerator json = Json.FACTORY.createGenerator(body)) {
+                write(json, document, body);
+            }
+        });
     }
 
-    private static void write(JsonGenerator json, Object value, ByteArrayOutputStream written) throws IOException {
+    private static void write(JsonGenerator json, Object value, ResponseBody written) throws IOException {
         if (written.size() > BYTES_MAX) {
             throw new InvalidArgument("filter", "the response would exceed " + BYTES_MAX + " bytes; narrow the query");
         }

@@ -9,10 +9,9 @@ import com.fasterxml.jackson.core.util.Separators;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.server.edge.http.HttpReply;
 import io.tagbahn.server.edge.http.Json;
+import io.tagbahn.server.edge.http.ResponseBody;
 import io.tagbahn.server.edge.http.WebResponse;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
@@ -77,12 +76,16 @@ record Result(int status, String contentType, ByteBuffer body, int digest, Optio
         if (!contentType.equals(Json.TYPE)) {
             return this;
         }
+        return withBody(ResponseBody.of(this::writeIndented));
+    }
+
+    private void writeIndented(ResponseBody bytes) throws IOException {
         DefaultIndenter indenter = new DefaultIndenter("    ", "\n");
         Separators separators = Separators.createDefaultInstance()
                 .withObjectFieldValueSpacing(Separators.Spacing.AFTER)
                 .withObjectEmptySeparator("")
                 .withArrayEmptySeparator("");
-        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+
         try (JsonParser in = Json.FACTORY.createParser(body.array(), body.arrayOffset(), body.limit());
                 JsonGenerator out = Json.FACTORY.createGenerator(bytes)) {
             out.setPrettyPrinter(new DefaultPrettyPrinter(separators)
@@ -96,10 +99,7 @@ record Result(int status, String contentType, ByteBuffer body, int digest, Optio
                 out.copyCurrentEvent(in);
             }
             out.writeRaw('\n');
-        } catch (IOException e) {
-            throw new UncheckedIOException(e); // cannot happen with in-memory streams
         }
-        return withBody(ByteBuffer.wrap(bytes.toByteArray()));
     }
 
     HttpReply reply(Map<String, String> headers) {

@@ -6,12 +6,10 @@ import com.github.benmanes.caffeine.cache.Caffeine;
 import io.tagbahn.server.edge.http.Accepted;
 import io.tagbahn.server.edge.http.HttpCall;
 import io.tagbahn.server.edge.http.Json;
+import io.tagbahn.server.edge.http.ResponseBody;
 import io.tagbahn.server.edge.http.WebResponse;
 import io.tagbahn.server.limits.CacheBudget;
-import java.io.ByteArrayOutputStream;
-import java.io.IOException;
 import java.io.OutputStream;
-import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
@@ -44,20 +42,19 @@ final class ResponseCache {
         }
 
         WebResponse render(Element document) {
-            ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-            try (OutputStream out = gzip ? new GZIPOutputStream(bytes) : bytes) {
-                if (json) {
-                    EurekaJson.write(document, out);
-                } else {
-                    EurekaXml.write(document, out);
+            ByteBuffer body = ResponseBody.of(bytes -> {
+                try (OutputStream out = gzip ? new GZIPOutputStream(bytes) : bytes) {
+                    if (json) {
+                        EurekaJson.write(document, out);
+                    } else {
+                        EurekaXml.write(document, out);
+                    }
                 }
-            } catch (IOException e) {
-                throw new UncheckedIOException(e); // cannot happen with an in-memory stream
-            }
+            });
             return new WebResponse(
                     200,
                     json ? Json.TYPE : "application/xml",
-                    ByteBuffer.wrap(bytes.toByteArray()),
+                    body,
                     gzip ? Map.of("vary", VARY, "content-encoding", GZIP) : Map.of("vary", VARY));
         }
     }

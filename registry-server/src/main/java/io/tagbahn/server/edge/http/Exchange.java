@@ -19,16 +19,19 @@ import io.tagbahn.model.Signal;
 import io.tagbahn.net.LocalNames;
 import io.tagbahn.server.edge.AdmissionController;
 import io.tagbahn.server.edge.Operation;
+import io.tagbahn.server.limits.ResponseMemory;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
@@ -39,6 +42,12 @@ final class Exchange {
 
     /** The largest body accepted before authentication, so that anonymous clients can tie up little memory. */
     private static final int UNAUTHENTICATED_BYTES_MAX = 4_096;
+
+    /** Responses up to this size are sent even at the memory limit. The limit on connections bounds them. */
+    private static final int SMALL_RESPONSE_BYTES_MAX = 1 << 16;
+
+    private static final Set<Operation> POSTED_READS =
+            EnumSet.of(Operation.TAG_DISCOVER, Operation.QUERY, Operation.WATCH, Operation.RESOURCE);
 
     private static final String OVERLOADED_MESSAGE = AdmissionController.OVERLOADED_MESSAGE;
 
@@ -123,10 +132,7 @@ final class Exchange {
     }
 
     static Problems.Problem memoryExhausted() {
-        return Problems.of(new Overloaded(
-                "the memory limit for request and response bodies is reached; retry later",
-                Signal.RETRY_AFTER,
-                Optional.of(Duration.ofSeconds(1))));
+        return Problems.of(ResponseMemory.exhausted());
     }
 
     /** Returns the error response if the request was rejected. */
@@ -330,7 +336,7 @@ final class Exchange {
     WebResponse render(Outcome outcome) {
         if (outcome instanceof Outcome.Done done) {
             try {
-                return done.reply().response().get();
+                return withinMemory(done.reply().response().get());
             } catch (RegistryException e) {
                 return failure(e);
             } catch (RuntimeException | Error e) {
@@ -338,6 +344,26 @@ final class Exchange {
             }
         }
         return failure(((Outcome.Failed) outcome).failure());
+    }
+
+    /**
+     * Requests that were admitted together may all have large responses, and the connection copies each one that is on the heap.
+     * A response that has no other before it is sent whatever its size.
+     */
+    private WebResponse withinMemory(WebResponse response) {
+        ByteBuffer body = response.body();
+        long unsent = shared.counters.outboundBytes.get();
+        boolean fits = body.remaining() <= SMALL_RESPONSE_BYTES_MAX
+                || body.isDirect()
+                || unsent <= SMALL_RESPONSE_BYTES_MAX
+                || unsent + body.remaining() <= shared.limits.outboundBytesMax();
+        // The caller of a write must learn that it took effect.
+        return fits || !isRepeatable() ? response : response(memoryExhausted());
+    }
+
+    private boolean isRepeatable() {
+        return operation.criticality().isPresent()
+                && (request.method().equals(HttpMethod.GET) || POSTED_READS.contains(operation));
     }
 
     private WebResponse failure(Throwable failure) {

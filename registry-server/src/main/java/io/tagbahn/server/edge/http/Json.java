@@ -5,9 +5,7 @@ import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.StreamReadFeature;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.Map;
 
@@ -45,13 +43,11 @@ public final class Json {
     }
 
     public static ByteBuffer bytes(Part part) {
-        ByteArrayOutputStream bytes = new ByteArrayOutputStream(512);
-        try (JsonGenerator json = FACTORY.createGenerator(bytes)) {
-            part.write(json);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e); // cannot happen with an in-memory stream
-        }
-        return ByteBuffer.wrap(bytes.toByteArray());
+        return ResponseBody.of(body -> {
+            try (JsonGenerator json = FACTORY.createGenerator(body)) {
+                part.write(json);
+            }
+        });
     }
 
     static WebResponse ok(Part part) {

@@ -11,6 +11,7 @@ import io.tagbahn.model.ServiceName;
 import io.tagbahn.model.Tag;
 import io.tagbahn.model.Where;
 import io.tagbahn.server.edge.http.Problems;
+import io.tagbahn.server.limits.ResponseMemory;
 import io.tagbahn.server.service.gateway.RegistrationView;
 import io.tagbahn.server.service.lookup.DiscoverResult;
 import io.tagbahn.server.service.lookup.DiscoveryService;
@@ -35,6 +36,8 @@ final class InstanceSearch {
     /** The maximum number of registrations read for one response. */
     private static final int INSTANCES_MAX = 100_000;
 
+    /** The approximate heap for one collected instance. Its strings are shared with the store or are small. */
+    private static final int INSTANCE_BYTES = 256;
     /** The maximum number of tags in a scan. Each can return every instance. */
     private static final int TAGS_MAX = 16;
 
@@ -137,6 +140,7 @@ final class InstanceSearch {
             Consumer<RegistrationView> collector,
             CallContext context) {
         AtomicInteger scanned = new AtomicInteger();
+        ResponseMemory memory = new ResponseMemory();
         Consumer<RegistrationView> bounded = each -> {
             if (scanned.incrementAndGet() > INSTANCES_MAX) {
                 throw status == InstanceStatus.UP
@@ -145,8 +149,11 @@ final class InstanceSearch {
                         : new InvalidArgument(
                                 "status", "too many registrations to search at once; page through /v1/instances");
             }
+            memory.add(INSTANCE_BYTES);
             collector.accept(each);
         };
-        return registrations.forEach(new InstanceSelector(service, Optional.of(status), false), bounded, context);
+        return registrations
+                .forEach(new InstanceSelector(service, Optional.of(status), false), bounded, context)
+                .whenComplete((degraded, error) -> memory.close());
     }
 }
