@@ -81,7 +81,7 @@ public sealed interface CallTarget {
         return new Queried(query);
     }
 
-    /** Targets the instances of a service. */
+    /** Targets the instances of a service, but not those of other services that have its name as a tag. */
     static CallTarget named(String serviceName) {
         return new Named(new ServiceName(serviceName));
     }

@@ -11,6 +11,7 @@ import io.tagbahn.model.InstanceQuery;
 import io.tagbahn.model.NotFound;
 import io.tagbahn.model.RankedInstance;
 import io.tagbahn.model.RegistryException;
+import io.tagbahn.model.TagPeers;
 import io.tagbahn.model.Unauthorized;
 import io.tagbahn.semantics.MatchQuery;
 import java.time.Duration;
@@ -37,6 +38,7 @@ final class RegistryFeed implements HostFeed {
     private volatile boolean received;
     private @Nullable Watch watch;
     private @Nullable MissingInstances missing;
+    private @Nullable ServiceFilter filter;
 
     RegistryFeed(RegistryClient registry, CallTarget target) {
         RegistryClient serial = registry.withCallbackExecutor(new SerialExecutor(Runnable::run));
@@ -59,9 +61,10 @@ final class RegistryFeed implements HostFeed {
         missing = new MissingInstances(registry, receiver::withdrawn);
         Sink sink = new Tracking(receiver, missing);
         if (target instanceof CallTarget.Named named) {
-            watch = tags(List.of(named.name().toString()), sink);
+            filter = new ServiceFilter(registry, named.name(), sink);
+            watch = tags(List.of(named.name().toString()), sink, filter::listed);
         } else if (target instanceof CallTarget.Tagged tagged) {
-            watch = tags(tagged.tags(), sink);
+            watch = tags(tagged.tags(), sink, (peers, complete) -> sink.listed(peers.allInstances(), complete));
         } else if (target instanceof CallTarget.Meant meant) {
             watch = semantic(meant.query(), sink);
         } else if (target instanceof CallTarget.Queried queried) {
@@ -101,13 +104,8 @@ final class RegistryFeed implements HostFeed {
         }
     }
 
-    private Watch tags(List<String> tags, Sink sink) {
-        return registry.watch(
-                tags,
-                listener(
-                        sink,
-                        (peers, complete) -> sink.listed(peers.allInstances(), complete),
-                        () -> registry.tagDiscoverAsync(tags)));
+    private Watch tags(List<String> tags, Sink sink, BiConsumer<TagPeers, Boolean> deliver) {
+        return registry.watch(tags, listener(sink, deliver, () -> registry.tagDiscoverAsync(tags)));
     }
 
     private Watch semantic(MatchQuery query, Sink sink) {
@@ -184,6 +182,9 @@ final class RegistryFeed implements HostFeed {
         Watch running = watch;
         if (running != null) {
             running.close();
+        }
+        if (filter != null) {
+            filter.close();
         }
         if (missing != null) {
             missing.close();

@@ -86,6 +86,18 @@ final class RegistryFeedTest {
     }
 
     @Test
+    void hostsThatHaveTheNameOnlyAsATagAreLeftOut() {
+        registry.register("redis", "10.0.0.5:6379");
+        registry.register("sessions", "10.0.0.6:8080", "redis", "cache");
+        try (Caller redis = Caller.of(registry, CallTarget.named("redis"), PATIENT);
+                Caller cache = Caller.of(registry, CallTarget.named("cache"), PATIENT)) {
+            address(redis);
+            assertThat(known(redis)).containsExactly("10.0.0.5:6379");
+            assertThatThrownBy(() -> address(cache)).isInstanceOf(NoHosts.class);
+        }
+    }
+
+    @Test
     void callThatComesBeforeTheHostWaitsForIt() {
         try (Caller books = Caller.of(registry, CallTarget.named("books"), PATIENT)) {
             registry.register("books", "10.0.0.5:8080");

@@ -71,7 +71,7 @@ final class CallRelay extends IncomingCall implements RelayedCall<Void> {
         }
     }
 
-    /** A plain word is a service name or tag if an instance has it, and otherwise the short name of a concept. */
+    /** A plain word is tried as a service name, then as a tag, and then as the short name of a concept. */
     private void route() {
         String name = destination(head);
         try {
@@ -99,8 +99,7 @@ final class CallRelay extends IncomingCall implements RelayedCall<Void> {
         }
         Frame.Failure rejected = rejection;
         if (error instanceof NoHosts) {
-            Optional<CallTarget> concept = asConcept(target);
-            concept.ifPresentOrElse(this::route, this::declineForLackOfInstances);
+            nextMeaning(target).ifPresentOrElse(this::route, this::declineForLackOfInstances);
         } else if (error instanceof HostRejected && rejected != null) {
             fail(rejected.code(), rejected.message());
         } else {
@@ -108,10 +107,13 @@ final class CallRelay extends IncomingCall implements RelayedCall<Void> {
         }
     }
 
-    private static Optional<CallTarget> asConcept(CallTarget target) {
+    private static Optional<CallTarget> nextMeaning(CallTarget target) {
+        if (target instanceof CallTarget.Named named) {
+            return Optional.of(Targets.tag(named.name().value()));
+        }
         try {
-            return target instanceof CallTarget.Named named
-                    ? Optional.of(Targets.concept(named.name().value()))
+            return target instanceof CallTarget.Tagged tagged
+                    ? Optional.of(Targets.concept(tagged.tags().get(0)))
                     : Optional.empty();
         } catch (InvalidArgument e) {
             return Optional.empty(); // not every service name can be a short name

@@ -1,0 +1,116 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.client.calls;
+
+import io.tagbahn.client.RegistryClient;
+import io.tagbahn.client.Watch;
+import io.tagbahn.client.WatchListener;
+import io.tagbahn.model.Instance;
+import io.tagbahn.model.InstanceQuery;
+import io.tagbahn.model.InvalidArgument;
+import io.tagbahn.model.QueryResult;
+import io.tagbahn.model.RankedInstance;
+import io.tagbahn.model.RegistryException;
+import io.tagbahn.model.ServiceName;
+import io.tagbahn.model.TagPeers;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reduces the watch of a name, which also finds the plain tag of that spelling, to the instances of the service.
+ *
+ * <p>A namespace that has only the tag keeps that watch from falling back. For as long as that lasts, the lists come from a
+ * query for the service, which does fall back but costs the registry more.
+ */
+final class ServiceFilter implements AutoCloseable {
+
+    private final RegistryClient registry;
+    private final ServiceName name;
+    private final HostFeed.Sink sink;
+    private volatile @Nullable ServiceQuery query;
+    private volatile boolean closed;
+
+    /** @param registry must run its callbacks one at a time */
+    ServiceFilter(RegistryClient registry, ServiceName name, HostFeed.Sink sink) {
+        this.registry = registry;
+        this.name = name;
+        this.sink = sink;
+    }
+
+    /** Receives a result of the watch of the name. */
+    void listed(TagPeers peers, boolean complete) {
+        List<Instance> found = peers.allInstances();
+        List<Instance> own = found.stream()
+                .filter(instance -> instance.serviceName().equals(name))
+                .toList();
+        if (own.isEmpty() && !found.isEmpty()) {
+            startQuery();
+        } else {
+            stopQuery();
+            sink.listed(own, complete);
+        }
+    }
+
+    private void startQuery() {
+        if (query != null) {
+            return;
+        }
+        ServiceQuery started = new ServiceQuery();
+        query = started;
+        started.watch = registry.watch(
+                InstanceQuery.builder()
+                        .all(name.value())
+                        .where("service", name.value())
+                        .limit(InstanceQuery.LIMIT_MAX)
+                        .build(),
+                started);
+        if (closed) {
+            started.close();
+        }
+    }
+
+    private void stopQuery() {
+        ServiceQuery running = query;
+        query = null;
+        if (running != null) {
+            running.close();
+        }
+    }
+
+    @Override
+    public void close() {
+        closed = true;
+        stopQuery();
+    }
+
+    private final class ServiceQuery implements WatchListener<QueryResult> {
+        private volatile @Nullable Watch watch;
+        private boolean answered;
+
+        @Override
+        public void changed(QueryResult result) {
+            answered = true;
+            if (query == this) {
+                sink.listed(
+                        result.instances().stream()
+                                .map(RankedInstance::instance)
+                                .toList(),
+                        !result.mayBeIncomplete());
+            }
+        }
+
+        /** The watch of the name reports outages. If the registry cannot run the query, that watch's empty result stands. */
+        @Override
+        public void failed(RegistryException error) {
+            if (query == this && (!answered || error instanceof InvalidArgument)) {
+                sink.listed(List.of(), true);
+            }
+        }
+
+        void close() {
+            Watch running = watch;
+            if (running != null) {
+                running.close();
+            }
+        }
+    }
+}
