@@ -6,6 +6,11 @@ import static org.awaitility.Awaitility.await;
 
 import io.tagbahn.cli.TestingRun.Outcome;
 import io.tagbahn.cli.command.NamespaceOption;
+import io.tagbahn.client.RegistryClient;
+import io.tagbahn.client.RegistryClientConfig;
+import io.tagbahn.client.calls.CallTarget;
+import io.tagbahn.client.calls.InstanceWatch;
+import io.tagbahn.model.Instance;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
@@ -13,6 +18,7 @@ import java.nio.file.FileSystem;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -91,6 +97,52 @@ final class NamespaceCommandsTest {
                 .doesNotContain("base");
         assertThat(Files.readString(folder.resolve("node/audit.log")))
                 .contains("putNamespace", "deleteNamespace", "base,default");
+    }
+
+    @Test
+    void aLookupOfAServiceIgnoresTagsOfThatSpellingAlsoInAFallback() {
+        succeed("namespace create stores");
+        succeed("namespace create trial --fallback stores");
+        succeed(register("stores", "redis", 1, "--once --ttl 10m"));
+        succeed(register("stores", "sessions", 2, "--once --ttl 10m --tag redis --tag cache"));
+        succeed(register("trial", "sessions", 3, "--once --ttl 10m --tag redis"));
+
+        for (String options : List.of("stores", "trial", "stores --limit 5", "trial --where service=redis")) {
+            assertThat(succeed("discover --name redis --namespace " + options))
+                    .contains("10.0.0.1:1")
+                    .doesNotContain("10.0.0.1:2", "10.0.0.1:3");
+        }
+        assertThat(succeed("discover redis --namespace stores")).contains("10.0.0.1:1", "10.0.0.1:2");
+        Outcome onlyATag = run(node, "discover --name cache --namespace stores");
+        assertThat(onlyATag.exitCode()).isOne();
+        assertThat(onlyATag.err()).contains("use --tag cache");
+        assertRefused("discover --name redis --where service=sessions", "--name", "--where");
+    }
+
+    @Test
+    void aNamedTargetFallsBackPastTagsUntilTheServiceAppears() {
+        succeed("namespace create queues");
+        succeed("namespace create draft --fallback queues");
+        succeed(register("queues", "kafka", 1, "--once --ttl 10m"));
+        succeed(register("draft", "orders", 2, "--once --ttl 10m --tag kafka"));
+
+        try (RegistryClient client =
+                        RegistryClient.connect(RegistryClientConfig.defaults().withRegistries(node.address()));
+                InstanceWatch watch = InstanceWatch.of(
+                        client, CallTarget.named("kafka").inNamespace("draft"), InstanceWatch.Listener.NONE)) {
+            awaitPorts(watch, 1);
+            succeed(register("queues", "kafka", 3, "--once --ttl 10m"));
+            awaitPorts(watch, 1, 3);
+            succeed(register("draft", "kafka", 4, "--once --ttl 10m"));
+            awaitPorts(watch, 4);
+        }
+    }
+
+    private static void awaitPorts(InstanceWatch watch, Integer... ports) {
+        await().atMost(Duration.ofSeconds(30))
+                .untilAsserted(() -> assertThat(watch.instances().orElse(List.of()))
+                        .extracting(Instance::port)
+                        .containsExactlyInAnyOrder(ports));
     }
 
     @Test

@@ -13,12 +13,15 @@ import io.tagbahn.cli.terms.TermOptions;
 import io.tagbahn.client.RegistryClient;
 import io.tagbahn.client.SemanticIndex;
 import io.tagbahn.client.ServicePeers;
+import io.tagbahn.model.DegradedReason;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceQuery;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Locality;
 import io.tagbahn.model.MatchMode;
 import io.tagbahn.model.NoPeersAvailable;
+import io.tagbahn.model.QueryResult;
+import io.tagbahn.model.RankedInstance;
 import io.tagbahn.model.ServiceName;
 import io.tagbahn.model.Tag;
 import io.tagbahn.model.TagPeers;
@@ -231,6 +234,9 @@ public final class DiscoverCommand implements Callable<Integer> {
         List<String> required = new ArrayList<>(tags);
         Stream.of(nameOrTag, name, concept, statement).filter(Objects::nonNull).forEach(required::add);
         Optional<Locality> here = RegisterCommand.unlessBlank(near).map(DiscoverCommand::place);
+        if (name != null) {
+            queryOptions.requireService(name);
+        }
         InstanceQuery query = queryOptions.query(required, terms, mode.mode(), explain, here);
         LookupReport found;
         Optional<String> hint;
@@ -249,6 +255,9 @@ public final class DiscoverCommand implements Callable<Integer> {
 
     /** Explains an empty result for the first service name in the query. */
     private Optional<String> hint(RegistryClient client, List<Tag> exact) {
+        if (name != null && underName(client, name).isPresent()) {
+            return Optional.of("'" + name + "' is a tag of other services; use --tag " + name);
+        }
         return Stream.concat(
                         Stream.ofNullable(name),
                         exact.stream().filter(ServiceName.class::isInstance).map(Tag::spelling))
@@ -310,12 +319,34 @@ public final class DiscoverCommand implements Callable<Integer> {
         if (name == null) {
             return DiscoveryReport.NOTHING;
         }
-        try {
-            ServicePeers peers = client.discover(name);
-            return new DiscoveryReport(
-                    List.of(Found.exactly(name, peers.instances())), peers.degradedReason(), List.of());
-        } catch (NoPeersAvailable e) {
+        Optional<ServicePeers> peers = underName(client, name);
+        if (peers.isEmpty()) {
             return DiscoveryReport.NOTHING;
+        }
+        ServiceName service = new ServiceName(name);
+        List<Instance> own = peers.get().instances().stream()
+                .filter(instance -> instance.serviceName().equals(service))
+                .toList();
+        DegradedReason reason = peers.get().degradedReason();
+        if (own.isEmpty()) {
+            // Instances with such a tag have kept the lookup from falling back. A query for the service passes them by.
+            QueryResult result = client.query(InstanceQuery.builder()
+                    .all(name)
+                    .where("service", name)
+                    .limit(InstanceQuery.LIMIT_MAX)
+                    .build());
+            own = result.instances().stream().map(RankedInstance::instance).toList();
+            reason = result.degradedReason();
+        }
+        return new DiscoveryReport(own.isEmpty() ? List.of() : List.of(Found.exactly(name, own)), reason, List.of());
+    }
+
+    /** Returns the instances that have a name as their service name or as a tag. */
+    private static Optional<ServicePeers> underName(RegistryClient client, String name) {
+        try {
+            return Optional.of(client.discover(name));
+        } catch (NoPeersAvailable e) {
+            return Optional.empty();
         }
     }
 

@@ -66,6 +66,16 @@ final class QueryOptions {
                 || !Stream.of(all, any, not, prefer, where).allMatch(List::isEmpty);
     }
 
+    /** Adds the condition that {@code --name} implies, because a term alone also matches a tag of that spelling. */
+    void requireService(String name) {
+        String condition = "service=" + name;
+        where.removeIf(condition::equals);
+        if (where.stream().anyMatch(other -> other.startsWith("service="))) {
+            throw new UsageError("--name and --where name different services: remove one of them");
+        }
+        where.add(condition);
+    }
+
     /**
      * Builds the query.
      *
