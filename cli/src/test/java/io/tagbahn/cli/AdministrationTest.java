@@ -18,6 +18,8 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Managing tokens and namespaces: who may do what, and what the commands tell an operator. */
 final class AdministrationTest {
@@ -107,5 +109,19 @@ final class AdministrationTest {
                     .contains("warning", id(team), "token revoke")
                     .doesNotContain(id(revoked), id(other), id(root));
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            name=cards concept=payment | --tag v2 --tag eu  | tag=v2 tag=eu
+            name=cards                 | --tag cards:v1     | tag=cards:v1
+            name=cards concept=payment | --concept shipping | concept=https://shop.example/ns#shipping
+            """)
+    void aDeniedTagNamesTheLimitThatAllowsIt(String limits, String tags, String addition) {
+        String rule = "register namespace=prod " + limits;
+        String register = "register --once --name cards --address 10.0.0.1:1 --id " + addition.length() + " " + tags;
+
+        assertRefused(token(rule), register, "'" + addition + "'");
+        succeed(token(rule + " " + addition), register);
     }
 }

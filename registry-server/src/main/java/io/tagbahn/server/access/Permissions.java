@@ -9,11 +9,13 @@ import io.tagbahn.model.Namespace;
 import io.tagbahn.model.PartialHeartbeat;
 import io.tagbahn.model.Scope;
 import io.tagbahn.model.ServiceName;
+import io.tagbahn.model.Statement;
 import io.tagbahn.model.Tag;
 import io.tagbahn.model.TagPattern;
 import io.tagbahn.model.TokenLimits;
 import io.tagbahn.model.Unauthorized;
 import io.tagbahn.semantics.Closure;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -226,11 +228,45 @@ public final class Permissions {
     }
 
     private static Permission register(Instance instance, List<Tag> tags, boolean areAll) {
-        return limited(
+        Permission permission = limited(
                 REGISTERING,
                 (limits, closure) -> foreignId(limits, instance.id())
                         .or(() -> outside(limits, instance, tags, areAll, closure)
                                 .map(what -> "may not register " + what)));
+        return (caller, closure) -> {
+            try {
+                return permission.check(caller, closure);
+            } catch (Unauthorized e) {
+                throw new Unauthorized(e.reason(), e.getMessage() + tagAdvice(caller, instance, tags, closure.get()));
+            }
+        };
+    }
+
+    /** Names, for a denial, the fewest limits that one of the caller's rules lacks for the tags. */
+    private static String tagAdvice(Principal caller, Instance instance, List<Tag> tags, Closure closure) {
+        return caller.limits(Scope.REGISTER).stream()
+                .filter(limits -> !limits.isNone()
+                        && !isForeign(limits, instance.serviceName().value()))
+                .map(limits -> tags.stream()
+                        .filter(tag -> !allowsTag(limits, new TokenReach(limits, closure), instance, tag))
+                        .map(tag -> limitAllowing(tag, closure))
+                        .toList())
+                .min(Comparator.comparingInt(List::size))
+                .filter(missing -> !missing.isEmpty())
+                .map(missing -> "; the rule would need '" + abbreviate(String.join(" ", missing)) + "'")
+                .orElse("");
+    }
+
+    /** Returns the narrowest limit that allows a tag, as a rule spells it. */
+    private static String limitAllowing(Tag tag, Closure closure) {
+        String key = "tag";
+        if (tag instanceof Statement) {
+            key = "tag-prefix";
+        } else if (tag instanceof Iri iri && (closure.knows(iri) || !TokenReach.isNameLike(iri))) {
+            key = "concept";
+        }
+        String value = tag.spelling();
+        return key + "=" + (value.matches("[^\\s\",]*") ? value : '"' + value.replaceAll("[\"\\\\]", "\\\\$0") + '"');
     }
 
     /**
@@ -336,10 +372,7 @@ public final class Permissions {
             return Optional.of("'" + abbreviate(name) + "', which is also a tag");
         }
         for (Tag tag : tags) {
-            boolean isWithin = (limits.isOfTags() || !limits.isOfNames())
-                    ? reach.covers(tag)
-                    : !TokenReach.isNameLike(tag) || TokenReach.coversName(limits, tag.spelling());
-            if (!isWithin && !reach.isListedTag(tag) && !tag.equals(instance.serviceName())) {
+            if (!allowsTag(limits, reach, instance, tag)) {
                 return Optional.of(abbreviate(tag.spelling()));
             }
         }
@@ -347,6 +380,13 @@ public final class Permissions {
                 || reach.covers(asTag)
                 || tags.stream().anyMatch(tag -> reach.covers(tag) || reach.isListedTag(tag));
         return isAnchored || !areAll ? Optional.empty() : Optional.of("'" + abbreviate(name) + "' without a tag");
+    }
+
+    private static boolean allowsTag(TokenLimits limits, TokenReach reach, Instance instance, Tag tag) {
+        boolean isWithin = (limits.isOfTags() || !limits.isOfNames())
+                ? reach.covers(tag)
+                : !TokenReach.isNameLike(tag) || TokenReach.coversName(limits, tag.spelling());
+        return isWithin || reach.isListedTag(tag) || tag.equals(instance.serviceName());
     }
 
     /**
