@@ -250,18 +250,20 @@ public final class Closure {
         return node >= 0 && hasNameSwapped(predicates.classOf(node));
     }
 
-    /** Returns warnings about a tag: unknown terms, and conflicts with a property's domain or range. */
+    /** Returns warnings about a tag: unknown terms, former names, and conflicts with a property's domain or range. */
     public List<TagWarning> warnings(Tag tag) {
         List<TagWarning> found = new ArrayList<>();
         if (tag instanceof Iri iri) {
-            warnIfUnknown(tag, iri, found);
+            warnAbout(tag, iri, found);
         } else if (tag instanceof Statement statement) {
-            warnIfUnknown(tag, statement.subject(), found);
-            warnIfUnknown(tag, statement.predicate(), found);
+            warnAbout(tag, statement.subject(), found);
+            warnAbout(tag, statement.predicate(), found);
             if (statement.object() instanceof Iri object) {
-                warnIfUnknown(tag, object, found);
+                warnAbout(tag, object, found);
             }
             found.addAll(DomainRangeCheck.of(this, statement));
+        } else {
+            concepts.namedByTag(tag.spelling()).forEach(concept -> warnAbout(tag, concept, found));
         }
         return found;
     }
@@ -271,10 +273,11 @@ public final class Closure {
         return hasOntologies;
     }
 
-    private void warnIfUnknown(Tag tag, Iri term, List<TagWarning> found) {
+    private void warnAbout(Tag tag, Iri term, List<TagWarning> found) {
         if (hasOntologies && !knows(term)) {
             found.add(new TagWarning(tag.spelling(), unknown(term)));
         }
+        concepts.deprecation(term).ifPresent(warning -> found.add(new TagWarning(tag.spelling(), warning)));
     }
 
     /** Returns the warning for an unknown term. */

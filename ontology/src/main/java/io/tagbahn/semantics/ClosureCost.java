@@ -46,7 +46,9 @@ final class ClosureCost {
                     .mapToLong(classes -> ENTRY_BYTES * (4 + classes.size()))
                     .sum();
         }
-        return bytes + 2 * NAME_BYTES * notes.prefixes().size();
+        return bytes
+                + NAME_BYTES
+                        * (2L * notes.prefixes().size() + notes.deprecated().size());
     }
 
     private static long hierarchyBytes(List<Axiom> axioms, MemoryBudget memory) {

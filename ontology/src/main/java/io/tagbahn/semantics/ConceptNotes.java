@@ -21,6 +21,7 @@ import org.apache.jena.graph.Triple;
  * @param synonyms the {@code skos:altLabel} values of each concept
  * @param otherLabels the remaining labels of each concept, such as translations, which are only searched
  * @param conceptTags the concepts whose short name is a tag for them, through a taxonomy's {@code concept-tags}
+ * @param deprecated the concepts with {@code owl:deprecated true}, each with the classes that are stated to be equivalent
  */
 record ConceptNotes(
         Map<String, String> prefixes,
@@ -28,12 +29,16 @@ record ConceptNotes(
         Map<String, String> labels,
         Map<String, List<String>> synonyms,
         Map<String, List<String>> otherLabels,
-        Set<String> conceptTags) {
+        Set<String> conceptTags,
+        Map<String, List<String>> deprecated) {
 
     static final String CONCEPT_TAG = "urn:tagbahn:conceptTag";
 
     static final int SYNONYMS_MAX = 100;
     static final int TEXT_CHARS_MAX = 255;
+
+    /** The spellings of {@code xsd:boolean}'s true. */
+    private static final Set<String> TRUE = Set.of("true", "1");
 
     private static final Comparator<Node> ENGLISH_FIRST = Comparator.comparing(
                     (Node text) -> !text.getLiteralLanguage().isEmpty()
@@ -48,7 +53,13 @@ record ConceptNotes(
         Map<String, List<String>> synonyms = new HashMap<>();
         Map<String, List<String>> otherLabels = new HashMap<>();
         Set<String> conceptTags = new HashSet<>();
+        Map<String, List<String>> deprecated = new HashMap<>();
         for (String concept : concepts) {
+            if (texts(graph, concept, Vocabulary.OWL + "deprecated").anyMatch(TRUE::contains)) {
+                List<String> equivalents = equivalents(graph, Vocabulary.node(concept));
+                deprecated.put(concept, equivalents);
+                memory.charge(CONCEPT_BYTES * (1L + equivalents.size()));
+            }
             if (graph.contains(Vocabulary.node(concept), Vocabulary.node(CONCEPT_TAG), Node.ANY)) {
                 conceptTags.add(concept);
                 memory.charge(CONCEPT_BYTES);
@@ -77,7 +88,17 @@ record ConceptNotes(
             }
             memory.charge(names.isEmpty() && alternatives.isEmpty() && others.isEmpty() ? 0 : CONCEPT_BYTES);
         }
-        return new ConceptNotes(Map.copyOf(prefixes), concepts, labels, synonyms, otherLabels, conceptTags);
+        return new ConceptNotes(Map.copyOf(prefixes), concepts, labels, synonyms, otherLabels, conceptTags, deprecated);
+    }
+
+    private static List<String> equivalents(Graph graph, Node concept) {
+        Node equivalent = Vocabulary.node(AxiomKind.EQUIVALENT_CLASS.predicate());
+        return Stream.concat(
+                        graph.stream(concept, equivalent, Node.ANY).map(Triple::getObject),
+                        graph.stream(Node.ANY, equivalent, concept).map(Triple::getSubject))
+                .filter(Node::isURI)
+                .map(Node::getURI)
+                .toList();
     }
 
     private static Stream<String> texts(Graph graph, String subject, String predicate) {

@@ -6,6 +6,7 @@ import io.tagbahn.model.Iri;
 import io.tagbahn.model.Statement;
 import io.tagbahn.model.TagPattern;
 import io.tagbahn.text.Suggestions;
+import io.tagbahn.text.TermWarnings;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -29,6 +30,9 @@ import java.util.stream.Stream;
  *
  * <p>A concept's short name is the last segment of its IRI. A name resolves to the concepts that have exactly that
  * spelling, or else to those that have it in any letter case, or else to those that have it as a synonym.
+ *
+ * <p>A deprecated class that is equivalent to a concept is a <em>former name</em> of that concept. It is not listed. It
+ * resolves to its own IRI, which matches as the concept does and shows who still uses it.
  */
 public final class Concepts {
 
@@ -69,6 +73,9 @@ public final class Concepts {
     private final Map<String, Set<String>> namespacesByPrefix = new HashMap<>();
     private final Map<String, Set<String>> prefixesByNamespace = new HashMap<>();
     private final List<Set<String>> conceptTags = new ArrayList<>();
+    private final Map<String, List<String>> deprecated = new HashMap<>();
+    private final Map<Iri, Iri> renamed = new HashMap<>();
+    private final Map<Iri, List<Iri>> formerNames = new HashMap<>();
 
     /** Where the short names of properties and individuals are sought. */
     private final Set<String> namespaces = new TreeSet<>();
@@ -77,14 +84,48 @@ public final class Concepts {
     Concepts(Closure closure, List<Ontology> ontologies) {
         this.closure = closure;
         ontologies.forEach(this::read);
-        entries.values().stream()
+        List<Entry> sorted = entries.values().stream()
                 .sorted(Comparator.comparing(entry -> entry.iri().value()))
-                .forEach(this::index);
+                .toList();
+        if (!deprecated.isEmpty()) {
+            findFormerNames(sorted);
+        }
+        sorted.forEach(this::index);
+    }
+
+    /** Of several equivalent concepts, a former name belongs to the one that its own axiom names. */
+    private void findFormerNames(List<Entry> sorted) {
+        Map<Integer, Iri> firstByClass = new HashMap<>();
+        sorted.stream()
+                .filter(this::isCurrent)
+                .forEach(entry -> classOf(entry.iri()).ifPresent(of -> firstByClass.putIfAbsent(of, entry.iri())));
+        for (Entry entry : sorted) {
+            List<String> equivalents = deprecated.getOrDefault(entry.iri().value(), List.of());
+            OptionalInt of = classOf(entry.iri());
+            Iri first = equivalents.isEmpty() ? null : firstByClass.get(of.orElse(-1));
+            if (first != null) {
+                Iri current = equivalents.stream()
+                        .sorted()
+                        .flatMap(other -> Stream.ofNullable(entries.get(other)))
+                        .filter(other ->
+                                isCurrent(other) && classOf(other.iri()).equals(of))
+                        .map(Entry::iri)
+                        .findFirst()
+                        .orElse(first);
+                renamed.put(entry.iri(), current);
+                add(formerNames, current, entry.iri());
+            }
+        }
+    }
+
+    private boolean isCurrent(Entry entry) {
+        return !entry.isBorrowed() && !deprecated.containsKey(entry.iri().value());
     }
 
     private void read(Ontology ontology) {
         ConceptNotes notes = ontology.notes();
         conceptTags.add(notes.conceptTags());
+        deprecated.putAll(notes.deprecated());
         String base = ontology.iri().value();
         namespaces.addAll(base.endsWith("#") || base.endsWith("/") ? List.of(base) : List.of(base + "#", base + "/"));
         namespaces.addAll(notes.prefixes().values());
@@ -112,7 +153,7 @@ public final class Concepts {
     private void index(Entry entry) {
         add(byFoldedName, folded(shortName(entry.iri())), entry);
         entry.synonyms().forEach(synonym -> add(byFoldedSynonym, folded(synonym), entry));
-        if (!entry.isBorrowed()) {
+        if (!entry.isBorrowed() && !renamed.containsKey(entry.iri())) {
             listed.add(entry.iri());
             classOf(entry.iri()).ifPresent(of -> add(listedByClass, of, entry.iri()));
         }
@@ -126,7 +167,7 @@ public final class Concepts {
         return text.toLowerCase(Locale.ROOT);
     }
 
-    private static Optional<Iri> iri(String text) {
+    static Optional<Iri> iri(String text) {
         try {
             return Optional.of(new Iri(text));
         } catch (InvalidArgument e) {
@@ -370,6 +411,28 @@ public final class Concepts {
                 && distinct(Stream.of(found.get(0), concept).distinct()).size() == 1;
     }
 
+    /** Returns the concept of which a term is a former name. Empty if the term is not a former name. */
+    public Optional<Iri> renamedTo(Iri term) {
+        return Optional.ofNullable(renamed.get(term));
+    }
+
+    /** Returns the former names of a concept, sorted by IRI. */
+    public List<Iri> formerNames(Iri concept) {
+        return Collections.unmodifiableList(formerNames.getOrDefault(concept, List.of()));
+    }
+
+    /** Returns the warning for those who use a former name. Empty if the term is not a former name. */
+    public Optional<String> deprecation(Iri term) {
+        return renamedTo(term)
+                .map(current -> TermWarnings.about(
+                        nameOf(term),
+                        "is deprecated: the concept is now named '"
+                                + (shortName(current).equals(shortName(term))
+                                        ? prefixedName(current).orElse(current.value())
+                                        : nameOf(current))
+                                + "'"));
+    }
+
     // ------------------------------------------------------------ browsing
 
     /** Returns the concepts that the ontologies define, sorted by IRI. */
@@ -381,10 +444,11 @@ public final class Concepts {
         return Optional.ofNullable(entries.get(concept.value())).flatMap(Entry::label);
     }
 
-    /** Returns all texts by which a search finds a concept: its labels in every language, and its synonyms. */
+    /** Returns all texts by which a search finds a concept: its labels in every language, its synonyms and its former names. */
     public List<String> searchTexts(Iri concept) {
         Entry entry = entries.get(concept.value());
         List<String> texts = new ArrayList<>(synonyms(concept));
+        formerNames(concept).forEach(former -> texts.add(shortName(former)));
         if (entry != null) {
             entry.label().ifPresent(texts::add);
             texts.addAll(entry.otherLabels());
@@ -474,9 +538,10 @@ public final class Concepts {
         return offered;
     }
 
-    /** Returns the unambiguous short names of all concepts that an instance offers, sorted. */
+    /** Returns the unambiguous short names of all concepts that an instance offers, with their former names, sorted. */
     public List<String> shortNamesOffered(String service, Collection<String> tags) {
         return offeredThrough(advertisedTerms(service, tags)).stream()
+                .flatMap(concept -> Stream.concat(Stream.of(concept), formerNames(concept).stream()))
                 .filter(this::hasUnambiguousName)
                 .map(Concepts::shortName)
                 .distinct()

@@ -87,22 +87,27 @@ final class IndexSearch {
             }
         }
         if (resolved instanceof TagPattern.Concept concept) {
-            warnIfUnknown(concept.concept(), diagnostics);
+            warnAbout(concept.concept(), diagnostics);
         } else if (resolved instanceof TagPattern.Shape shape) {
-            shape.subject().ifPresent(term -> warnIfUnknown(term, diagnostics));
-            shape.predicate().ifPresent(term -> warnIfUnknown(term, diagnostics));
-            shape.object().ifPresent(term -> warnIfUnknown(term, diagnostics));
+            shape.subject().ifPresent(term -> warnAbout(term, diagnostics));
+            shape.predicate().ifPresent(term -> warnAbout(term, diagnostics));
+            shape.object().ifPresent(term -> warnAbout(term, diagnostics));
         }
         return diagnostics;
     }
 
-    private void warnIfUnknown(Term term, List<String> diagnostics) {
+    private void warnAbout(Term term, List<String> diagnostics) {
         if (term instanceof Iri iri && !closure.knows(iri)) {
             work.spend(STEPS_PER_SUGGESTION);
             String warning = closure.unknown(iri);
             if (!diagnostics.contains(warning)) {
                 diagnostics.add(warning);
             }
+        } else if (term instanceof Iri iri) {
+            closure.concepts()
+                    .deprecation(iri)
+                    .filter(warning -> !diagnostics.contains(warning))
+                    .ifPresent(diagnostics::add);
         }
     }
 

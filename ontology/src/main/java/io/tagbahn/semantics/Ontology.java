@@ -109,7 +109,8 @@ public final class Ontology {
                 .filter(term -> (stated.subjects().contains(term) || introduces(term)) && !Vocabulary.isReserved(term))
                 .filter(term -> !source.contains(Vocabulary.node(term), RDF.type.asNode(), Node.ANY))
                 .forEach(terms::add);
-        terms.removeIf(PlainNames::isTerm);
+        terms.removeIf(term -> PlainNames.isTerm(term)
+                || !notes.deprecated().getOrDefault(term, List.of()).isEmpty());
         return terms.size();
     }
 

@@ -11,7 +11,7 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Finds likely mistakes in a document, given all ontologies: undefined terms, cycles, and terms under two disjoint
+ * Finds likely mistakes in a document, given all ontologies: undefined terms, former names, cycles, and terms under two disjoint
  * classes. The findings do not affect matching.
  */
 final class OntologyLint {
@@ -37,6 +37,7 @@ final class OntologyLint {
     static List<String> of(Closure closure, Ontology ontology) {
         OntologyLint lint = new OntologyLint(closure, ontology);
         lint.unknownTerms();
+        lint.formerNames();
         lint.cycles();
         lint.contradictions();
         return lint.found;
@@ -62,6 +63,16 @@ final class OntologyLint {
                             ? "uses a term that no ontology defines: " + listed(unknown)
                             : "uses " + unknown.size() + " terms that no ontology defines, such as " + listed(unknown));
         }
+    }
+
+    /** Finds the former names of other documents, on which this one must not rely for long. */
+    private void formerNames() {
+        ontology.notes().concepts().stream()
+                .filter(term -> !ontology.notes().deprecated().containsKey(term))
+                .flatMap(term -> Concepts.iri(term).flatMap(closure.concepts()::deprecation).stream())
+                .sorted()
+                .limit(EACH_MAX)
+                .forEach(found::add);
     }
 
     private boolean looksMisspelt(Axiom axiom) {

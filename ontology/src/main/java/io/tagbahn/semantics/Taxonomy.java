@@ -26,13 +26,15 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 import org.apache.jena.graph.NodeFactory;
 import org.apache.jena.riot.out.NodeFmtLib;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Compiles a taxonomy in YAML to Turtle. The same input gives the same bytes.
  *
  * <p>A concept becomes an {@code owl:Class}. Its parents, services and tags become {@code rdfs:subClassOf} axioms, the
  * last two about the terms of {@link PlainNames}. {@code concept-tags} adds each concept's name to its tags, so a node
- * or client that has never heard of that key infers the same matches from the Turtle.
+ * or client that has never heard of that key infers the same matches from the Turtle. For the same reason, a former name
+ * ({@code was}) becomes an equivalent class with {@code owl:deprecated true}.
  */
 final class Taxonomy {
 
@@ -46,6 +48,8 @@ final class Taxonomy {
     private static final long PARENT_BYTES = 300;
 
     private static final Pattern NAME = Pattern.compile("[\\p{L}\\p{N}][\\p{L}\\p{M}\\p{N}_-]{0,254}");
+    private static final String NAME_RULE =
+            "not a valid concept name; use up to 255 letters, digits, '-' and '_', starting with a letter or digit";
     private static final Pattern PREFIX = Pattern.compile("[A-Za-z][A-Za-z0-9-]{0,62}");
     private static final Map<String, String> STANDARD_PREFIXES =
             Map.of("rdfs", Vocabulary.RDFS, "owl", Vocabulary.OWL, "skos", Vocabulary.SKOS);
@@ -63,6 +67,9 @@ final class Taxonomy {
 
     /** The parents within this file, by concept, each with the value that names it. */
     private final Map<String, Map<String, YamlValue>> parents = new HashMap<>();
+
+    /** The concept that claims each former name, by the IRI of that name. */
+    private final Map<String, String> claims = new HashMap<>();
 
     private final MemoryBudget memory;
     private final TurtleOutput turtle;
@@ -183,10 +190,9 @@ final class Taxonomy {
 
     private void compile(String name, YamlValue concept, Closure loaded) throws BadTextFile {
         if (!NAME.matcher(name).matches()) {
-            throw concept.error("not a valid concept name; use up to 255 letters, digits, '-' and '_',"
-                    + " starting with a letter or digit");
+            throw concept.error(NAME_RULE);
         }
-        YamlValue.Fields fields = concept.fields("label", "synonyms", "is-a", "same-as", "services", "tags");
+        YamlValue.Fields fields = concept.fields("label", "synonyms", "is-a", "same-as", "was", "services", "tags");
         String term = namespace + name;
         turtle.append("\n<").append(term).append("> a owl:Class");
         if (fields.has("label")) {
@@ -212,12 +218,15 @@ final class Taxonomy {
                     .append(reference(same, loaded))
                     .append(">");
         }
-        if (hasConceptTags) {
-            turtle.append(" ;\n  <" + ConceptNotes.CONCEPT_TAG + "> true");
+        endClass(term);
+        if (fields.get("was").items().size() > ConceptNotes.SYNONYMS_MAX) {
+            throw fields.get("was").error("at most " + ConceptNotes.SYNONYMS_MAX + " are allowed");
         }
-        turtle.append(" .\n");
-        if (hasConceptTags) {
-            place(PlainNames.tagTerm(name), term);
+        for (YamlValue value : fields.get("was").names()) {
+            String former = formerName(value, name, loaded);
+            turtle.append("<" + former + "> a owl:Class ;\n  owl:equivalentClass <" + term + ">");
+            turtle.append(" ;\n  owl:deprecated true");
+            endClass(former);
         }
         for (YamlValue service : fields.get("services").names()) {
             place(PlainNames.serviceTerm(plainName(service)), term);
@@ -225,6 +234,45 @@ final class Taxonomy {
         for (YamlValue tag : fields.get("tags").names()) {
             place(PlainNames.tagTerm(plainName(tag)), term);
         }
+    }
+
+    private void endClass(String term) {
+        if (hasConceptTags) {
+            turtle.append(" ;\n  <" + ConceptNotes.CONCEPT_TAG + "> true .\n");
+            place(PlainNames.tagTerm(Concepts.shortName(new Iri(term))), term);
+        } else {
+            turtle.append(" .\n");
+        }
+    }
+
+    /** Returns the IRI of a former name, which may be that of a concept that has moved here from another ontology. */
+    private String formerName(YamlValue value, String concept, Closure loaded) throws BadTextFile {
+        Iri former = new Iri(expanded(value, loaded));
+        String shown = Warnings.quoted(value.text().strip());
+        Optional<String> local = localName(former.value());
+        if (local.isPresent() && !NAME.matcher(local.get()).matches()) {
+            throw value.error(shown + " is " + NAME_RULE);
+        }
+        Optional<Iri> renamedTo = loaded.concepts().renamedTo(former);
+        if (local.map(concepts::containsKey).orElseGet(() -> loaded.defines(former.value()) && renamedTo.isEmpty())) {
+            throw value.error(shown + " is still a concept; remove that concept, or use 'same-as' to keep both");
+        }
+        memory.charge(PARENT_BYTES + former.value().length());
+        Optional<String> rival = Optional.ofNullable(claims.put(former.value(), concept))
+                .or(() -> renamedTo
+                        .map(Iri::value)
+                        .filter(other -> localName(other).isEmpty()))
+                .filter(other -> !other.equals(concept));
+        if (rival.isPresent()) {
+            throw value.error(shown + " is already a former name of '" + rival.get()
+                    + "'; to split a concept, keep it as the parent of its parts");
+        }
+        return former.value();
+    }
+
+    /** Returns the name of a term, if it is in the namespace of this file. */
+    private Optional<String> localName(String term) {
+        return term.startsWith(namespace) ? Optional.of(term.substring(namespace.length())) : Optional.empty();
     }
 
     private void place(String term, String concept) {
@@ -250,25 +298,39 @@ final class Taxonomy {
     /** Returns the IRI of a concept of this file, of a prefixed name, or of an IRI. */
     private String reference(YamlValue value, Closure loaded) throws BadTextFile {
         String text = value.text().strip();
-        if (text.startsWith("<") && text.endsWith(">")) {
-            return iri(value, text.substring(1, text.length() - 1)).value();
-        }
-        int colon = text.indexOf(':');
-        if (colon > 0 && (text.startsWith("//", colon + 1) || text.startsWith("urn:"))) {
-            return iri(value, text).value();
-        }
-        String local = text.substring(colon + 1);
-        String declared = colon <= 0 ? namespace : prefixes.get(text.substring(0, colon));
-        if (declared == null) {
-            return external(value, text, loaded);
-        }
-        if (declared.equals(namespace) && !concepts.containsKey(local)) {
+        String local = text.substring(text.indexOf(':') + 1);
+        if (!isIri(text) && namespace.equals(namespaceOf(text)) && !concepts.containsKey(local)) {
             throw value.error("unknown concept '" + Warnings.shown(local) + "'; "
                     + Suggestions.nearest(local, concepts.keySet())
                             .map(nearest -> "did you mean '" + nearest + "'?")
                             .orElse("define it under 'concepts', or write PREFIX:NAME for a term of another ontology"));
         }
-        return iri(value, declared + local).value();
+        return expanded(value, loaded);
+    }
+
+    /** Like {@link #reference}, but this file need not define the name. */
+    private String expanded(YamlValue value, Closure loaded) throws BadTextFile {
+        String text = value.text().strip();
+        if (isIri(text)) {
+            return iri(value, text.startsWith("<") && text.endsWith(">") ? text.substring(1, text.length() - 1) : text)
+                    .value();
+        }
+        String declared = namespaceOf(text);
+        return declared == null
+                ? external(value, text, loaded)
+                : iri(value, declared + text.substring(text.indexOf(':') + 1)).value();
+    }
+
+    private static boolean isIri(String text) {
+        int colon = text.indexOf(':');
+        return (text.startsWith("<") && text.endsWith(">"))
+                || (colon > 0 && (text.startsWith("//", colon + 1) || text.startsWith("urn:")));
+    }
+
+    /** Returns the namespace of a name, or null if this file does not declare its prefix. */
+    private @Nullable String namespaceOf(String name) {
+        int colon = name.indexOf(':');
+        return colon <= 0 ? namespace : prefixes.get(name.substring(0, colon));
     }
 
     private static String external(YamlValue value, String text, Closure loaded) throws BadTextFile {

@@ -102,10 +102,13 @@ final class RegistrationWarnings {
         }
         Concepts concepts = closure.concepts();
         List<Iri> meant = concepts.candidates(tag.spelling());
-        if (meant.isEmpty() || meant.stream().anyMatch(offered()::contains)) {
+        if (meant.isEmpty()
+                || meant.stream()
+                        .map(term -> concepts.renamedTo(term).orElse(term))
+                        .anyMatch(offered()::contains)) {
             return Optional.empty();
         }
-        Iri concept = meant.get(0);
+        Iri concept = concepts.renamedTo(meant.get(0)).orElse(meant.get(0));
         String name = concepts.nameOf(concept);
         String fix = "register the tag " + concept.value() + " (with --concept " + name + " on the command line)";
         if (concepts.hasConceptTag(concept)) {

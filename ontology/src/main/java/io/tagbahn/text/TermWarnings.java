@@ -1,0 +1,28 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.text;
+
+import java.util.Collection;
+import java.util.List;
+
+/**
+ * The diagnostics of a result that ask for a change to the query: a term is deprecated, means nothing, or has lost its
+ * concept. Nodes and clients recognise them by their first words, which therefore must not change.
+ */
+public final class TermWarnings {
+
+    private static final String START = "the term '";
+
+    private TermWarnings() {}
+
+    /** @param problem continues the sentence of which the term is the subject */
+    public static String about(String term, String problem) {
+        return START + term + "' " + problem;
+    }
+
+    /** Returns the warnings about terms that are among the diagnostics of a result. */
+    public static List<String> among(Collection<String> diagnostics) {
+        return diagnostics.isEmpty()
+                ? List.of()
+                : diagnostics.stream().filter(text -> text.startsWith(START)).toList();
+    }
+}
