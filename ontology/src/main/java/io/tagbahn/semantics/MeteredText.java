@@ -21,9 +21,6 @@ final class MeteredText extends StringReader {
     /** Converting a number takes the square of its length, divided by this, in steps. */
     private static final long DIGIT_PAIRS_PER_STEP = 500;
 
-    /** The digits, and the other characters of their escape sequences in Turtle and XML. */
-    private static final String NUMERALS = "0123456789.\\uU&#x;";
-
     private static final String BASE = "xml:base";
     private static final long BASE_BYTES = 80_000;
     private static final long CACHED_IRI_BYTES = 1_000;
@@ -39,6 +36,7 @@ final class MeteredText extends StringReader {
     private int baseMatched;
     private int bases;
     private long digits;
+    private char previous;
     private long word;
     private long longestWord;
 
@@ -70,8 +68,12 @@ final class MeteredText extends StringReader {
         long digitPairs = 0;
         for (int i = offset; i < offset + count; i++) {
             char c = into[i];
-            digits = NUMERALS.indexOf(c) >= 0 ? digits + 1 : 0;
-            digitPairs += 2 * digits;
+            if (c >= '0' && c <= '9') {
+                digitPairs += 2 * ++digits;
+            } else if (!mayContinueNumber(c)) {
+                digits = 0;
+            }
+            previous = c;
             pendingBytes += c == '<' ? ELEMENT_BYTES + namespaceBytes : c == ':' ? namespaceBytes : 0;
             pendingBytes += ParseMeter.BUFFER_BYTES_PER_CHAR;
             if (namespaceBytes > 0) {
@@ -84,6 +86,17 @@ final class MeteredText extends StringReader {
         // JSON-LD is read whole before its first triple, and has been charged whole.
         meter.require((isJson ? 0 : pendingBytes) + WORD_BYTES_PER_CHAR * longestWord);
         return count;
+    }
+
+    /** Returns whether a character is a decimal point, or can be part of an escaped digit in Turtle, JSON or XML. */
+    private boolean mayContinueNumber(char c) {
+        return switch (c) {
+            case '.', '\\', '&', ';' -> true;
+            case 'u', 'U' -> previous == '\\';
+            case '#' -> previous == '&';
+            case 'x' -> previous == '#';
+            default -> false;
+        };
     }
 
     /** The RDF/XML parser keeps a cache of resolved IRIs for every base, until the end of the document. */

@@ -12,6 +12,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The limits on the memory and the work that reading a document takes. */
 class DocumentCostTest {
@@ -66,6 +67,24 @@ class DocumentCostTest {
     @Test
     void numberWithAMillionDigitsIsRefused() {
         assertTooSlow("<#a> <#b> " + "9".repeat(1_000_000) + " .", "digits");
+    }
+
+    @Test
+    void escapedDigitsCountAsDigits() {
+        assertTooSlow("<#a> <#b> \"" + "\\u0039".repeat(300_000) + "\" .", "digits");
+        assertTooSlow(
+                "<rdf:RDF xmlns:rdf='http://www.w3.org/1999/02/22-rdf-syntax-ns#'><rdf:Seq><rdf:value>"
+                        + "&#x39;&#57;".repeat(150_000) + "</rdf:value></rdf:Seq></rdf:RDF>",
+                "digits");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"x", "u", "U", "#", ".", ";", "&", "1x"})
+    void longRunThatIsNoNumberIsAccepted(String piece) {
+        String run = piece.repeat(400_000);
+        String document = "# " + run + "\n<#a> <#b> \"" + run + "\" .";
+
+        assertThat(READER.read(document.getBytes(UTF_8)).ontology().triples()).isEqualTo(1);
     }
 
     @Test
