@@ -192,7 +192,10 @@ public final class YamlValue {
         for (YamlValue item : items()) {
             if (item.content instanceof Scalar scalar && !(isList() && scalar.style() == Style.QUOTED)) {
                 List<String> parts = joined(scalar);
-                if (!parts.isEmpty()) {
+                if (scalar.style() == Style.SEVERAL_LINES && scalar.text().contains(" - ")) {
+                    item.warn("'" + shown(scalar) + "' is read as one item; indent all dashes of a list equally for"
+                            + " separate items, or write [\"" + shown(scalar) + "\"] for this one");
+                } else if (!parts.isEmpty()) {
                     item.warnOfOneItem(scalar, parts);
                 } else if (scalar.style() == Style.SEVERAL_LINES
                         && words(scalar).size() > 1) {
