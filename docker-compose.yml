@@ -148,6 +148,8 @@ services:
       - --to=books
       # Requests may name any service or concept, so the port is published on the loopback interface only.
       - --allow-any-target
+      # Turns on the guard against DNS rebinding, which is otherwise active only on a loopback address.
+      - --allowed-host=localhost
     environment:
       TAGBAHN_REGISTRY: node-1:21300,node-2:21300,node-3:21300
     ports: ["127.0.0.1:3000:3000", "127.0.0.1:3001:3001"]

@@ -153,6 +153,12 @@ final class ContainersTest {
     }
 
     @Test
+    void routerRefusesForeignHostNames() {
+        assertThat(requireNonNull(ContainerFiles.services().get("router")).options("allowed-host"))
+                .containsExactly("localhost");
+    }
+
+    @Test
     void sampleHealthCheckFindsTheSampleRegistration(@TempDir Path data) {
         Service sample = requireNonNull(ContainerFiles.services().get("sample"));
         String registry = String.valueOf(sample.map("environment").get(RegistryOptions.VARIABLE));
