@@ -4,6 +4,7 @@ package io.tagbahn.server.edge.consul;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -11,9 +12,12 @@ import java.util.function.Predicate;
 
 /**
  * One comparison of a filter expression, on the trees of {@link Documents}. As in Consul, a selector that passes through
- * a list matches if any element does, and a missing map key counts as empty and as different from every value.
+ * a list matches if any element does, an unset field has its zero value, and a missing map key counts as empty and as
+ * different from every value.
+ *
+ * @param sample a document with every field, and an element in every list
  */
-record Comparison(List<String> selector, Operator operator, boolean negated, String value)
+record Comparison(Object sample, List<String> selector, Operator operator, boolean negated, String value)
         implements Predicate<Object> {
 
     private static final Set<String> TRUE = Set.of("1", "t", "T", "true", "TRUE", "True");
@@ -27,18 +31,24 @@ record Comparison(List<String> selector, Operator operator, boolean negated, Str
 
     @Override
     public boolean test(Object document) {
-        return test(document, 0);
+        return test(document, sample, 0);
     }
 
-    private boolean test(Object at, int depth) {
+    /** @param type the part of the sample that corresponds to {@code at} */
+    private boolean test(Object at, Object type, int depth) {
         if (depth == selector.size()) {
             return holdsFor(at) != negated;
         }
         if (at instanceof List<?> elements) {
-            return elements.stream().anyMatch(element -> test(element, depth));
+            return elements.stream().anyMatch(element -> test(element, lastOf((List<?>) type), depth));
         }
-        Object field = ((Map<?, ?>) at).get(selector.get(depth));
-        return field == null ? (operator == Operator.IS_EMPTY) != negated : test(field, depth + 1);
+        String name = selector.get(depth);
+        Object field = ((Map<?, ?>) at).get(name);
+        if (type instanceof SortedMap<?, ?> map) {
+            return field == null ? (operator == Operator.IS_EMPTY) != negated : test(field, anyValueOf(map), depth + 1);
+        }
+        Object fieldType = Objects.requireNonNull(((Map<?, ?>) type).get(name));
+        return test(field == null ? UnsetFields.valueOf(name, fieldType) : field, fieldType, depth + 1);
     }
 
     private boolean holdsFor(Object field) {
@@ -56,13 +66,13 @@ record Comparison(List<String> selector, Operator operator, boolean negated, Str
     }
 
     /** Returns why this comparison cannot be applied to documents like the sample, or empty if it can. */
-    Optional<String> mismatch(Object sample) {
+    Optional<String> mismatch() {
         String name = String.join(".", selector);
         Object at = sample;
         for (String part : selector) {
             Object parent = at instanceof List<?> elements ? lastOf(elements) : at;
             if (parent instanceof SortedMap<?, ?> map) {
-                at = map.isEmpty() ? "" : map.values().iterator().next();
+                at = anyValueOf(map);
             } else if (parent instanceof Map<?, ?> struct && struct.get(part) != null) {
                 at = struct.get(part);
             } else {
@@ -73,6 +83,10 @@ record Comparison(List<String> selector, Operator operator, boolean negated, Str
             }
         }
         return fits(at) ? Optional.empty() : Optional.of("the operator or value does not fit the type of " + name);
+    }
+
+    private static Object anyValueOf(SortedMap<?, ?> map) {
+        return map.isEmpty() ? "" : map.values().iterator().next();
     }
 
     private static Object lastOf(List<?> elements) {

@@ -66,7 +66,16 @@ record Documents(String datacenter) {
         Map<String, Object> node = struct(
                 "Node", of.nodeName(), "Address", of.nodeAddress(), "Datacenter", datacenter, "Meta", of.nodeMeta());
         node.putAll(of.nodeFields());
-        return node;
+        return selectable(node, of, UnsetFields.NODE);
+    }
+
+    /** Adds fields to the sample's documents only, so that filters can select them. */
+    private static Map<String, Object> selectable(
+            Map<String, Object> document, ConsulInstance of, Map<String, Object> unset) {
+        if (of.equals(SAMPLE)) {
+            unset.forEach(document::putIfAbsent);
+        }
+        return document;
     }
 
     Map<String, Object> service(ConsulInstance of) {
@@ -90,7 +99,7 @@ record Documents(String datacenter) {
                 "EnableTagOverride",
                 false);
         service.putAll(of.fields());
-        return withNamespace(service, of);
+        return withNamespace(selectable(service, of, UnsetFields.SERVICE), of);
     }
 
     /** Like Consul without namespaces, the default namespace has no such field. */
@@ -121,7 +130,7 @@ record Documents(String datacenter) {
     private static String catalogName(String serviceField) {
         return switch (serviceField) {
             case "Service" -> "ServiceName";
-            case "Namespace" -> serviceField;
+            case "Namespace", "Partition", "PeerName" -> serviceField;
             default -> "Service" + serviceField;
         };
     }
@@ -141,7 +150,7 @@ record Documents(String datacenter) {
                     // Traefik watches the checks to learn of changes, so they must change when an instance moves.
                     document.put("ServiceAddress", of.instance().host().toString());
                     document.put("ServicePort", of.port());
-                    return withNamespace(document, of);
+                    return withNamespace(selectable(document, of, UnsetFields.CHECK), of);
                 })
                 .toList();
     }

@@ -86,7 +86,7 @@ final class FilterParser {
             return inner;
         }
         Comparison comparison = comparison();
-        comparison.mismatch(sample).ifPresent(why -> {
+        comparison.mismatch().ifPresent(why -> {
             throw new InvalidArgument("filter", why);
         });
         return comparison;
@@ -96,7 +96,7 @@ final class FilterParser {
         Operand left = operand();
         boolean equal = symbol("==");
         if (equal || symbol("!=")) {
-            return new Comparison(
+            return new Comparison(sample, 
                     selector(left),
                     Comparison.Operator.EQUALS,
                     !equal,
@@ -107,14 +107,14 @@ final class FilterParser {
             if (!keyword("empty")) {
                 throw expected("'empty'");
             }
-            return new Comparison(selector(left), Comparison.Operator.IS_EMPTY, negated, "");
+            return new Comparison(sample, selector(left), Comparison.Operator.IS_EMPTY, negated, "");
         }
         boolean negated = keyword("not");
         if (keyword("in")) {
-            return new Comparison(selector(operand()), Comparison.Operator.CONTAINS, negated, left.value());
+            return new Comparison(sample, selector(operand()), Comparison.Operator.CONTAINS, negated, left.value());
         }
         if (keyword("contains")) {
-            return new Comparison(
+            return new Comparison(sample, 
                     selector(left),
                     Comparison.Operator.CONTAINS,
                     negated,
