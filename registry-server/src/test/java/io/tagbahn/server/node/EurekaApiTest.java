@@ -402,7 +402,6 @@ final class EurekaApiTest {
             <instance><app>                                 | body: is not the XML of an instance
             <!DOCTYPE a [<!ENTITY e 'x'>]><a>&e;</a>        | body: must not contain
             ,'port':{'$':70000}                             | port: must be between
-            ,'status':'ASLEEP'                              | status: must be one of
             ,'metadata':{'eureka.vipAddress':'x'}           | metadata: the key
             ,'lastDirtyTimestamp':'now'                     | lastDirtyTimestamp: must be
             ,'vipAddress':'valid'                           | app: must be the application in the path

@@ -89,17 +89,14 @@ public record EurekaRegistration(Instance instance, List<Tag> tags, Duration lea
         return new EurekaRegistration(
                 withStatus(
                         withMetadata(instance, Map.of()),
-                        status.isAbsent() ? EurekaStatus.UP : EurekaStatus.parse(status.path(), status.text())),
+                        status.isAbsent() ? EurekaStatus.UP : EurekaStatus.reported(status.text())),
                 tags(json, service),
                 Duration.ofSeconds(seconds > 0 ? seconds : LEASE_SECONDS_DEFAULT));
     }
 
     /** Returns the reason for an override here that equals the one in a listing, if that keeps the instance out of service. */
     public static Optional<String> overrideReason(LenientJson json) {
-        LenientJson overridden = json.get(EurekaXml.OVERRIDDEN_STATUS);
-        return Optional.of(overridden.text())
-                .filter(text -> !text.isEmpty())
-                .map(text -> EurekaStatus.parse(overridden.path(), text))
+        return EurekaStatus.find(json.get(EurekaXml.OVERRIDDEN_STATUS).text())
                 .filter(status -> status != EurekaStatus.UNKNOWN)
                 .flatMap(EurekaStatus::reason);
     }

@@ -23,6 +23,12 @@ enum EurekaStatus {
                 .findFirst();
     }
 
+    /** Reads a status in a registration. As in Eureka, one that is not defined is UNKNOWN. */
+    static EurekaStatus reported(String text) {
+        return find(text).orElse(UNKNOWN);
+    }
+
+    /** Reads the status that an operator sets, which Eureka also refuses if it is not defined. */
     static EurekaStatus parse(String field, String text) {
         return find(text)
                 .orElseThrow(

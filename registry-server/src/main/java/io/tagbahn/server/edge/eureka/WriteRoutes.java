@@ -138,10 +138,8 @@ record WriteRoutes(
         services.guard()
                 .checkWrite(
                         call.context(), Write.REGISTER, instance.serviceName().value());
-        LenientJson overridden = json.get(EurekaXml.OVERRIDDEN_STATUS);
-        EurekaStatus override = overridden.text().isEmpty()
-                ? EurekaStatus.UNKNOWN
-                : EurekaStatus.parse(overridden.path(), overridden.text());
+        EurekaStatus override =
+                EurekaStatus.reported(json.get(EurekaXml.OVERRIDDEN_STATUS).text());
         Supplier<Optional<EurekaInstance>> earlier = () ->
                 index(call).find(call.pathVariable(), EurekaIds.of(instance)).filter(EurekaInstance::isEurekas);
         return (earlier.get().isPresent() ? NOTHING : tryCatchUp()).thenCompose(current -> {
