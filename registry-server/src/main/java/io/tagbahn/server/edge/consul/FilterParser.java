@@ -96,7 +96,8 @@ final class FilterParser {
         Operand left = operand();
         boolean equal = symbol("==");
         if (equal || symbol("!=")) {
-            return new Comparison(sample, 
+            return new Comparison(
+                    sample,
                     selector(left),
                     Comparison.Operator.EQUALS,
                     !equal,
@@ -114,7 +115,8 @@ final class FilterParser {
             return new Comparison(sample, selector(operand()), Comparison.Operator.CONTAINS, negated, left.value());
         }
         if (keyword("contains")) {
-            return new Comparison(sample, 
+            return new Comparison(
+                    sample,
                     selector(left),
                     Comparison.Operator.CONTAINS,
                     negated,

@@ -20,6 +20,7 @@ final class RecordData {
     private final DnsRecordType type;
     private final byte[] bytes;
     private final Optional<Glue> glue;
+    private final Optional<DomainName> canonicalName;
 
     /**
      * A name in the RDATA whose address belongs in the additional section (glue).
@@ -29,6 +30,11 @@ final class RecordData {
     record Glue(DomainName name, int offset, InetAddress address) {}
 
     private RecordData(DnsRecordType type, byte[] bytes, Optional<Glue> glue) {
+        this(type, bytes, glue, Optional.empty());
+    }
+
+    private RecordData(DnsRecordType type, byte[] bytes, Optional<Glue> glue, Optional<DomainName> canonicalName) {
+        this.canonicalName = canonicalName;
         this.type = type;
         this.bytes = bytes;
         this.glue = glue;
@@ -57,7 +63,7 @@ final class RecordData {
     }
 
     static RecordData alias(DomainName name) {
-        return new RecordData(DnsRecordType.CNAME, name.bytes(), Optional.empty());
+        return new RecordData(DnsRecordType.CNAME, name.bytes(), Optional.empty(), Optional.of(name));
     }
 
     static RecordData nameServer(DomainName name, Optional<InetAddress> address) {
@@ -121,5 +127,10 @@ final class RecordData {
 
     Optional<Glue> glue() {
         return glue;
+    }
+
+    /** Returns the name that a CNAME record points to. */
+    Optional<DomainName> canonicalName() {
+        return canonicalName;
     }
 }

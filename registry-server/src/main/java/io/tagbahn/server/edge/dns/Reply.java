@@ -74,11 +74,21 @@ final class Reply {
     /** A name in the message that has a known address, and its offset in the message. */
     private record GlueRef(RecordData.Glue glue, int at) {}
 
-    void addAnswers(List<RecordData> answers, long seconds) {
+    /** @param chain the records of the queried name, and then those of each name that an alias points to */
+    void addAnswers(List<Resolution> chain) {
+        byte[] owner = QUERIED_NAME;
+        for (int i = 0; i < chain.size() && !isTruncated(); i++) {
+            Resolution link = chain.get(i);
+            addAnswers(owner, link.answers(), link.ttlSeconds());
+            owner = link.canonicalName().map(DomainName::bytes).orElse(owner);
+        }
+    }
+
+    private void addAnswers(byte[] owner, List<RecordData> answers, long seconds) {
         List<GlueRef> glueRefs = new ArrayList<>();
         for (RecordData answer : answers) {
-            int content = out.position() + QUERIED_NAME.length + FIXED_BYTES;
-            if (!add(ANSWER_COUNT, QUERIED_NAME, answer, seconds)) {
+            int content = out.position() + owner.length + FIXED_BYTES;
+            if (!add(ANSWER_COUNT, owner, answer, seconds)) {
                 out.putShort(FLAGS, (short) (out.getShort(FLAGS) | TRUNCATED));
                 if (out.getShort(ANSWER_COUNT) != 0) {
                     break;

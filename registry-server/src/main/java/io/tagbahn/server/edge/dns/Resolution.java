@@ -3,6 +3,7 @@ package io.tagbahn.server.edge.dns;
 
 import io.netty.handler.codec.dns.DnsResponseCode;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * The result of resolving a question.
@@ -19,6 +20,11 @@ record Resolution(DnsResponseCode code, List<RecordData> answers, long ttlSecond
 
     Resolution {
         answers = List.copyOf(answers);
+    }
+
+    /** Returns the name that the queried one is an alias of, if it is one. */
+    Optional<DomainName> canonicalName() {
+        return answers.isEmpty() ? Optional.empty() : answers.get(0).canonicalName();
     }
 
     /** Returns whether this is an authoritative negative response (NXDOMAIN or NODATA), which needs an SOA record. */

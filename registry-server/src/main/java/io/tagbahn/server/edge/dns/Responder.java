@@ -7,12 +7,15 @@ import io.netty.handler.codec.dns.DnsRecordType;
 import io.netty.handler.codec.dns.DnsResponseCode;
 import java.net.SocketAddress;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -23,6 +26,9 @@ final class Responder {
 
     /** Maximum pending queries. Further queries get SERVFAIL. */
     static final int WAITING_MAX = 4_096;
+
+    /** The most names that one response resolves. The client's resolver follows a longer chain of aliases. */
+    private static final int CHAIN_MAX = 8;
 
     private static final int TCP_BYTES_MAX = 65_535;
     private static final int EXTENSIONS_VERSION = 0;
@@ -90,13 +96,12 @@ final class Responder {
         }
         waiting++;
         ServedDomain domain = domainOf(query.questions().get(0).domainName());
-        CompletionStage<Resolution> found =
-                domain.resolver().resolve(query.questions().get(0), bytesMax);
+        CompletionStage<List<Resolution>> found = resolve(query.questions().get(0), new ArrayList<>(1), bytesMax);
         boolean waits = !found.toCompletableFuture().isDone();
         if (waits) {
             admission.waitStarted();
         }
-        found.whenComplete((resolution, error) -> {
+        found.whenComplete((chain, error) -> {
             waiting--;
             if (waits) {
                 admission.waitEnded(ticker.getAsLong() - beganNanos);
@@ -106,9 +111,36 @@ final class Responder {
             }
             ready.accept(
                     error == null
-                            ? successResponse(query, domain, resolution, bytesMax)
+                            ? successResponse(query, domain, chain, bytesMax)
                             : errorResponse(query, DnsResponseCode.SERVFAIL, bytesMax));
         });
+    }
+
+    /**
+     * Resolves a name, and follows its aliases within the served domains (RFC 1034, section 4.3.2). A name that is
+     * foreign, or has no records, ends the chain and adds nothing to the response.
+     *
+     * @param visited the names that the chain has passed
+     */
+    private CompletionStage<List<Resolution>> resolve(Question question, List<DomainName> visited, int bytesMax) {
+        DnsRecordType type = question.type();
+        visited.add(question.domainName());
+        return domainOf(question.domainName())
+                .resolver()
+                .resolve(question, bytesMax)
+                .thenCompose(found -> {
+                    Optional<DomainName> next = found.canonicalName();
+                    if (next.isEmpty()
+                            || type.equals(DnsRecordType.CNAME)
+                            || type.equals(DnsRecordType.ANY)
+                            || visited.size() == CHAIN_MAX
+                            || visited.contains(next.get())) {
+                        return CompletableFuture.completedFuture(List.of(found));
+                    }
+                    return resolve(new Question(next.get(), type, question.dnsClass()), visited, bytesMax)
+                            .thenApply(rest -> Stream.concat(Stream.of(found), rest.stream())
+                                    .toList());
+                });
     }
 
     /** Returns the domain that contains a name. The last one refuses a name that is in none. */
@@ -164,12 +196,13 @@ final class Responder {
         return new Reply(scratch, query, code, bytesMax).finish(udpBytesMax);
     }
 
-    private byte[] successResponse(Query query, ServedDomain domain, Resolution found, int bytesMax) {
+    private byte[] successResponse(Query query, ServedDomain domain, List<Resolution> chain, int bytesMax) {
+        Resolution found = chain.get(0);
         Reply reply = new Reply(scratch, query, found.code(), bytesMax);
         if (found.isNegative()) {
             reply.addAuthority(domain.zone(), domain.authority().get(), authoritySeconds);
         } else {
-            reply.addAnswers(found.answers(), found.ttlSeconds());
+            reply.addAnswers(chain);
         }
         counts.countResponse(found.code());
         if (reply.isTruncated()) {

@@ -2,10 +2,13 @@
 package io.tagbahn.server.edge.dns;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.SimpleChannelInboundHandler;
+import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.channel.socket.DatagramPacket;
 import io.netty.channel.socket.SocketChannel;
 import io.netty.handler.codec.CorruptedFrameException;
@@ -59,6 +62,7 @@ final class TcpPort extends ChannelInitializer<SocketChannel> {
             channel.close();
             return;
         }
+        channel.config().setAllowHalfClosure(true);
         Connection connection = new Connection(channel);
         connections.add(connection);
         counts.connectionsOpen.incrementAndGet();
@@ -117,6 +121,8 @@ final class TcpPort extends ChannelInitializer<SocketChannel> {
 
         private int waiting;
         private boolean dispatching;
+        /** True once the client has closed its side. It may still be waiting for responses. */
+        private boolean inputClosed;
 
         Connection(Channel channel) {
             this.channel = channel;
@@ -144,6 +150,17 @@ final class TcpPort extends ChannelInitializer<SocketChannel> {
             }
             dispatching = false;
             channel.config().setAutoRead(hasCapacity());
+            if (inputClosed && waiting == 0 && queued.isEmpty()) {
+                context.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(ChannelFutureListener.CLOSE);
+            }
+        }
+
+        @Override
+        public void userEventTriggered(ChannelHandlerContext context, Object event) {
+            if (event instanceof ChannelInputShutdownEvent) {
+                inputClosed = true;
+                dispatch(context);
+            }
         }
 
         private boolean hasCapacity() {
