@@ -8,6 +8,8 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 
 /** Nodes in this process, each behind a link that can be frozen. A node keeps its address and its files across restarts. */
 final class TestCluster implements AutoCloseable {
@@ -24,9 +26,11 @@ final class TestCluster implements AutoCloseable {
 
     TestCluster(Path folder, int size, Map<String, String> further) throws IOException {
         this.folder = folder;
+        // Another test's node may get the port of a crashed member, and must not be taken for it.
+        settings.put("cluster.name", "test-" + UUID.randomUUID());
         settings.putAll(further);
         for (int index = 0; index < size; index++) {
-            nodes.add(start(index, 0, nodes));
+            nodes.add(start(index, 0, addresses()));
             links.add(new TcpProxy(nodes.get(index).address()));
         }
         awaitReady();
@@ -36,14 +40,16 @@ final class TestCluster implements AutoCloseable {
         return folder.resolve("n" + index).resolve("node");
     }
 
-    private Node start(int index, int port, List<Node> seeds) {
+    private Node start(int index, int port, List<String> seeds) {
         Map<String, String> own = new HashMap<>(settings);
         if (!seeds.isEmpty()) {
-            own.put(
-                    "cluster.seeds",
-                    String.join(",", seeds.stream().map(TestNodes::address).toList()));
+            own.put("cluster.seeds", String.join(",", seeds));
         }
         return TestNodes.start(folder.resolve("n" + index), port, own);
+    }
+
+    private List<String> addresses() {
+        return nodes.stream().map(TestNodes::address).toList();
     }
 
     void awaitReady() {
@@ -66,22 +72,24 @@ final class TestCluster implements AutoCloseable {
 
     /** Returns a configuration that no frozen link affects. */
     RegistryClientConfig direct() {
-        return TestNodes.patient(nodes.stream().map(TestNodes::address).toArray(String[]::new));
+        return TestNodes.patient(addresses().toArray(String[]::new));
     }
 
     /** Crashes these nodes together and starts them again, without their leases. */
     void restart(List<Integer> indexes) {
         List<Integer> ports =
                 nodes.stream().map(node -> node.address().getPort()).toList();
-        List<Node> running = new ArrayList<>(nodes);
+        List<String> seeds = nodes.size() == 1 ? List.of() : addresses();
+        indexes.forEach(index -> nodes.get(index).kill());
+        // They start in parallel, because a node that remembers other members waits 30 s for one of them.
+        Map<Integer, CompletableFuture<Node>> starting = new HashMap<>();
         for (int index : indexes) {
-            nodes.get(index).kill();
-            running.remove(nodes.get(index));
+            starting.put(
+                    index,
+                    CompletableFuture.supplyAsync(
+                            () -> start(index, ports.get(index), seeds), task -> new Thread(task).start()));
         }
-        for (int index : indexes) {
-            nodes.set(index, start(index, ports.get(index), running));
-            running.add(nodes.get(index));
-        }
+        starting.forEach((index, node) -> nodes.set(index, node.join()));
         awaitReady();
     }
 
