@@ -31,6 +31,12 @@
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-api</artifactId>
     </dependency>
+    <!-- Only ClientMetrics and CallerMetrics use it. -->
+    <dependency>
+      <groupId>io.micrometer</groupId>
+      <artifactId>micrometer-core</artifactId>
+      <optional>true</optional>
+    </dependency>
     <dependency>
       <groupId>io.tagbahn</groupId>
       <artifactId>tagbahn-registry-server</artifactId>

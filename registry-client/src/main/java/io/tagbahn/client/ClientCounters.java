@@ -1,10 +1,31 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client;
 
+import io.tagbahn.model.Namespace;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.LongAdder;
 
-/** The live counters behind {@link CallCounters}. */
+/** The live counters behind {@link CallCounters} and {@link ClientMetrics}. */
 final class ClientCounters {
+
+    /** Hears of what a counter cannot express. It is called on the client's own threads, and must not block. */
+    interface Observer {
+        void opened(Optional<Namespace> namespace, Registration registration);
+
+        /** The application has closed the registration, or its client while it was active. May be called more than once. */
+        void closed(Optional<Namespace> namespace, Registration registration);
+
+        void servedStale(Duration age);
+    }
+
+    final List<Observer> observers = new CopyOnWriteArrayList<>();
+    /** The open watches whose last poll failed, and when each began to fail. */
+    final Map<Watch, Long> staleWatches = new ConcurrentHashMap<>();
 
     final LongAdder calls = new LongAdder();
     final LongAdder attempts = new LongAdder();
@@ -20,6 +41,11 @@ final class ClientCounters {
     final LongAdder refreshesFailed = new LongAdder();
     final LongAdder staleAnswers = new LongAdder();
     final LongAdder cacheWritesFailed = new LongAdder();
+
+    void servedStale(Duration age) {
+        staleAnswers.increment();
+        observers.forEach(observer -> observer.servedStale(age));
+    }
 
     CallCounters snapshot(NodePicker nodes) {
         return new CallCounters(

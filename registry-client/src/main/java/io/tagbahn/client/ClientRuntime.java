@@ -16,6 +16,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
@@ -151,6 +152,16 @@ final class ClientRuntime implements AutoCloseable {
             throw new Unreachable("the client is closed");
         }
         return keeper;
+    }
+
+    /** Reports the active registrations of this client and its views, with the namespaces that they name. */
+    void forEachRegistration(BiConsumer<Optional<Namespace>, Registration> action) {
+        keepers.forEach(each -> each.leases().forEach(lease -> action.accept(each.namespace(), lease.handle)));
+    }
+
+    /** Returns the client that owns the shared resources. */
+    ClientRuntime root() {
+        return parent.map(ClientRuntime::root).orElse(this);
     }
 
     /** Returns this runtime, its parent, and so on. */

@@ -84,17 +84,17 @@ final class DiscoveryCache {
     }
 
     /** The outcome of a call: a result, possibly stale, or an error. */
-    private record Outcome<A>(Optional<A> result, Optional<RegistryException> error, boolean stale) {
+    private record Outcome<A>(Optional<A> result, Optional<RegistryException> error, Optional<Duration> staleAge) {
         static <A> Outcome<A> of(A result) {
-            return new Outcome<>(Optional.of(result), Optional.empty(), false);
+            return new Outcome<>(Optional.of(result), Optional.empty(), Optional.empty());
         }
 
-        static <A> Outcome<A> stale(A result) {
-            return new Outcome<>(Optional.of(result), Optional.empty(), true);
+        static <A> Outcome<A> stale(A result, Duration age) {
+            return new Outcome<>(Optional.of(result), Optional.empty(), Optional.of(age));
         }
 
         static <A> Outcome<A> of(RegistryException error) {
-            return new Outcome<>(Optional.empty(), Optional.of(error), false);
+            return new Outcome<>(Optional.empty(), Optional.of(error), Optional.empty());
         }
     }
 
@@ -136,14 +136,9 @@ final class DiscoveryCache {
                         .thenCompose(this::toFuture);
     }
 
-    /** Counts a stale result that was served. */
-    void countStale(Duration age) {
-        counters.staleAnswers.increment();
-    }
-
     private <A> CompletableFuture<A> toFuture(Outcome<A> outcome) {
-        if (outcome.stale()) {
-            counters.staleAnswers.increment();
+        if (outcome.staleAge().isPresent()) {
+            counters.servedStale(outcome.staleAge().get());
         }
         return outcome.error()
                 .<CompletableFuture<A>>map(CompletableFuture::failedFuture)
@@ -201,11 +196,17 @@ final class DiscoveryCache {
         if (entry.none.isPresent()) {
             return Outcome.of(entry.none.get());
         }
-        boolean stale = entry.failures > 0 || entry.unconfirmed;
         A shown = entry.served.orElseThrow();
-        DegradedReason reason = stale ? DegradedReason.INCOMPLETE : entry.query.degradedReason(shown);
-        A aged = entry.query.aged(shown, reason, new Freshness(age(entry, now), stale));
-        return stale ? Outcome.stale(aged) : Outcome.of(aged);
+        if (entry.failures > 0 || entry.unconfirmed) {
+            return markedStale(entry, shown, now);
+        }
+        return Outcome.of(
+                entry.query.aged(shown, entry.query.degradedReason(shown), new Freshness(age(entry, now), false)));
+    }
+
+    private static <A> Outcome<A> markedStale(Entry<A> entry, A result, long now) {
+        Duration age = age(entry, now);
+        return Outcome.stale(entry.query.aged(result, DegradedReason.INCOMPLETE, new Freshness(age, true)), age);
     }
 
     private static Duration age(Entry<?> entry, long now) {
@@ -377,7 +378,7 @@ final class DiscoveryCache {
         A good = entry.good.orElseThrow();
         entry.served = entry.good;
         entry.unconfirmed = true;
-        return Outcome.stale(entry.query.aged(good, DegradedReason.INCOMPLETE, new Freshness(age(entry, now), true)));
+        return markedStale(entry, good, now);
     }
 
     private <A> Outcome<A> applyResult(Entry<A> entry, A result, long now) {
@@ -396,7 +397,7 @@ final class DiscoveryCache {
         A merged = query.merge(result, entry.good.get());
         entry.served = Optional.of(merged);
         entry.unconfirmed = true;
-        return Outcome.stale(query.aged(merged, DegradedReason.INCOMPLETE, new Freshness(age(entry, now), true)));
+        return markedStale(entry, merged, now);
     }
 
     private <A> Outcome<A> applyEmpty(Entry<A> entry, NoPeersAvailable nothing, long now) {

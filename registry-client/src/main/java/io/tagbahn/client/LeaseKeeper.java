@@ -9,6 +9,7 @@ import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.InvalidServiceName;
 import io.tagbahn.model.LeaseGrant;
 import io.tagbahn.model.LeaseRef;
+import io.tagbahn.model.Namespace;
 import io.tagbahn.model.NotReady;
 import io.tagbahn.model.Overloaded;
 import io.tagbahn.model.RegistryException;
@@ -64,6 +65,7 @@ final class LeaseKeeper {
     private static final Logger log = LoggerFactory.getLogger(LeaseKeeper.class);
 
     private final RegisteringCalls calls;
+    private final ClientCounters counters;
     private final Heartbeat heartbeat;
     private final RegistryClientConfig config;
     private final Scheduler timer;
@@ -89,6 +91,7 @@ final class LeaseKeeper {
             LongSupplier nanos,
             RandomGenerator random) {
         this.calls = new RegisteringCalls(registryCalls, config, nanos);
+        this.counters = registryCalls.counters();
         this.config = config;
         this.timer = timer;
         this.callbacks = callbacks;
@@ -122,6 +125,7 @@ final class LeaseKeeper {
                         instance.id() + " is already registered by this client; update its registration instead");
             }
         }
+        counters.observers.forEach(observer -> observer.opened(namespace(), handle));
         post(() -> send(lease));
         return handle;
     }
@@ -243,6 +247,7 @@ final class LeaseKeeper {
 
     private CompletionStage<Void> end(LeaseState lease, Duration timeout) {
         if (lease.state.isFinal()) {
+            reportClosed(lease);
             return CompletableFuture.completedFuture(null);
         }
         markClosed(lease);
@@ -251,6 +256,15 @@ final class LeaseKeeper {
 
     private void markClosed(LeaseState lease) {
         finish(lease, RegistrationState.CLOSED, new Unreachable("the registration was closed"));
+        reportClosed(lease);
+    }
+
+    private void reportClosed(LeaseState lease) {
+        counters.observers.forEach(observer -> observer.closed(namespace(), lease.handle));
+    }
+
+    Optional<Namespace> namespace() {
+        return config.namespace();
     }
 
     private CompletionStage<Void> sendDeregistration(LeaseState lease, Duration timeout) {

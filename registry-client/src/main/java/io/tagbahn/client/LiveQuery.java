@@ -88,7 +88,7 @@ final class LiveQuery {
         State known = state;
         if (known instanceof Stale stale) {
             Freshness freshness = new Freshness(Duration.ofNanos(Math.max(0, now - stale.sinceNanos())), true);
-            outages.countStale(freshness.age());
+            runtime.calls().counters().servedStale(freshness.age());
             return Optional.of(stale.answer().aged(DegradedReason.INCOMPLETE, freshness));
         }
         return known instanceof Current current ? Optional.of(current.answer()) : Optional.empty();

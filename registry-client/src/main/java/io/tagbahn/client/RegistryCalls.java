@@ -157,6 +157,10 @@ final class RegistryCalls {
         this.throttles = shared.throttles;
     }
 
+    ClientCounters counters() {
+        return counters;
+    }
+
     /** Returns a sender of calls with another context. It shares this one's nodes, budgets and throttles. */
     RegistryCalls withContext(ContextSource newContext) {
         return new RegistryCalls(this, newContext);

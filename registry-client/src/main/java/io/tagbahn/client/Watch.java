@@ -94,7 +94,8 @@ public final class Watch implements AutoCloseable {
     }
 
     private void next() {
-        if (closed || polling.isClosed().getAsBoolean()) {
+        if (hasEnded()) {
+            forgetFailure();
             return;
         }
         CompletableFuture<WatchUpdate> call = polling.calls()
@@ -108,15 +109,22 @@ public final class Watch implements AutoCloseable {
         }
         CompletionStage<WatchUpdate> stage = call;
         stage.whenComplete((answer, error) -> {
-            if (closed || polling.isClosed().getAsBoolean()) {
-                return;
-            }
-            if (error == null) {
+            if (hasEnded()) {
+                forgetFailure();
+            } else if (error == null) {
                 responded(answer);
             } else {
                 failed(Failures.of(error));
             }
         });
+    }
+
+    private boolean hasEnded() {
+        return closed || polling.isClosed().getAsBoolean();
+    }
+
+    private void forgetFailure() {
+        polling.calls().counters().staleWatches.remove(this);
     }
 
     /** After a failure, the node is asked to respond at once, so that the recovery is known even if nothing has changed. */
@@ -129,6 +137,7 @@ public final class Watch implements AutoCloseable {
         Duration pause = polling.pauseSince(respondedNanos);
         respondedNanos = nowNanos + pause.toNanos();
         failures = 0;
+        forgetFailure();
         OptionalLong restart = polling.calls().lastRestartNanos();
         if (token.isPresent() && !restart.equals(restartNanos)) {
             observer.onRestart();
@@ -148,8 +157,13 @@ public final class Watch implements AutoCloseable {
                 && !invalid.field().equals("pattern")
                 && !(target instanceof WatchedTarget.Query)) {
             closed = true; // a retry would fail the same way
+            forgetFailure();
             return;
         }
+        polling.calls()
+                .counters()
+                .staleWatches
+                .putIfAbsent(this, polling.nanos().getAsLong());
         scheduleNext(polling.pauseAfter(failures++));
     }
 
@@ -161,6 +175,7 @@ public final class Watch implements AutoCloseable {
     @Override
     public void close() {
         closed = true;
+        forgetFailure();
         poll.cancel(false);
         observer.closed();
     }
