@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.spring;
 
+import io.micrometer.core.instrument.binder.MeterBinder;
 import io.micrometer.tracing.Tracer;
 import io.tagbahn.client.LeaseConfig;
 import io.tagbahn.client.NodesConfig;
@@ -11,6 +12,7 @@ import io.tagbahn.client.TokenSource;
 import io.tagbahn.client.TraceSource;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
+import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
@@ -43,6 +45,16 @@ public class TagbahnAutoConfiguration {
         @ConditionalOnMissingBean(TraceSource.class)
         CurrentSpan tagbahnTraceSource(ObjectProvider<Tracer> tracers) {
             return new CurrentSpan(tracers);
+        }
+    }
+
+    /** Publishes meters if Micrometer is present. */
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass(MeterBinder.class)
+    static class Metered {
+        @Bean
+        BeanMetrics tagbahnMetrics(ListableBeanFactory beans) {
+            return new BeanMetrics(beans);
         }
     }
 

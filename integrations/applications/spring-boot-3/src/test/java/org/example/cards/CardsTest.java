@@ -4,6 +4,7 @@ package org.example.cards;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.micrometer.core.instrument.MeterRegistry;
 import io.tagbahn.client.SemanticIndex;
 import io.tagbahn.junit.TagbahnExtension;
 import java.nio.file.Path;
@@ -30,7 +31,7 @@ class CardsTest {
     }
 
     @Test
-    void checkoutKeepsWorkingWhileTheRegistryIsDown(@Autowired Cards cards) {
+    void checkoutKeepsWorkingWhileTheRegistryIsDown(@Autowired Cards cards, @Autowired MeterRegistry meters) {
         await().atMost(Duration.ofSeconds(60))
                 .ignoreExceptions()
                 .until(() -> cards.checkout().block(), "paid by card"::equals);
@@ -39,6 +40,10 @@ class CardsTest {
                         .discover("https://shop.example/ns#payment")
                         .instances())
                 .hasSize(1);
+        await().atMost(Duration.ofSeconds(60))
+                .ignoreExceptions()
+                .until(() ->
+                        meters.get("tagbahn.client.registration.alive").gauge().value() == 1);
 
         tagbahn.stop();
 
