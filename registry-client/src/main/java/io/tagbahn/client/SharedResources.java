@@ -116,7 +116,7 @@ final class SharedResources implements AutoCloseable {
         return new ThriftNode(
                 address,
                 connection(address),
-                new LongPolls(() -> connection(address), config.connection().callsPendingMax(), timer));
+                new ThriftPolls(() -> connection(address), config.connection().callsPendingMax(), timer));
     }
 
     /** Creates a connection that opens on the first call. */

@@ -53,7 +53,7 @@ final class ThriftNode implements RegistryNode {
 
     private final HostPort address;
     private final ThriftConnection rpc;
-    private final LongPolls longPolls;
+    private final ThriftPolls longPolls;
     private final SemanticNode semantics;
     private final AccessNode access;
 
@@ -62,7 +62,7 @@ final class ThriftNode implements RegistryNode {
      * @param longPolls connections for long polls, whose number and large responses would otherwise delay other calls,
      *     especially heartbeats
      */
-    ThriftNode(HostPort address, ThriftConnection rpc, LongPolls longPolls) {
+    ThriftNode(HostPort address, ThriftConnection rpc, ThriftPolls longPolls) {
         this.address = address;
         this.rpc = rpc;
         this.longPolls = longPolls;

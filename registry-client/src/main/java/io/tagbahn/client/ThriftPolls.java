@@ -25,7 +25,7 @@ import org.apache.thrift.TBase;
  * <p>A frozen node looks like one that has no changes to report. Each connection with polls is therefore pinged. If a ping
  * times out, the connection closes as silent, and its polls fail over.
  */
-final class LongPolls {
+final class ThriftPolls {
 
     static final int CONNECTIONS_MAX = 64;
 
@@ -55,7 +55,7 @@ final class LongPolls {
     private boolean closed;
 
     /** @param callsPendingMax calls in flight per connection, of which one is reserved for the ping */
-    LongPolls(Supplier<ThriftConnection> connect, int callsPendingMax, Scheduler timer) {
+    ThriftPolls(Supplier<ThriftConnection> connect, int callsPendingMax, Scheduler timer) {
         this.connect = connect;
         this.pollsPerConnectionMax = Math.max(1, callsPendingMax - 1);
         this.timer = timer;
