@@ -23,7 +23,7 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Tokens with rules need the confirmation of every member. */
+/** The first token with rules needs the confirmation of every member. */
 final class TokenRulesSimulationTest {
 
     private final SimulatedCluster cluster = new SimulatedCluster(1, 3);
@@ -57,10 +57,7 @@ final class TokenRulesSimulationTest {
 
         assertThat(restore(new TokenRequest(Set.of(Scope.READ), TokenLimits.NONE, Optional.empty(), Optional.empty())))
                 .isCompleted();
-        assertThatThrownBy(
-                        restore(TokenRequest.of(
-                                TokenRule.parse("read namespace=prod"), Optional.empty(), Optional.empty()))::join)
-                .hasMessageContaining("an earlier release runs on n2");
+        assertThatThrownBy(restoreWithRules()::join).hasMessageContaining("an earlier release runs on n2");
     }
 
     private CompletableFuture<Void> restore(TokenRequest request) {
@@ -76,8 +73,29 @@ final class TokenRulesSimulationTest {
         return result;
     }
 
+    private CompletableFuture<Void> restoreWithRules() {
+        return restore(TokenRequest.of(TokenRule.parse("read namespace=prod"), Optional.empty(), Optional.empty()));
+    }
+
     @Test
-    void aMemberThatIsDownPreventsThem() {
+    void onceTheyAreInUseOnlyAnEarlierReleasePreventsThem() {
+        assertThat(restoreWithRules()).isCompleted();
+        cluster.kill("n2");
+        assertThat(support()).isCompleted();
+        cluster.run(Duration.ofSeconds(30));
+        assertThat(restoreWithRules()).isCompleted();
+
+        cluster.kill("n0");
+        cluster.start(0);
+        cluster.run(Duration.ofSeconds(60));
+        assertThat(restoreWithRules()).isCompleted();
+
+        cluster.newMethodFaults.put("n1", RegistryFault.unknownMethod("unknown method", new IllegalStateException()));
+        assertThatThrownBy(support()::join).hasMessageContaining("an earlier release runs on n1");
+    }
+
+    @Test
+    void aMemberThatIsDownPreventsTheFirst() {
         cluster.crash("n2");
         assertThatThrownBy(support()::join).hasMessageContaining("n2 did not respond");
         cluster.run(Duration.ofSeconds(30));

@@ -32,6 +32,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -51,6 +52,9 @@ class SmallHeapReadsIT {
     private static final int TEAMS = 50;
     private static final int WIDE_TOKENS = Integer.getInteger("reads.wide", 6);
     private static final int TOKENS = WIDE_TOKENS + 2;
+    /** DNS needs anonymous reads, which would let every token see all of the default namespace. */
+    private static final String NAMESPACE = "shop";
+
     private static final String CONCEPT = "https://shop.example/ns#payment";
     private static final String TAXONOMY = "ontology: https://shop.example/ns\nconcepts:\n  payment: {}\n";
     private static final Duration WAIT = Duration.ofMinutes(5);
@@ -91,13 +95,21 @@ class SmallHeapReadsIT {
             Client admin = new Client(node.web(), thrift, null, first.text().reveal(), "");
             await().atMost(WAIT).until(() -> admin.http("GET", "tokens", "").status() == 200);
             succeed(admin.http("PUT", "ontologies/" + TestingWeb.encoded("https://shop.example/ns"), TAXONOMY));
-            register(thrift, admin.token());
-            List<String> tokens =
-                    IntStream.range(0, TOKENS).mapToObj(i -> token(admin, i)).toList();
-            await().atMost(WAIT)
-                    .until(() -> admin.consul("GET", "catalog/services?consistent", "")
-                                    .status()
-                            == 200);
+            succeed(admin.http("PUT", "namespaces/" + NAMESPACE, "{}"));
+            register(thrift, new CallContext().setToken(admin.token()), 1);
+            register(thrift, new CallContext().setToken(admin.token()).setNs(NAMESPACE), TEAMS);
+            List<String> tokens = IntStream.range(0, TOKENS)
+                    .mapToObj(team -> token(admin, limits(team)))
+                    .toList();
+            String unlimited = token(admin, "");
+            await().atMost(WAIT).until(() -> get(node, "/v1/catalog/services?consistent", unlimited) == 200);
+
+            // The largest responses, one at a time, fill their cache and show that the tokens are limited.
+            for (int team = 0; team < TOKENS; team++) {
+                assertThat(countInEureka(node, tokens.get(team)))
+                        .as(limits(team))
+                        .isEqualTo(team < WIDE_TOKENS ? INSTANCES : INSTANCES / TEAMS);
+            }
 
             List<Callable<String>> reads = new ArrayList<>();
             for (int team = 0; team < TOKENS; team++) {
@@ -108,7 +120,7 @@ class SmallHeapReadsIT {
             }
             reads.add(() -> overDns(node));
             reads.add(() -> outcome(
-                    "sparql", get(node, "/v1/sparql?query=" + TestingWeb.encoded("ASK { ?s ?p ?o }"), admin.token())));
+                    "sparql", get(node, "/v1/sparql?query=" + TestingWeb.encoded("ASK { ?s ?p ?o }"), unlimited)));
             Map<String, Integer> outcomes = new TreeMap<>();
             for (Future<String> read : threads.invokeAll(reads)) {
                 node.assertAlive("reads");
@@ -126,16 +138,17 @@ class SmallHeapReadsIT {
         }
     }
 
-    private void register(TestingCaller thrift, String token) throws InterruptedException, ExecutionException {
+    private void register(TestingCaller thrift, CallContext context, int teamCount)
+            throws InterruptedException, ExecutionException {
         List<Callable<Object>> teams = new ArrayList<>();
-        for (int team = 0; team < TEAMS; team++) {
+        for (int team = 0; team < teamCount; team++) {
             String tag = tag(team);
             String prefix = tag + "-";
             teams.add(Executors.callable(() -> IntStream.range(0, INSTANCES / TEAMS)
                     .mapToObj(i ->
                             TestingCaller.instance(prefix + "instance-" + i, prefix + i % 10, "10.0.0.1", 1_000 + i))
-                    .forEach(instance -> thrift.register(new RegisterQuery(instance, List.of(tag, CONCEPT))
-                            .setContext(new CallContext().setToken(token))))));
+                    .forEach(instance ->
+                            thrift.register(new RegisterQuery(instance, List.of(tag, CONCEPT)).setContext(context)))));
         }
         for (Future<Object> team : threads.invokeAll(teams)) {
             team.get();
@@ -146,8 +159,12 @@ class SmallHeapReadsIT {
         return "team-" + team % TEAMS;
     }
 
-    private static String token(Client admin, int team) {
-        String rule = team < WIDE_TOKENS ? "read concept=payment name=own-" + team : "read tag=" + tag(team);
+    private static String limits(int team) {
+        return team < WIDE_TOKENS ? " concept=payment name=own-" + team : " tag=" + tag(team);
+    }
+
+    private static String token(Client admin, String limits) {
+        String rule = "read namespace=" + NAMESPACE + limits;
         TestingWeb.Answer created = admin.send("POST", "tokens", AccessShop.rules(rule));
         succeed(Reply.of(created));
         return created.json().get("token").asText();
@@ -168,16 +185,31 @@ class SmallHeapReadsIT {
         return read + " " + status;
     }
 
-    private static int get(SmallHeapNode node, String path, String token) throws IOException, InterruptedException {
-        HttpRequest request = node.web()
+    private static long countInEureka(SmallHeapNode node, String token) throws IOException, InterruptedException {
+        try {
+            String listing = node.web()
+                    .client()
+                    .send(request(node, "/eureka/apps", token), HttpResponse.BodyHandlers.ofString())
+                    .body();
+            return Pattern.compile("<instance>").matcher(listing).results().count();
+        } finally {
+            node.assertAlive("Eureka's listing");
+        }
+    }
+
+    private static HttpRequest request(SmallHeapNode node, String path, String token) {
+        return node.web()
                 .request(path)
                 .timeout(WAIT)
                 .header("authorization", "Bearer " + token)
                 .header("tagbahn-deadline-millis", "60000")
                 .build();
+    }
+
+    private static int get(SmallHeapNode node, String path, String token) throws IOException, InterruptedException {
         return node.web()
                 .client()
-                .send(request, HttpResponse.BodyHandlers.discarding())
+                .send(request(node, path, token), HttpResponse.BodyHandlers.discarding())
                 .statusCode();
     }
 
