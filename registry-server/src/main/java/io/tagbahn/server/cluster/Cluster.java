@@ -137,7 +137,7 @@ public final class Cluster implements AutoCloseable {
         this.handoff = new HintedHandoff(hints, context);
         this.decommission = new Decommission(context, membership);
         ownership.caughtUpWhen(
-                () -> overrides.sync().hasMetMajority() && persistent.sync().hasMetMajority());
+                () -> overrides.sync().freshness().hasMetMajority() && persistent.sync().freshness().hasMetMajority());
         ownership.onViewChanged(handoff::viewChanged);
         ownership.onPartitionHealed(antiEntropy::partitionHealed);
     }

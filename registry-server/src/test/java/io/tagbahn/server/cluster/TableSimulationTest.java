@@ -93,7 +93,7 @@ final class TableSimulationTest {
                 .hasSize(2_000)
                 .doesNotContainKey("old")
                 .isEqualTo(notes("n1").local());
-        assertThat(notes("n2").hasMetMajority()).isTrue();
+        assertThat(notes("n2").freshness().hasMetMajority()).isTrue();
     }
 
     @Test

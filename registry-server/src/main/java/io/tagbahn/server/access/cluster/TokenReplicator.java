@@ -34,7 +34,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class TokenReplicator implements TokenPeer {
 
-    private static final Duration RETRY_AFTER = Duration.ofMillis(500);
+    
 
     private static final Logger log = LoggerFactory.getLogger(TokenReplicator.class);
 
@@ -61,20 +61,12 @@ public final class TokenReplicator implements TokenPeer {
 
     /** @throws NotReady if this node may have missed creations and revocations while it was not running */
     public void checkSynchronized() {
-        if (!sync.hasMetMajority()) {
-            boolean joining = context.view().isJoining(context.view().self());
-            throw new NotReady(
-                    joining
-                            ? "node is still loading the cluster's tokens"
-                            : "this node has not met a majority since it started, so its tokens may be outdated"
-                                    + context.quorum().advice(),
-                    Optional.of(RETRY_AFTER));
-        }
+        sync.freshness().checkCurrent();
     }
 
     /** Returns true if a token that this node lacks is invalid, and not merely newer than its last contact with the others. */
     public boolean knowsAllTokens() {
-        return sync.hasMetMajority() && context.quorum().isReachable();
+        return sync.freshness().isCurrent() && context.quorum().isReachable();
     }
 
     /** Completes once this node has the tokens of a majority, and fails with {@link NotReady} without one. */

@@ -31,6 +31,10 @@ public record ClusterContext(
         return ownership.view();
     }
 
+    public Freshness freshness() {
+        return ownership.freshness();
+    }
+
     public Quorum quorum() {
         return ownership.quorum();
     }

@@ -57,6 +57,7 @@ public final class Ownership {
     private final LongSupplier ticker;
     private final Coverage nothing;
     private final Voters voters;
+    private final Freshness freshness;
     private final DroppedCopies droppedCopies = new DroppedCopies(ClusterView.HOMES);
     private final CompletableFuture<Void> started = new CompletableFuture<>();
     private Runnable partitionHealedListener = () -> {};
@@ -83,6 +84,7 @@ public final class Ownership {
         this.nothing = Coverage.nothing(self);
         this.state = newMachine().state();
         this.voters = new Voters(state.view(), config, voterStore, timer, ticker);
+        this.freshness = new Freshness(this);
         local.onRejection(droppedCopies::rejected);
     }
 
@@ -140,6 +142,10 @@ public final class Ownership {
 
     public Voters voters() {
         return voters;
+    }
+
+    public Freshness freshness() {
+        return freshness;
     }
 
     public Quorum quorum() {

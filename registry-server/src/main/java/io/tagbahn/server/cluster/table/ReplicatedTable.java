@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.cluster.table;
 
+import io.tagbahn.server.cluster.ownership.Freshness;
 import io.tagbahn.concurrent.Futures;
 import io.tagbahn.model.NotFound;
 import io.tagbahn.model.NotReady;
@@ -57,9 +58,9 @@ public final class ReplicatedTable<V> {
         return copy.values();
     }
 
-    /** Returns true if this node has caught up with a majority since it started. Until then, its rows may be outdated. */
-    public boolean hasMetMajority() {
-        return sync.hasMetMajority();
+    /** Returns whether the {@link #local} rows may be outdated. */
+    public Freshness.Copy freshness() {
+        return sync.freshness();
     }
 
     /**

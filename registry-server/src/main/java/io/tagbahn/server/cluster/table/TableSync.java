@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.cluster.table;
 
+import io.tagbahn.server.cluster.ownership.Freshness;
 import io.tagbahn.concurrent.Futures;
 import io.tagbahn.model.NotReady;
 import io.tagbahn.server.cluster.ownership.ClusterContext;
@@ -45,7 +46,7 @@ public final class TableSync {
     /** How long a joining node tries a member that only other nodes can reach. */
     private static final Duration UNREACHABLE_MAX = Duration.ofSeconds(10);
 
-    private static final int NEVER = -1;
+    
 
     private static final Logger log = LoggerFactory.getLogger(TableSync.class);
 
@@ -81,6 +82,7 @@ public final class TableSync {
     private final Ownership ownership;
     private final Function<String, CompletionStage<Void>> pull;
     private final ClusterContext context;
+    private final Freshness.Copy freshness;
     private final Map<String, Source> sources = new TreeMap<>();
 
     /** The view of which {@link #sources} is up to date. */
@@ -90,8 +92,7 @@ public final class TableSync {
     private boolean resuming;
     private int mergers;
     private int turn;
-    /** The value of {@link Voters#mergers} when this node last had the data of a majority. */
-    private volatile int metMajorityAt;
+    
 
     /**
      * @param subject what is pulled, for messages
@@ -103,8 +104,7 @@ public final class TableSync {
         this.ownership = context.ownership();
         this.pull = pull;
         String self = ownership.view().self();
-        this.metMajorityAt =
-                ownership.quorum().isOnly(self) ? ownership.voters().mergers() : NEVER;
+        this.freshness = context.freshness().track(subject);
         this.turn = self.hashCode(); // so that the nodes do not all ask the same one
     }
 
@@ -114,7 +114,7 @@ public final class TableSync {
 
     /** @param round replaces the pull in anti-entropy, which need not copy writes that are still in flight */
     public void start(Duration interval, Function<String, CompletionStage<Void>> round) {
-        ownership.voters().require(this::hasMetMajority);
+        ownership.voters().require(freshness::hasMetMajority);
         context.repeat(TICK, TICK, this::isReady);
         context.repeat(interval, interval, () -> pullNext(round));
     }
@@ -137,14 +137,13 @@ public final class TableSync {
                 && (quorum.isMajority(pulled)
                         || sources.values().stream()
                                 .anyMatch(source -> source.progress == Progress.PULLED_FROM_CAUGHT_UP))) {
-            metMajorityAt = mergers;
+            freshness.metMajority(mergers);
         }
         return ready;
     }
 
-    /** Returns true if this node has every change that a majority acknowledged before it started. Takes no lock. */
-    public boolean hasMetMajority() {
-        return metMajorityAt == ownership.voters().mergers();
+    public Freshness.Copy freshness() {
+        return freshness;
     }
 
     /** Returns true until a pull has been tried from each node whose changes this one may have missed. */
