@@ -114,8 +114,8 @@ public final class ServeCommand implements Callable<Integer> {
         NodeConfig config = NodeConfigLoader.read(file, settings, options(), environment);
         environment.stop().enableGracefulStop();
         try (Node node = Node.start(config)) {
-            // A joining node becomes ready when its state transfer is complete.
-            while (!node.status().ready()) {
+            // This does not wait for a majority, because a script may start the next node only after this line.
+            while (!node.hasJoined()) {
                 if (environment.stop().await(READY_POLL)) {
                     return ExitCode.DONE;
                 }

@@ -33,28 +33,24 @@ public final class Access {
     private final Optional<TokenRule> anonymous;
     private final Principal withoutToken;
     private final Supplier<TokenSet> tokens;
-    private final BooleanSupplier knowsTokens;
-    private final Runnable checkSynchronized;
+    private final Supplier<? extends TokenSync> sync;
     private final InstantSource clock;
 
     /**
      * @param anonymous what every caller may do when tokens are required, even without one
-     * @param knowsTokens whether a token that this node lacks is certainly invalid
-     * @param checkSynchronized throws {@link NotReady} while this node may have missed revocations
+     * @param sync is not called before a token is presented
      */
     public Access(
             AccessMode mode,
             Optional<TokenRule> anonymous,
             Supplier<TokenSet> tokens,
-            BooleanSupplier knowsTokens,
-            Runnable checkSynchronized,
+            Supplier<? extends TokenSync> sync,
             InstantSource clock) {
         this.mode = mode;
         this.anonymous = anonymous;
         this.withoutToken = withAnonymous(Principal.NOBODY);
         this.tokens = tokens;
-        this.knowsTokens = knowsTokens;
-        this.checkSynchronized = checkSynchronized;
+        this.sync = sync;
         this.clock = clock;
     }
 
@@ -69,8 +65,7 @@ public final class Access {
                 mode,
                 anonymousReads ? Optional.of(anonymousRule(List.of())) : Optional.empty(),
                 tokens,
-                knowsTokens,
-                () -> {},
+                () -> (TokenSync) knowsTokens::getAsBoolean,
                 clock);
     }
 
@@ -90,6 +85,28 @@ public final class Access {
     /** Returns an instance that allows every caller to do everything. */
     public static Access open() {
         return new Access(AccessMode.OPEN, true, () -> TokenSet.EMPTY, () -> true, () -> Instant.EPOCH);
+    }
+
+    /** Returns false while this node cannot judge any token. */
+    public boolean isAvailable() {
+        return mode == AccessMode.OPEN || sync.get().isAvailable();
+    }
+
+    /** @throws NotReady if the caller has a token, and this node may lack its revocation */
+    public void checkSynchronized(Principal caller) {
+        if (caller.token() != null) {
+            sync.get().checkSynchronized();
+        }
+    }
+
+    /** Shortens a wait, so that it ends when the caller's token expires. */
+    public Duration untilExpiry(Principal caller, Duration wait) {
+        return Optional.ofNullable(caller.token())
+                .flatMap(token -> token.info().expires())
+                .map(expires -> Duration.between(clock.instant(), expires).plusMillis(1))
+                .filter(left -> left.compareTo(wait) < 0)
+                .map(left -> left.isNegative() ? Duration.ZERO : left)
+                .orElse(wait);
     }
 
     public AccessMode mode() {
@@ -113,11 +130,11 @@ public final class Access {
         if (text.isEmpty()) {
             throw badToken("malformed token: expected the format tgb_ID_SECRET");
         }
-        checkSynchronized.run();
+        sync.get().checkSynchronized();
         Principal found = tokens.get().find(text.get().id());
         Token token = found == null ? null : found.token();
         if (found == null || token == null || !token.matches(text.get())) {
-            if (!knowsTokens.getAsBoolean()) {
+            if (!sync.get().knowsAllTokens()) {
                 throw new NotReady(
                         "this node does not know the token, but may lack some of the cluster's tokens",
                         Optional.of(RETRY_AFTER));

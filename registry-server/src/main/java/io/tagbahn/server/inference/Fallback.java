@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.inference;
 
+import java.util.Optional;
+import java.time.Duration;
+import io.tagbahn.model.NotReady;
 import io.tagbahn.model.DegradedReason;
 import io.tagbahn.model.Namespace;
 import io.tagbahn.model.QueryResult;
@@ -28,10 +31,15 @@ public final class Fallback {
 
     /** Returns a visibility whose lookups continue in other namespaces. */
     public static Visibility of(Visibility own, List<Visibility> fallback) {
-        return fallback.isEmpty() ? own : new Chain(own, List.copyOf(fallback));
+        return fallback.isEmpty() ? own : new Chain(own, List.copyOf(fallback), true);
     }
 
-    private record Chain(Visibility own, List<Visibility> fallback) implements Visibility {
+    /** Like {@link #of}, for a list that may be outdated. A lookup that would follow it fails with {@link NotReady}. */
+    public static Visibility unconfirmed(Visibility own, List<Visibility> fallback) {
+        return new Chain(own, List.copyOf(fallback), false);
+    }
+
+    private record Chain(Visibility own, List<Visibility> fallback, boolean confirmed) implements Visibility {
         @Override
         public List<InstanceView> visible(String entry, List<InstanceView> peers) {
             return own.visible(entry, peers);
@@ -80,6 +88,17 @@ public final class Fallback {
             Predicate<T> isEmpty,
             BinaryOperator<T> including) {
         CompletionStage<T> result = lookup.apply(visibility);
+        if (visibility instanceof Chain chain && !chain.confirmed()) {
+            return result.thenApply(own -> {
+                if (isEmpty.test(own)) {
+                    throw new NotReady(
+                            "the fallback list of namespace '" + chain.namespace()
+                                    + "' may be outdated, because this node has not caught up with a majority",
+                            Optional.of(Duration.ofSeconds(1)));
+                }
+                return own;
+            });
+        }
         for (Visibility next : visibility.fallback()) {
             result = result.thenCompose(earlier -> isEmpty.test(earlier)
                     ? lookup.apply(next)

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.namespace;
 
+import io.tagbahn.server.cluster.ownership.Freshness;
 import io.tagbahn.model.Namespace;
 import io.tagbahn.model.NamespaceInfo;
 import io.tagbahn.model.NotFound;
@@ -27,10 +28,41 @@ public final class Namespaces {
     private volatile WriteGate gate = WriteGate.OPEN;
     private volatile BooleanSupplier isComplete = () -> true;
 
+    /** Empty until the table has a row. Every member must respond before the first one is written, so none misses it. */
+    private volatile Optional<Freshness.Copy> freshness = Optional.empty();
+
     /** @param caughtUp whether this node has every definition that was acknowledged before it started */
     public void replicatedBy(WriteGate writes, BooleanSupplier caughtUp) {
         gate = writes;
         isComplete = caughtUp;
+    }
+
+    /** Reports that the cluster uses namespaces, so that this node's definitions can be outdated. */
+    public void copiedFrom(Freshness.Copy table) {
+        freshness = Optional.of(table);
+    }
+
+    /** Returns true if the cluster has ever had a namespace besides the default one. */
+    public boolean areInUse() {
+        return freshness.isPresent();
+    }
+
+    /** Returns false if the fallback lists may have changed while this node was stopped or paused. */
+    public boolean isCurrent() {
+        return freshness.map(Freshness.Copy::isCurrent).orElse(true);
+    }
+
+    /** @throws NotReady if any fallback list, even an empty one, may have changed during a pause */
+    public void checkCaughtUp() {
+        freshness.filter(Freshness.Copy::isCatchingUp).ifPresent(Freshness.Copy::checkCurrent);
+    }
+
+    /** @throws NotReady like {@link #checkCaughtUp}, and if the namespace has a fallback list that may be outdated */
+    public void checkFallback(Namespace namespace) {
+        checkCaughtUp();
+        if (!fallback(namespace).isEmpty()) {
+            freshness.ifPresent(Freshness.Copy::checkCurrent);
+        }
     }
 
     /** Returns the gate that every registration and status override must pass. */

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.node;
 
+import io.tagbahn.server.service.gateway.RequestGuard;
 import io.tagbahn.net.Addresses;
 import io.tagbahn.net.EventLoops;
 import io.tagbahn.net.TlsProvider;
@@ -69,7 +70,10 @@ final class HttpPort implements AutoCloseable {
         Router router = new Router(
                 routes(services, compat),
                 resources,
-                route -> tracing.map(tracer -> TracedRoutes.of(route, tracer)).orElse(route));
+                route -> {
+                    Route held = heldAfterPauses(route, services.guard());
+                    return tracing.map(tracer -> TracedRoutes.of(held, tracer)).orElse(held);
+                });
         HttpLimits limits = http.limits().withConnectionsMax(connectionsMax).withMoreHosts(compat.hosts());
         EventLoops loops =
                 EventLoops.start("http", http.loops(Runtime.getRuntime().availableProcessors()), sources.ticker());
@@ -99,6 +103,13 @@ final class HttpPort implements AutoCloseable {
                     listen);
             return Optional.empty();
         }
+    }
+
+    /** Some handlers look at the token before they call a service, and would fail while the node catches up. */
+    private static Route heldAfterPauses(Route route, RequestGuard guard) {
+        return route.handledBy(call -> call.context().token().isPresent()
+                ? guard.afterHold(call.context(), () -> route.handler().run(call))
+                : route.handler().run(call));
     }
 
     /** The routes of all HTTP APIs, one line per API. */

@@ -446,6 +446,14 @@ public final class Node implements AutoCloseable {
         }
     }
 
+    /**
+     * Returns true once the node has its share of the data. If tokens are required, a restarted node becomes {@linkplain
+     * NodeStatus#ready() ready} only when it has also met a majority, which may need other nodes to start.
+     */
+    public boolean hasJoined() {
+        return guard.isReady() && cluster().isReady();
+    }
+
     public NodeStatus status() {
         return services.registry().status();
     }

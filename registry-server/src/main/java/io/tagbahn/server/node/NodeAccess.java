@@ -52,8 +52,7 @@ final class NodeAccess implements AutoCloseable {
                 mode,
                 config.access().anonymousRule(),
                 tokens::current,
-                () -> replicator().knowsAllTokens(),
-                () -> replicator().checkSynchronized(),
+                this::replicator,
                 sources.clock());
     }
 

@@ -79,6 +79,7 @@ final class EntryWaiters {
         }
         Waiter waiter = new Waiter(woken);
         waiting.add(waiter);
+        thread.onFailure(woken, () -> waiting.remove(waiter));
         Scheduler.Scheduled end = thread.later(wait, () -> {
             if (waiting.remove(waiter)) {
                 woken.complete(false);

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.watch;
 
+import io.tagbahn.server.cluster.ownership.Freshness;
 import io.tagbahn.concurrent.Scheduler;
 import io.tagbahn.concurrent.Throttle;
 import java.time.Duration;
@@ -21,6 +22,9 @@ final class Subscription {
     WatchAnswer result;
 
     boolean running;
+
+    /** The {@linkplain Freshness#epoch epoch} in which the last query started. */
+    long epoch;
     /** Whether something changed after the query started. */
     boolean rerun;
 

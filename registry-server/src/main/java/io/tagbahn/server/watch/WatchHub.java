@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.watch;
 
+import io.tagbahn.server.cluster.ownership.Freshness;
 import io.tagbahn.concurrent.Futures;
 import io.tagbahn.concurrent.Scheduler;
 import io.tagbahn.concurrent.ThreadScheduler;
@@ -72,6 +73,7 @@ public final class WatchHub implements AutoCloseable {
     private static final int RUNNING_MAX = 8;
 
     private final WatchQueries queries;
+    private final Freshness freshness;
     private final ClusterInference inference;
     private final WatchTerms config;
     private final LongSupplier ticker;
@@ -127,6 +129,7 @@ public final class WatchHub implements AutoCloseable {
             Scheduler timer,
             Runnable endTimer) {
         this.queries = new WatchQueries(cluster, inference);
+        this.freshness = cluster.context().freshness();
         this.inference = inference;
         this.config = config;
         this.targets = new SharedLimit(config.targetsMax());
@@ -172,9 +175,9 @@ public final class WatchHub implements AutoCloseable {
      * @param token the token of the reader's current result
      * @param wait how long to wait for a change; the current result is checked even if this is zero
      * @param timeout total time limit
-     * @return an update, without a result if nothing changed in time
+     * @return an update, without a result if nothing changed in time; the caller may fail it to end the poll
      */
-    public CompletionStage<Update> watch(WatchTarget target, Optional<String> token, Duration wait, Duration timeout) {
+    public CompletableFuture<Update> watch(WatchTarget target, Optional<String> token, Duration wait, Duration timeout) {
         Subscription.Reader reader = new Subscription.Reader(token, wait, timeout);
         thread.submit(reader.response, () -> arrive(target, reader));
         return reader.response;
@@ -215,8 +218,9 @@ public final class WatchHub implements AutoCloseable {
      *
      * @param namespace the one to which the wait is charged
      * @param seen the version that the caller last saw
+     * @return the caller may fail it to end the poll
      */
-    public CompletionStage<Boolean> awaitEntries(Namespace namespace, long seen, Duration wait) {
+    public CompletableFuture<Boolean> awaitEntries(Namespace namespace, long seen, Duration wait) {
         CompletableFuture<Boolean> woken = new CompletableFuture<>();
         thread.submit(woken, () -> {
             if (stopping) {
@@ -260,6 +264,7 @@ public final class WatchHub implements AutoCloseable {
         readers++;
         polls.add(target.namespace(), 1);
         subscription.readers.add(reader);
+        thread.onFailure(reader.response, () -> leave(subscription, reader));
         reader.end = thread.later(
                 reader.token.isPresent() ? reader.wait : reader.timeout, () -> timeOut(subscription, reader));
         WatchAnswer result = subscription.result;
@@ -267,6 +272,7 @@ public final class WatchHub implements AutoCloseable {
                 && !subscription.stale
                 && !subscription.deferred
                 && !due.contains(subscription)
+                && freshness.isCurrent(subscription.epoch)
                 && feed.isComplete();
         if (result != null && isKnown && reader.token.isPresent()) {
             deliver(subscription, reader, result);
@@ -443,6 +449,7 @@ public final class WatchHub implements AutoCloseable {
     private void runQuery(Subscription subscription) {
         runningQueries++;
         subscription.running = true;
+        subscription.epoch = freshness.epoch();
         subscription.rerun = false;
         long nowNanos = ticker.getAsLong();
         subscription.throttle.record(

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.watch;
 
+import java.util.concurrent.CompletionStage;
 import io.tagbahn.concurrent.Scheduler;
 import io.tagbahn.model.NotReady;
 import java.time.Duration;
@@ -49,6 +50,15 @@ final class WatchThread {
     /** Runs a task that nothing waits for. Drops it if the thread is closed. */
     void submit(Runnable task) {
         submit(new CompletableFuture<>(), task);
+    }
+
+    /** Runs a task if a poll fails, which its caller may bring about on any thread. */
+    void onFailure(CompletionStage<?> poll, Runnable task) {
+        poll.whenComplete((result, error) -> {
+            if (error != null) {
+                submit(task);
+            }
+        });
     }
 
     /** Schedules a task that cannot be cancelled. */

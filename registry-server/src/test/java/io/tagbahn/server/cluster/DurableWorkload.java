@@ -281,8 +281,14 @@ final class DurableWorkload {
 
     private void replicate(SimulatedNode node, Token token, Write write) {
         whileMajorityUp(cluster.call(node, deadline -> node.tokens.replicate(List.of(token), deadline))
-                        .thenApply(result -> result.missing().isEmpty()))
+                        .thenApply(result -> result.missing().isEmpty() || areAbsent(result.missing(), node)))
                 .thenRun(write::acknowledged);
+    }
+
+    /** A node that is down catches up before it serves, unless it can form a majority without this one. */
+    private static boolean areAbsent(List<String> nodes, SimulatedNode from) {
+        return from.cluster.context().quorum().isReachable()
+                && nodes.stream().noneMatch(from.cluster.view().reachable()::containsKey);
     }
 
     /** Unlike other requests, this also goes to nodes that are not ready, because every request begins with it. */

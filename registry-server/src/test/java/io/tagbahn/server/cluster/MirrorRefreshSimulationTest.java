@@ -3,6 +3,7 @@ package io.tagbahn.server.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tagbahn.server.cluster.read.Staleness;
 import io.tagbahn.model.HostPort;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceId;
@@ -45,7 +46,7 @@ class MirrorRefreshSimulationTest {
     }
 
     private Duration refresh() {
-        return await(mirror.refresh(), ClusterConfig.STALE_READ_MAX.plusMillis(10));
+        return await(mirror.refresh(), ClusterConfig.STALE_READ_MAX.plusMillis(10)).lag();
     }
 
     @Test
@@ -74,7 +75,7 @@ class MirrorRefreshSimulationTest {
         refresh();
         int messages = cluster.changeLogReads;
         for (int i = 0; i < 500; i++) {
-            assertThat(mirror.refresh().toCompletableFuture()).isCompletedWithValue(Duration.ZERO);
+            assertThat(mirror.refresh().toCompletableFuture()).isCompletedWithValue(new Staleness(Duration.ZERO, true));
             cluster.run(Duration.ofMillis(10));
         }
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.cluster;
 
+import io.tagbahn.model.TokenRule;
 import io.tagbahn.concurrent.Scheduler;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceId;
@@ -147,6 +148,11 @@ public final class SimulatedCluster {
     final Set<String> withoutNotes = new HashSet<>();
     /** Whether nodes started later have the table of namespaces and the services that use it. */
     boolean withServices;
+
+    boolean servicesNeedTokens;
+
+    /** What callers without a token may do. */
+    Optional<TokenRule> anonymous = Optional.empty();
     /** The error with which a node answers the methods that the last release lacks. */
     final Map<String, RegistryFault> newMethodFaults = new HashMap<>();
 
@@ -288,15 +294,11 @@ public final class SimulatedCluster {
                             id + "/" + name, file -> new SimulatedTableStore(() -> fullDisks.contains(id))),
                     cluster.hybridClock());
             this.notes = withoutNotes.contains(id) ? Optional.empty() : Optional.of(tables.open(new NoteTable()));
-            this.services = withServices
-                    ? Optional.of(SimulatedServices.of(id, cluster, cache, tables, table, tokens, meaning::closure))
-                    : Optional.empty();
+            
             this.access = new Access(
-                    AccessMode.TOKENS,
-                    Optional.empty(),
+                    AccessMode.TOKENS, anonymous,
                     table::current,
-                    tokens::knowsAllTokens,
-                    tokens::checkSynchronized,
+                    () -> tokens,
                     clock);
             this.health = Optional.ofNullable(prober)
                     .map(probes -> new HealthChecker(
@@ -305,6 +307,9 @@ public final class SimulatedCluster {
                             cluster.context(),
                             links.roleUnlessStalled(SimulatedFeatureLink::new),
                             cluster.coordinator()));
+            this.services = withServices
+                    ? Optional.of(SimulatedServices.of(this, servicesNeedTokens ? access : Access.open(), table))
+                    : Optional.empty();
         }
 
         private Now now() {

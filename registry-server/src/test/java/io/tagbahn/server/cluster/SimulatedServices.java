@@ -1,56 +1,83 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.cluster;
 
-import io.tagbahn.semantics.Closure;
 import io.tagbahn.server.access.Access;
-import io.tagbahn.server.access.cluster.TokenReplicator;
 import io.tagbahn.server.access.cluster.TokenTable;
-import io.tagbahn.server.cache.ReadCache;
+import io.tagbahn.server.cluster.SimulatedCluster.SimulatedNode;
 import io.tagbahn.server.cluster.ownership.ClusterContext;
-import io.tagbahn.server.cluster.table.Tables;
 import io.tagbahn.server.namespace.cluster.NamespaceReplicator;
 import io.tagbahn.server.node.NodeConfig;
-import io.tagbahn.server.service.SingleNodeCluster;
+import io.tagbahn.server.service.Services;
+import io.tagbahn.server.service.admin.AccessService;
 import io.tagbahn.server.service.admin.BackupService;
 import io.tagbahn.server.service.admin.NamespaceService;
+import io.tagbahn.server.service.gateway.NodeData;
 import io.tagbahn.server.service.gateway.Phase;
 import io.tagbahn.server.service.gateway.RequestGuard;
 import io.tagbahn.server.service.gateway.ServiceLimits;
 import io.tagbahn.server.service.lookup.DiscoveryService;
+import io.tagbahn.server.service.lookup.QueryService;
+import io.tagbahn.server.service.lookup.RegistrationsService;
+import io.tagbahn.server.service.lookup.WatchService;
+import io.tagbahn.server.service.ontology.OntologyService;
 import io.tagbahn.server.service.registration.NodeInfo;
 import io.tagbahn.server.service.registration.RegistryService;
+import io.tagbahn.server.watch.WatchHub;
 import java.util.Optional;
-import java.util.function.Supplier;
+import java.util.SplittableRandom;
 
-/** The services that a simulated node needs for namespaces. They require no token. */
-record SimulatedServices(
-        NamespaceReplicator replicator,
-        NamespaceService namespaces,
-        RegistryService registry,
-        DiscoveryService discovery,
-        BackupService backup) {
+/** The services of a simulated node. */
+record SimulatedServices(NamespaceReplicator replicator, WatchHub hub, Services all) {
 
-    static SimulatedServices of(
-            String id,
-            Cluster cluster,
-            ReadCache cache,
-            Tables tables,
-            TokenTable tokens,
-            TokenReplicator tokenReplicator,
-            Supplier<Closure> closure) {
+    /** @param node has all its other parts */
+    static SimulatedServices of(SimulatedNode node, Access access, TokenTable tokens) {
+        Cluster cluster = node.cluster;
         ClusterContext context = cluster.context();
-        RequestGuard guard = new RequestGuard(
-                Access.open(), SingleNodeCluster.data(cluster, () -> cache), closure, id, context.ticker());
+        WatchHub hub =
+                new WatchHub(cluster, node.inference, NodeConfig.defaults().watches(), context.ticker(), node::schedule);
+        NodeData data = new NodeData(
+                context.local(),
+                () -> cluster,
+                () -> node.cache,
+                () -> node.inference,
+                () -> hub,
+                () -> node.health.orElseThrow());
+        RequestGuard guard = new RequestGuard(access, data, node.inference::closure, node.id, context.ticker());
         guard.phase(Phase.READY);
         ServiceLimits limits = NodeConfig.defaults().limits().service();
         NodeInfo info = new NodeInfo(
-                id, "simulated", context.nowNanos(), context.config().replicas(), Optional::empty);
-        NamespaceReplicator replicator = new NamespaceReplicator(cluster, tables, guard.namespaces());
+                node.id, "simulated", context.nowNanos(), context.config().replicas(), Optional::empty);
+        NamespaceReplicator replicator = new NamespaceReplicator(cluster, node.tables, guard.namespaces());
+        SplittableRandom secrets = new SplittableRandom(context.nowNanos() + node.number);
         return new SimulatedServices(
                 replicator,
-                new NamespaceService(guard, () -> replicator),
-                new RegistryService(guard, info, limits),
-                new DiscoveryService(guard, limits),
-                new BackupService(guard, tokens, () -> tokenReplicator));
+                hub,
+                new Services(
+                        guard,
+                        new RegistryService(guard, info, limits),
+                        new DiscoveryService(guard, limits),
+                        new RegistrationsService(guard),
+                        new BackupService(guard, tokens, () -> node.tokens),
+                        new QueryService(guard),
+                        new OntologyService(guard, () -> node.ontologies, limits),
+                        new WatchService(guard, limits),
+                        new AccessService(guard, tokens, () -> node.tokens, limits, cluster.hybridClock(), secrets),
+                        new NamespaceService(guard, () -> replicator)));
+    }
+
+    NamespaceService namespaces() {
+        return all.namespaces();
+    }
+
+    RegistryService registry() {
+        return all.registry();
+    }
+
+    DiscoveryService discovery() {
+        return all.discovery();
+    }
+
+    BackupService backup() {
+        return all.backup();
     }
 }

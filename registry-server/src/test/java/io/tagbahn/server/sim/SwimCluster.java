@@ -25,6 +25,7 @@ public final class SwimCluster {
     private final Map<String, SimDisk> disks = new HashMap<>();
     private final Map<HostPort, Map<Long, HostPort>> streams = new HashMap<>();
     private final List<SimProcess.Seen> seen = new ArrayList<>();
+    private int weight = 100;
 
     public SwimCluster(long seed) {
         this(seed, SwimConfig.defaults("simulated"));
@@ -71,6 +72,11 @@ public final class SwimCluster {
         return start(config, id, address, disk, seeds);
     }
 
+    /** Sets the weight of the nodes that start later. A small one makes rings cheap. */
+    public void weight(int newWeight) {
+        weight = newWeight;
+    }
+
     public SimProcess start(SwimConfig own, String id, HostPort address, SimDisk disk, int... seeds) {
         List<String> seedTexts = new ArrayList<>();
         for (int seedNumber : seeds) {
@@ -81,7 +87,7 @@ public final class SwimCluster {
                 address,
                 new HostPort(address.host(), address.port() - 1),
                 random.nextLong() >>> 1,
-                100,
+                weight,
                 Locality.UNKNOWN,
                 Map.of());
         SimProcess process = new SimProcess(this, own, node, seedTexts, disk, random.nextLong());

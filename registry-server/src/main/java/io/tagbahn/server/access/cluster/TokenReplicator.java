@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.access.cluster;
 
+import io.tagbahn.server.access.TokenSync;
 import io.tagbahn.concurrent.Futures;
 import io.tagbahn.model.NotReady;
 import io.tagbahn.server.access.Token;
@@ -32,7 +33,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A token never changes except to be revoked, and revocation wins, so no versions or clocks are needed.
  */
-public final class TokenReplicator implements TokenPeer {
+public final class TokenReplicator implements TokenPeer, TokenSync {
 
     
 
@@ -59,12 +60,17 @@ public final class TokenReplicator implements TokenPeer {
         return sync.isReady();
     }
 
-    /** @throws NotReady if this node may have missed creations and revocations while it was not running */
+    @Override
     public void checkSynchronized() {
         sync.freshness().checkCurrent();
     }
 
-    /** Returns true if a token that this node lacks is invalid, and not merely newer than its last contact with the others. */
+    @Override
+    public boolean isAvailable() {
+        return sync.freshness().isAvailable();
+    }
+
+    @Override
     public boolean knowsAllTokens() {
         return sync.freshness().isCurrent() && context.quorum().isReachable();
     }
@@ -104,8 +110,9 @@ public final class TokenReplicator implements TokenPeer {
         List<String> lines = changed.stream().map(TokenLine::of).toList();
         ClusterView view = context.view();
         Quorum quorum = context.quorum();
-        // Absent nodes catch up before they serve, unless they can form a majority without this one.
-        List<String> absent = quorum.isReachable()
+        // An absent node that is only cut off still accepts a revoked token, but it does not reject one that it lacks.
+        boolean revokes = changed.stream().anyMatch(token -> token.info().revoked().isPresent());
+        List<String> absent = quorum.isReachable() && !revokes
                 ? List.of()
                 : quorum.absent().stream()
                         .filter(node -> !view.reachable().containsKey(node))

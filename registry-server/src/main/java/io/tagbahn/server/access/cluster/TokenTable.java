@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.access.cluster;
 
+import java.util.concurrent.CopyOnWriteArrayList;
 import io.tagbahn.model.Overloaded;
 import io.tagbahn.model.Signal;
 import io.tagbahn.server.access.Token;
@@ -30,6 +31,7 @@ public final class TokenTable {
     private final TokenStore store;
     private final int tokensMax;
     private final InstantSource clock;
+    private final List<Runnable> revocationListeners = new CopyOnWriteArrayList<>();
     private volatile TokenSet current;
     private CompletableFuture<Boolean> saved = CompletableFuture.completedFuture(true);
 
@@ -45,12 +47,25 @@ public final class TokenTable {
         return current;
     }
 
+    /** Adds a listener that runs after a revocation has taken effect. It must not block. */
+    public void onRevocation(Runnable listener) {
+        revocationListeners.add(listener);
+    }
+
     /**
      * Merges new or revoked tokens. They take effect at once.
      *
      * @return whether they are on disk; fails with {@link Overloaded} if the limit would be exceeded
      */
-    synchronized CompletionStage<Boolean> merge(Collection<Token> tokens) {
+    CompletionStage<Boolean> merge(Collection<Token> tokens) {
+        CompletionStage<Boolean> stored = store(tokens);
+        if (tokens.stream().anyMatch(token -> token.info().revoked().isPresent())) {
+            revocationListeners.forEach(Runnable::run);
+        }
+        return stored;
+    }
+
+    private synchronized CompletionStage<Boolean> store(Collection<Token> tokens) {
         Instant now = clock.instant();
         TokenSet before = current;
         TokenSet next = before.with(tokens.stream()

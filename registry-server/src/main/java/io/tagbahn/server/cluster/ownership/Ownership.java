@@ -67,6 +67,9 @@ public final class Ownership {
     private volatile OwnershipState state;
     private volatile boolean closed;
 
+    /** Whether requests from before the end of a pause may still be in {@link Freshness#hold}. */
+    private volatile boolean backlogHeld;
+
     public Ownership(
             String self,
             Membership membership,
@@ -84,7 +87,7 @@ public final class Ownership {
         this.nothing = Coverage.nothing(self);
         this.state = newMachine().state();
         this.voters = new Voters(state.view(), config, voterStore, timer, ticker);
-        this.freshness = new Freshness(this);
+        this.freshness = new Freshness(this, OwnershipMachine.pauseNanos(config), timer, ticker);
         local.onRejection(droppedCopies::rejected);
     }
 
@@ -230,7 +233,7 @@ public final class Ownership {
      */
     public boolean isResuming() {
         OwnershipState now = state;
-        return now.resuming() || ticker.getAsLong() - now.trustedUntilNanos() > 0;
+        return now.resuming() || backlogHeld || ticker.getAsLong() - now.trustedUntilNanos() > 0;
     }
 
     /** Returns the error for a write that is refused while this node is resuming or cut off. */
@@ -322,6 +325,8 @@ public final class Ownership {
             ClusterView before = view();
             List<OwnershipEffect> effects = machine.step(event, ticker.getAsLong());
             state = machine.state();
+            backlogHeld = state.resuming() || (backlogHeld && freshness.hasHeldRequests());
+            freshness.tick();
             if (view() != before) {
                 viewChanged(before, view());
             }

@@ -110,8 +110,7 @@ final class OwnershipMachine {
         this.self = self;
         this.config = config;
         this.leaseDefault = leaseDefault;
-        // Other nodes wait one peer timeout for a write. The margin allows for the time that it spends in transit.
-        this.pauseNanos = Math.max(PAUSE_MIN.toNanos(), config.peerTimeout().toNanos() / 8 * 7);
+        this.pauseNanos = pauseNanos(config);
         this.rings = new RingHistory(config.settle());
         this.members = members;
         this.view = ClusterView.of(self, members, config.replicas(), List.of(), List.of());
@@ -121,6 +120,11 @@ final class OwnershipMachine {
         this.lastStepNanos = nowNanos;
         this.resumingUntilNanos = nowNanos;
         this.nextRetransferNanos = nowNanos;
+    }
+
+    /** Other nodes wait one peer timeout for a write. The margin allows for the time that it spends in transit. */
+    static long pauseNanos(ClusterConfig config) {
+        return Math.max(PAUSE_MIN.toNanos(), config.peerTimeout().toNanos() / 8 * 7);
     }
 
     OwnershipState state() {

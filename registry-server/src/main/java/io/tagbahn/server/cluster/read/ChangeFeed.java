@@ -30,6 +30,7 @@ public final class ChangeFeed implements AutoCloseable {
     private State state = State.IDLE;
     private long activeUntilNanos;
     private long layout;
+    private long epoch;
 
     /** @param listener is called on any thread */
     public ChangeFeed(ChangeLogs.Log log, ClusterContext context, LogFollower.Listener listener) {
@@ -75,8 +76,10 @@ public final class ChangeFeed implements AutoCloseable {
         }
         ClusterView view = context.view();
         follower.follow(cover());
-        if (layout != view.layout()) {
+        long epochNow = context.freshness().epoch();
+        if (layout != view.layout() || epoch != epochNow) {
             layout = view.layout();
+            epoch = epochNow;
             listener.missed();
         }
         context.timer().after(CHECK, this::check);

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.cluster.read;
 
+import java.util.concurrent.ConcurrentHashMap;
+import io.tagbahn.server.protocol.ReplicaStatus;
 import io.tagbahn.concurrent.Futures;
 import io.tagbahn.concurrent.Scheduler;
 import io.tagbahn.server.changes.ChangeLogs;
@@ -76,18 +78,21 @@ public final class LogFollower {
     /**
      * Reads every log without waiting. When the stage completes, the changes made so far have been passed on.
      *
-     * @return the number of logs that could not be read
+     * @return the status of each node whose log was read
      */
-    CompletionStage<Integer> drain() {
-        List<Source> all = List.copyOf(sources.values());
-        AtomicInteger unread = new AtomicInteger(all.size());
-        return Futures.all(all.stream()
+    CompletionStage<Map<String, ReplicaStatus>> drain() {
+        Map<String, ReplicaStatus> read = new ConcurrentHashMap<>();
+        return Futures.all(sources.values().stream()
                         .filter(source -> source.responsive)
                         .map(source -> source.read(Duration.ZERO)
-                                .thenAcceptAsync(this::deliver, delivery)
-                                .thenRun(unread::decrementAndGet))
+                                .thenAcceptAsync(
+                                        page -> {
+                                            deliver(page);
+                                            read.put(source.node, page.node());
+                                        },
+                                        delivery))
                         .toList())
-                .thenApply(done -> unread.get());
+                .thenApply(done -> read);
     }
 
     private void deliver(LoggedChanges page) {

@@ -17,40 +17,68 @@ import org.jspecify.annotations.Nullable;
 final class MirrorRefresh {
     private static final long RECENT_NANOS = ClusterConfig.STALE_READ_MAX.toNanos();
 
-    private static final CompletionStage<Duration> RECENT = CompletableFuture.completedFuture(Duration.ZERO);
+    /** How often a mirror that nobody reads catches up, so that it can tell its age once it is cut off. */
+    private static final Duration IDLE_INTERVAL = Duration.ofSeconds(10);
 
     private final ClusterContext context;
-    private final Supplier<CompletionStage<Boolean>> catchUp;
+    private final Supplier<CompletionStage<?>> catchUp;
 
-    /** When the last successful catch-up started. */
+    /** When the last catch-up started that found every write of a majority. */
     private volatile long confirmedNanos;
+
+    /** When the last catch-up started, whatever it found. */
+    private volatile long triedNanos;
+
+    private volatile boolean hadMajority = true;
 
     /** Completes when the running catch-up ends or is overdue. Guarded by this. */
     private @Nullable CompletableFuture<Void> running;
 
-    /** @param catchUp returns false if too many nodes did not respond */
-    MirrorRefresh(ClusterContext context, Supplier<CompletionStage<Boolean>> catchUp) {
+    MirrorRefresh(ClusterContext context, Supplier<CompletionStage<?>> catchUp) {
         this.context = context;
         this.catchUp = catchUp;
         this.confirmedNanos = context.nowNanos() - RecordMirror.STALE_MAX.toNanos();
+        this.triedNanos = confirmedNanos;
+    }
+
+    /**
+     * Records the outcome of a catch-up. Only the mirror's scheduler may call this.
+     *
+     * @param coversAll whether the mirror has every write that the reachable nodes had acknowledged at the start
+     */
+    void caughtUp(long startNanos, boolean coversAll, boolean majority) {
+        triedNanos = startNanos;
+        hadMajority = majority;
+        if (coversAll && majority) {
+            confirmedNanos = startNanos;
+        }
+    }
+
+    boolean isConfirmedSince(long nanos) {
+        return confirmedNanos - nanos >= 0;
+    }
+
+    /** Returns true if no catch-up has started for a long time. */
+    boolean isIdle() {
+        return context.nowNanos() - triedNanos > IDLE_INTERVAL.toNanos();
     }
 
     /** See {@link RecordMirror#refresh}. */
-    CompletionStage<Duration> request() {
+    CompletionStage<Staleness> request() {
         long arrivalNanos = context.nowNanos();
         long ageNanos = arrivalNanos - confirmedNanos;
-        if (ageNanos <= RECENT_NANOS / 2) {
-            return RECENT;
+        if (ageNanos > RECENT_NANOS) {
+            return start().thenApply(done -> staleness(arrivalNanos));
         }
-        // Start before the bound is reached, so that steady readers never wait.
-        CompletionStage<Void> ended = start();
-        return ageNanos <= RECENT_NANOS ? RECENT : ended.thenApply(done -> lag(arrivalNanos));
+        if (ageNanos > RECENT_NANOS / 2) {
+            start(); // before the bound is reached, so that steady readers never wait
+        }
+        return CompletableFuture.completedFuture(staleness(arrivalNanos));
     }
 
-    private Duration lag(long arrivalNanos) {
+    Staleness staleness(long arrivalNanos) {
         long ageNanos = arrivalNanos - confirmedNanos;
-        // A mirror that is further behind than its own limit refuses reads.
-        return Duration.ofNanos(ageNanos <= RECENT_NANOS ? 0 : Math.min(ageNanos, RecordMirror.STALE_MAX.toNanos()));
+        return new Staleness(Duration.ofNanos(ageNanos <= RECENT_NANOS ? 0 : ageNanos), hadMajority);
     }
 
     private CompletionStage<Void> start() {
@@ -61,14 +89,10 @@ final class MirrorRefresh {
             }
             running = ended;
         }
-        long startNanos = context.nowNanos();
         Scheduler.Scheduled overdue = context.timer().after(ClusterConfig.STALE_READ_MAX, () -> ended.complete(null));
-        catchUp.get().whenComplete((isConfirmed, error) -> {
+        catchUp.get().whenComplete((done, error) -> {
             overdue.cancel();
             synchronized (this) {
-                if (error == null && isConfirmed) {
-                    confirmedNanos = startNanos;
-                }
                 running = null;
             }
             ended.complete(null);

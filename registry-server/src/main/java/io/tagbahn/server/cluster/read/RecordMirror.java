@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.cluster.read;
 
+import io.tagbahn.server.cluster.view.Quorum;
+import io.tagbahn.server.protocol.ReplicaStatus;
+import java.util.Optional;
+import io.tagbahn.server.cluster.ownership.Freshness;
 import io.tagbahn.concurrent.Scheduler;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.NotReady;
@@ -67,17 +71,22 @@ public final class RecordMirror implements AutoCloseable {
     private final List<CatchUp> catchUps = new ArrayList<>();
     private Map<InstanceId, Long> reading = Map.of();
     private long sequence;
-    private boolean busy;
+    private boolean paging;
     private boolean draining;
 
     private @Nullable Scan scan;
     private boolean scanWanted;
-    private boolean scanIsNext;
     private long scanAtNanos;
     private long layout;
 
     /** The sequence number up to which changes must be read before the last listing has taken effect. */
     private long scannedUpTo = Long.MAX_VALUE;
+
+    /** Whether changes were missed, and the listing that replaces them has not taken effect yet. */
+    private boolean gap;
+
+    /** The last {@linkplain Freshness#epoch epoch} in which the copy caught up. */
+    private volatile long epoch;
 
     private volatile boolean complete;
     private volatile long currentNanos;
@@ -93,6 +102,7 @@ public final class RecordMirror implements AutoCloseable {
 
         @Override
         public void missed() {
+            gap = true;
             scanWanted = true;
             step();
         }
@@ -104,17 +114,32 @@ public final class RecordMirror implements AutoCloseable {
         private ScanCursor cursor = ScanCursor.START;
     }
 
+    /**
+     * One reading of all logs.
+     *
+     * @param upTo the sequence number of the last change that it found
+     * @param epoch the epoch in which it started
+     * @param coversAll whether it read the log of at least one home of every instance that had missed no writes
+     * @param bootstrapped whether this node had finished its own state transfer
+     */
+    private record Round(
+            long startNanos, long upTo, long epoch, boolean coversAll, boolean bootstrapped, boolean majority) {}
+
     /** A caller of {@link #catchUp}. */
     private static final class CatchUp {
-        private static final long NOT_DRAINED = Long.MAX_VALUE;
+        private final CompletableFuture<Staleness> done = new CompletableFuture<>();
+        private final long arrivalNanos;
+        private final Optional<Duration> lagMax;
 
-        private final CompletableFuture<Boolean> done = new CompletableFuture<>();
-        private final long deadlineNanos;
-        private long upTo = NOT_DRAINED;
-        private boolean coversAll;
+        /** Null until the logs have been read. */
+        private @Nullable Round round;
 
-        CatchUp(long deadlineNanos) {
-            this.deadlineNanos = deadlineNanos;
+        /** Whether the last round was not enough. The next one waits for a tick, because a round may take no time. */
+        private boolean repeats;
+
+        CatchUp(long arrivalNanos, Optional<Duration> lagMax) {
+            this.arrivalNanos = arrivalNanos;
+            this.lagMax = lagMax;
         }
     }
 
@@ -123,7 +148,8 @@ public final class RecordMirror implements AutoCloseable {
         this.thread = thread;
         this.listener = listener;
         this.logs = new LogFollower(ChangeLogs.Log.RECORDS, context, thread, thread, new LogListener());
-        this.refresh = new MirrorRefresh(context, this::confirm);
+        this.refresh = new MirrorRefresh(context, this::catchUp);
+        this.epoch = context.freshness().epoch();
         this.scanAtNanos = context.nowNanos();
         this.settledNanos = scanAtNanos;
     }
@@ -138,22 +164,31 @@ public final class RecordMirror implements AutoCloseable {
         return complete && context.nowNanos() - currentNanos <= STALE_MAX.toNanos();
     }
 
+    /** Returns true if the copy is complete, and has caught up since the process was last paused. */
+    public boolean isCurrent() {
+        return context.freshness().isCurrent(epoch) && isComplete();
+    }
+
     /** Returns the error for a read of a copy that is not complete. */
     public static NotReady incomplete() {
         return ReadGap.PARTIAL_DATA.error();
     }
 
     /**
-     * Completes once the copy is complete and has the writes that were acknowledged before this call. Concurrent calls
+     * Completes once the copy is current and has the writes that were acknowledged before this call. Concurrent calls
      * share their messages. Fails with {@link NotReady} if that takes too long.
      */
     public CompletionStage<Void> catchUp() {
-        return confirm().thenAccept(coversAll -> {});
+        return catchUp(Optional.empty()).thenAccept(staleness -> {});
     }
 
-    /** Catches up, and returns true if the log of at least one home of every instance was read. */
-    private CompletionStage<Boolean> confirm() {
-        CatchUp caller = new CatchUp(context.deadlineAfter(CATCH_UP_MAX));
+    /**
+     * Like {@link #catchUp()}, which may miss the writes on the other side of a partition.
+     *
+     * @param lagMax if present, a majority must have confirmed the copy at most this long before the call
+     */
+    public CompletionStage<Staleness> catchUp(Optional<Duration> lagMax) {
+        CatchUp caller = new CatchUp(context.nowNanos(), lagMax);
         thread.execute(() -> {
             catchUps.add(caller);
             drain();
@@ -164,11 +199,14 @@ public final class RecordMirror implements AutoCloseable {
     /**
      * Prepares a stale read. Unless the copy has caught up within {@link ClusterConfig#STALE_READ_MAX}, waits for that,
      * but no longer than the same time. Never fails.
-     *
-     * @return zero if the copy is within the bound, or else how far it may be behind
      */
-    public CompletionStage<Duration> refresh() {
+    public CompletionStage<Staleness> refresh() {
         return refresh.request();
+    }
+
+    /** Returns how current the copy is now. */
+    public Staleness staleness() {
+        return refresh.staleness(context.nowNanos());
     }
 
     private void drain() {
@@ -176,23 +214,40 @@ public final class RecordMirror implements AutoCloseable {
             return;
         }
         List<CatchUp> callers = catchUps.stream()
-                .filter(caller -> caller.upTo == CatchUp.NOT_DRAINED)
+                .filter(caller -> caller.round == null && !caller.repeats)
                 .toList();
-        if (!callers.isEmpty()) {
-            draining = true;
-            logs.drain()
-                    .thenAcceptAsync(
-                            unread -> {
-                                draining = false;
-                                for (CatchUp caller : callers) {
-                                    caller.upTo = sequence;
-                                    caller.coversAll = unread < context.view().homesWanted();
-                                }
-                                settle();
-                                drain();
-                            },
-                            thread);
+        if (callers.isEmpty()) {
+            return;
         }
+        draining = true;
+        long startNanos = context.nowNanos();
+        long startEpoch = context.freshness().epoch();
+        boolean bootstrapped = context.ownership().isBootstrapped();
+        logs.drain()
+                .thenAcceptAsync(
+                        read -> {
+                            draining = false;
+                            boolean majority = context.quorum().isMajority(read.keySet());
+                            Round round =
+                                    new Round(startNanos, sequence, startEpoch, coversAll(read), bootstrapped, majority);
+                            callers.forEach(caller -> caller.round = round);
+                            settle();
+                            drain();
+                        },
+                        thread);
+    }
+
+    /** A node that was paused has neither the writes that it missed nor their entries in its log. */
+    private boolean coversAll(Map<String, ReplicaStatus> read) {
+        ClusterView view = context.view();
+        long unread = view.reachable().keySet().stream()
+                .filter(node -> {
+                    ReplicaStatus status = read.get(node);
+                    return status == null
+                            || (!status.bootstrapped() && status.completeRings().isEmpty() && !view.isJoining(node));
+                })
+                .count();
+        return unread < view.homesWanted();
     }
 
     private void tick() {
@@ -208,6 +263,11 @@ public final class RecordMirror implements AutoCloseable {
         }
         settle();
         changed(List.copyOf(unknown));
+        if (catchUps.isEmpty() && complete && (!isCurrent() || refresh.isIdle())) {
+            catchUps.add(new CatchUp(context.nowNanos(), Optional.empty()));
+        }
+        catchUps.forEach(caller -> caller.repeats = false);
+        drain();
     }
 
     private void changed(List<InstanceId> ids) {
@@ -224,26 +284,22 @@ public final class RecordMirror implements AutoCloseable {
         return logs.unresponsive() < context.view().homesWanted();
     }
 
-    /** Starts the next read. Batches and pages take turns, so that neither starves the other. */
+    /** Starts the next batch and the next page. A page may wait seconds for a silent node, and must delay no batch. */
     private void step() {
-        if (busy || closed) {
+        if (closed) {
             return;
         }
-        boolean scans = scan != null || (scanWanted && context.nowNanos() - scanAtNanos >= 0);
-        if (scans && (scanIsNext || dirty.isEmpty())) {
-            scanIsNext = false;
-            readPage();
-        } else if (!dirty.isEmpty()) {
-            scanIsNext = true;
+        if (reading.isEmpty() && !dirty.isEmpty()) {
             readBatch();
+        }
+        if (!paging && (scan != null || (scanWanted && context.nowNanos() - scanAtNanos >= 0))) {
+            readPage();
         }
     }
 
     /** Runs a read, and applies its result, which is null if it failed. */
     private <T> void run(CompletionStage<T> read, Consumer<@Nullable T> apply) {
-        busy = true;
         read.whenComplete((result, error) -> thread.execute(() -> {
-            busy = false;
             apply.accept(result);
             settle();
             step();
@@ -291,11 +347,13 @@ public final class RecordMirror implements AutoCloseable {
         Scan running = scan == null ? new Scan() : scan;
         scanWanted &= scan != null;
         scan = running;
+        paging = true;
         long deadlineNanos = context.deadlineAfter(CATCH_UP_MAX);
         run(
                 new RecordReader(context.ownership(), context.peers())
                         .page(running.cursor, RecordPage.RECORDS_MAX, deadlineNanos),
                 page -> {
+                    paging = false;
                     if (page == null || page.mayBeIncomplete()) {
                         scan = null;
                         scanWanted = true;
@@ -318,6 +376,7 @@ public final class RecordMirror implements AutoCloseable {
             running.cursor = page.next().get();
         } else {
             records.keySet().stream().filter(id -> !running.seen.contains(id)).forEach(this::markDirty);
+            reading.keySet().forEach(this::markDirty); // that batch may be older than the listing
             scan = null;
             scannedUpTo = sequence;
         }
@@ -338,17 +397,50 @@ public final class RecordMirror implements AutoCloseable {
         if (scan == null && !scanWanted && scannedUpTo < firstUnread && unknown.isEmpty() && followsEveryInstance()) {
             currentNanos = nowNanos;
             complete = true;
+            gap = false;
         } else if (nowNanos - currentNanos > STALE_MAX.toNanos()) {
             complete = false;
         }
         for (CatchUp caller : List.copyOf(catchUps)) {
-            if (complete && caller.upTo < firstUnread) {
-                caller.done.complete(caller.coversAll);
-            } else if (closed || nowNanos - caller.deadlineNanos >= 0) {
+            Round round = caller.round;
+            if (complete && round != null && round.upTo() < firstUnread) {
+                apply(round);
+                end(caller, round);
+            }
+            if (closed || nowNanos - caller.arrivalNanos >= CATCH_UP_MAX.toNanos()) {
                 caller.done.completeExceptionally(incomplete());
             }
         }
         catchUps.removeIf(caller -> caller.done.isDone());
+    }
+
+    /** Takes note of a round whose changes the copy now has. */
+    private void apply(Round round) {
+        boolean whole = !gap && unknown.isEmpty();
+        refresh.caughtUp(round.startNanos(), whole && round.coversAll(), round.majority());
+        // Once this node has its own share again, it serves what it can reach, as on one side of a partition.
+        if (whole && (round.coversAll() || round.bootstrapped())) {
+            epoch = round.epoch();
+        }
+    }
+
+    /** Answers a caller, or lets it wait for another round. */
+    private void end(CatchUp caller, Round round) {
+        boolean recent = caller.lagMax
+                .map(lag -> refresh.isConfirmedSince(caller.arrivalNanos - lag.toNanos()))
+                .orElse(true);
+        Quorum quorum = context.quorum();
+        if (recent && isCurrent()) {
+            caller.done.complete(refresh.staleness(caller.arrivalNanos));
+        } else if (!recent && !round.majority() && !quorum.isReachable()) {
+            caller.done.completeExceptionally(new NotReady(
+                    quorum.tooFew(quorum.confirmed()) + " are reachable, and a consistent read needs a majority;"
+                            + " ask another node, or allow a stale read",
+                    Optional.of(ClusterConfig.STALE_READ_MAX)));
+        } else {
+            caller.round = null;
+            caller.repeats = true;
+        }
     }
 
     /** Stops following, and fails the waiting calls. */

@@ -34,6 +34,9 @@ import org.slf4j.LoggerFactory;
  * <p>It pulls at once, with retries, from each node that may have changes which this one missed: from all of them after a
  * start or a pause, and from those that are new or have returned. Besides, it runs anti-entropy with one node per
  * interval, in turn.
+ *
+ * <p>The others may have declared a paused node dead, and send it no changes until they see it again. A pull after a
+ * pause therefore starts only once the other node has the same ring.
  */
 public final class TableSync {
 
@@ -43,7 +46,7 @@ public final class TableSync {
     private static final Duration TICK = Duration.ofMillis(100);
     private static final Duration RETRY = Duration.ofMillis(300);
     private static final Duration RETRY_AFTER = Duration.ofSeconds(1);
-    /** How long a joining node tries a member that only other nodes can reach. */
+    /** How long a joining or resuming node tries a member that only other nodes can reach. */
     private static final Duration UNREACHABLE_MAX = Duration.ofSeconds(10);
 
     
@@ -89,7 +92,7 @@ public final class TableSync {
     private @Nullable ClusterView seen;
 
     private long incarnation;
-    private boolean resuming;
+    private long epoch;
     private int mergers;
     private int turn;
     
@@ -104,7 +107,7 @@ public final class TableSync {
         this.ownership = context.ownership();
         this.pull = pull;
         String self = ownership.view().self();
-        this.freshness = context.freshness().track(subject);
+        this.freshness = context.freshness().track(subject, this::isReady);
         this.turn = self.hashCode(); // so that the nodes do not all ask the same one
     }
 
@@ -139,7 +142,24 @@ public final class TableSync {
                                 .anyMatch(source -> source.progress == Progress.PULLED_FROM_CAUGHT_UP))) {
             freshness.metMajority(mergers);
         }
+        if (freshness.isCatchingUp() && hasCaughtUp(quorum.isMajority(pulled), nowNanos)) {
+            freshness.caughtUp(epoch);
+        }
         return ready;
+    }
+
+    /**
+     * A majority alone is not enough, because its other nodes may have been paused too. It only shortens the wait for a
+     * node that does not respond. Without one, the wait ends when the silent nodes are declared dead.
+     */
+    private boolean hasCaughtUp(boolean majority, long nowNanos) {
+        return sources.values().stream().allMatch(source -> {
+            Duration patience = majority && source.progress == Progress.FAILED
+                    ? context.config().peerTimeout()
+                    : UNREACHABLE_MAX;
+            return source.isPulled()
+                    || nowNanos - source.sinceNanos >= Math.min(patience.toNanos(), UNREACHABLE_MAX.toNanos());
+        });
     }
 
     public Freshness.Copy freshness() {
@@ -151,7 +171,7 @@ public final class TableSync {
         if (seen != ownership.view()) {
             pullMissing();
         }
-        return sources.values().stream().anyMatch(source -> source.progress == Progress.UNTRIED);
+        return freshness.isCatchingUp() || sources.values().stream().anyMatch(source -> source.progress == Progress.UNTRIED);
     }
 
     /** A joining node waits for the end of its state transfer, because only then do all nodes send it their writes. */
@@ -159,15 +179,15 @@ public final class TableSync {
         ClusterView view = ownership.view();
         seen = null;
         ClusterMember self = view.reachable().get(view.self());
-        boolean resumed = !resuming && ownership.isResuming();
-        resuming = ownership.isResuming();
+        long before = epoch;
+        epoch = context.freshness().epoch();
         boolean joining = self == null || self.stage() == NodeStage.JOINING;
         if (self == null || (joining && !ownership.isBootstrapped())) {
             sources.clear();
             return;
         }
         seen = view;
-        if (resumed || self.incarnation() != incarnation || ownership.voters().mergers() != mergers) {
+        if (epoch != before || self.incarnation() != incarnation || ownership.voters().mergers() != mergers) {
             mergers = ownership.voters().mergers();
             incarnation = self.incarnation();
             sources.clear();
@@ -204,23 +224,37 @@ public final class TableSync {
     private void run(String node, Source source, Function<String, CompletionStage<Void>> round) {
         source.pulling = true;
         boolean caughtUp = ownership.quorum().caughtUp().contains(node);
-        tolerant(round.apply(node))
+        awaitsRing(node)
+                .thenCompose(waits -> waits
+                        ? CompletableFuture.completedFuture(false)
+                        : tolerant(round.apply(node)).thenApply(done -> true))
                 // Continue on the scheduler, because the store's writer must not wait for this object's lock.
-                .whenComplete((done, error) -> context.timer().execute(() -> {
+                .whenComplete((pulled, error) -> context.timer().execute(() -> {
                     if (error != null) {
                         log.debug("cannot pull the {} of node {}: {}", subject, node, error.toString());
                     }
                     synchronized (this) {
                         source.pulling = false;
-                        if (error == null) {
-                            source.progress = caughtUp ? Progress.PULLED_FROM_CAUGHT_UP : Progress.PULLED;
-                        } else {
+                        if (error != null) {
                             source.progress = source.isPulled() ? Progress.PULLED : Progress.FAILED;
+                        } else if (pulled) {
+                            source.progress = caughtUp ? Progress.PULLED_FROM_CAUGHT_UP : Progress.PULLED;
+                        } else if (!source.isPulled()) {
+                            source.progress = Progress.UNTRIED;
                         }
-                        source.dueNanos = context.nowNanos() + RETRY.toNanos();
+                        source.dueNanos = context.deadlineAfter(error == null ? TICK.dividedBy(2) : RETRY);
                         isReady();
                     }
                 }));
+    }
+
+    /** Returns true if this node is catching up after a pause, and the other one has a different ring. */
+    private CompletionStage<Boolean> awaitsRing(String node) {
+        return freshness.isCatchingUp()
+                ? context.peers()
+                        .call(node, context.view(), peer -> peer.hello(context.callDeadline()))
+                        .thenApply(status -> status.ring() != context.view().hash())
+                : CompletableFuture.completedFuture(false);
     }
 
     /** A node of an earlier release that lacks the call has nothing to pull. */

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.edge.consul;
 
+import java.util.function.Consumer;
+import io.tagbahn.server.cluster.read.Staleness;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.tagbahn.concurrent.Scheduler;
@@ -52,6 +54,9 @@ final class BlockingQueries implements AutoCloseable {
     /** A watched query rests this many times as long as it took, so that one over the whole catalog starves no other. */
     private static final int REST_FACTOR = 4;
 
+    /** While requests are parked, the copy is refreshed as for steady readers, so that their headers can tell its age. */
+    private static final Duration REFRESH_INTERVAL = Duration.ofMillis(250);
+
     /** The parameters that select what a result contains. */
     private static final List<String> SELECTING =
             List.of("tag", "passing", "filter", "node-meta", "concepts", "pretty");
@@ -77,6 +82,7 @@ final class BlockingQueries implements AutoCloseable {
     // Confined to the scheduler.
     private final Map<Key, Watch> watches = new HashMap<>();
     private final Map<Group, Set<Watch>> byGroup = new HashMap<>();
+    private boolean refreshing;
     private boolean closed;
 
     private record Key(
@@ -93,13 +99,12 @@ final class BlockingQueries implements AutoCloseable {
     /** Identifies the state from which a result was computed. */
     private record Version(List<Namespace> namespaces, long changes) {}
 
-    /** @param lag see {@link RegistryMirror#refresh} */
+    
     private record Request(
             Key key,
             Query query,
             RegistryMirror.Viewer viewer,
             ReadOptions options,
-            Duration lag,
             CompletableFuture<HttpReply> reply) {}
 
     /** @param digest that of the result when the wait began. An index holds only a part of it */
@@ -141,14 +146,16 @@ final class BlockingQueries implements AutoCloseable {
 
     private CompletionStage<HttpReply> answer(HttpCall call, Query query) {
         ReadOptions options = ReadOptions.of(call, query.consistency());
-        return mirror.read(call.context())
-                .thenCompose(viewer -> options.mayBlock() || options.mustCatchUp()
-                        ? submit(request(call, query, viewer, options, Duration.ZERO))
-                        : mirror.refresh().thenCompose(lag -> answerStale(request(call, query, viewer, options, lag))));
+        return mirror.read(call.context()).thenCompose(viewer -> {
+            Request request = request(call, query, viewer, options);
+            return options.mayBlock() || options.mustCatchUp()
+                    ? submit(request, () -> prepare(request))
+                    : mirror.refresh().thenCompose(staleness -> answerStale(request, staleness));
+        });
     }
 
     private static Request request(
-            HttpCall call, Query query, RegistryMirror.Viewer viewer, ReadOptions options, Duration lag) {
+            HttpCall call, Query query, RegistryMirror.Viewer viewer, ReadOptions options) {
         List<List<String>> parameters = new ArrayList<>(SELECTING.size());
         SELECTING.forEach(name -> parameters.add(call.parameters(name)));
         Key key = new Key(
@@ -158,14 +165,14 @@ final class BlockingQueries implements AutoCloseable {
                 query.scope(),
                 parameters,
                 viewer.limitedToken());
-        return new Request(key, query, viewer, options, lag, new CompletableFuture<>());
+        return new Request(key, query, viewer, options, new CompletableFuture<>());
     }
 
-    private CompletionStage<HttpReply> answerStale(Request request) {
+    private CompletionStage<HttpReply> answerStale(Request request, Staleness staleness) {
         Cached cached = cache.getIfPresent(request.key());
         return cached != null && cached.version().equals(version(request))
-                ? CompletableFuture.completedFuture(response(request, cached, false))
-                : submit(request);
+                ? CompletableFuture.completedFuture(response(request, cached, false, staleness))
+                : submit(request, () -> thread.execute(() -> begin(request, false, staleness)));
     }
 
     private Version version(Request request) {
@@ -175,32 +182,31 @@ final class BlockingQueries implements AutoCloseable {
     }
 
     /** @param changed whether the result has changed while the request waited */
-    private static HttpReply response(Request request, Cached cached, boolean changed) {
+    private static HttpReply response(Request request, Cached cached, boolean changed, Staleness staleness) {
         Result result = cached.result();
         QueryIndex sent = request.options().index();
         long next =
                 !changed && sent.matches(result.digest()) ? sent.given() : sent.next(cached.tick(), result.digest());
         Map<String, String> headers = new HashMap<>();
         headers.put("X-Consul-Index", Long.toString(next));
-        request.options().describe(headers, request.lag());
+        request.options().describe(headers, staleness);
         result.contentHash().ifPresent(hash -> headers.put("X-Consul-ContentHash", hash));
         // Sent to every limited token, because its absence would reveal that nothing is hidden.
         request.key().limitedToken().ifPresent(token -> headers.put("X-Consul-Results-Filtered-By-ACLs", "true"));
         return result.reply(headers);
     }
 
-    private CompletionStage<HttpReply> submit(Request request) {
+    private CompletionStage<HttpReply> submit(Request request, Runnable start) {
         // Parked requests must not lock out plain reads, which their connections and admission control bound.
         Namespace namespace = request.key().namespace();
         if (request.options().mayBlock() && !waiting.allows(namespace, 1)) {
             throw full("requests are waiting", config.waitingMax(), "watch.readers");
         }
         waiting.add(namespace, 1);
-        if (request.options().mustCatchUp()) {
-            catchUp(request);
-        } else {
-            thread.execute(() -> begin(request, false));
+        if (request.options().mayBlock()) {
+            request.viewer().whileAllowed(request.reply());
         }
+        start.run();
         return request.reply().whenComplete((reply, error) -> waiting.add(namespace, -1));
     }
 
@@ -209,30 +215,43 @@ final class BlockingQueries implements AutoCloseable {
                 "too many " + what + " (" + max + "); raise " + setting, Signal.RETRY_AFTER, Optional.empty());
     }
 
-    private void catchUp(Request request) {
-        mirror.catchUp().whenComplete((done, error) -> {
+    private void prepare(Request request) {
+        if (request.options().mustCatchUp()) {
+            catchUp(request, staleness -> begin(request, true, staleness));
+        } else {
+            after(mirror.refresh(), request, staleness -> begin(request, false, staleness));
+        }
+    }
+
+    private void catchUp(Request request, Consumer<Staleness> next) {
+        after(mirror.catchUp(request.options().lagMax()), request, next);
+    }
+
+    /** Continues on the scheduler, or fails the request. */
+    private void after(CompletionStage<Staleness> step, Request request, Consumer<Staleness> next) {
+        step.whenComplete((staleness, error) -> {
             if (error == null) {
-                thread.execute(() -> begin(request, true));
+                thread.execute(() -> next.accept(staleness));
             } else {
                 request.reply().completeExceptionally(error);
             }
         });
     }
 
-    private void begin(Request request, boolean caughtUp) {
+    private void begin(Request request, boolean caughtUp, Staleness staleness) {
         ReadOptions options = request.options();
         evaluate(List.of(request)).ifPresent(cached -> {
             if (closed || !options.mayBlock()) {
-                reply(request, cached);
+                reply(request, cached, false, staleness);
             } else if (options.knows(cached.result())) {
                 park(request, cached, options.patience());
             } else if (caughtUp && options.index().isOfEarlierRelease()) {
                 park(request, cached, Collections.min(List.of(options.patience(), ReadOptions.UPGRADE_PAUSE)));
             } else if (caughtUp) {
-                reply(request, cached);
+                reply(request, cached, false, staleness);
             } else {
                 // The client may come from a node that is ahead of this one, and must not be sent back in time.
-                catchUp(request);
+                catchUp(request, later -> begin(request, true, later));
             }
         });
     }
@@ -267,13 +286,22 @@ final class BlockingQueries implements AutoCloseable {
         return earlier.result().digest() == result.digest() ? earlier.tick() : Math.max(now, earlier.tick() + 1);
     }
 
-    private void reply(Request request, Cached cached) {
-        boolean changed = unpark(request)
-                .filter(parked -> parked.digest() != cached.result().digest())
-                .isPresent();
+    /** Ends a wait. If the node was paused meanwhile, or the request bounds the result's age, the copy catches up first. */
+    private void release(Request request, Cached cached) {
+        int known = unpark(request).map(Parked::digest).orElse(cached.result().digest());
+        if (closed || (mirror.isCurrent() && request.options().lagMax().isEmpty())) {
+            reply(request, cached, known != cached.result().digest(), mirror.staleness());
+            return;
+        }
+        catchUp(request, staleness -> evaluate(List.of(request))
+                .map(latest -> latest.version().equals(cached.version()) ? cached : latest) // keeps a shared body
+                .ifPresent(latest -> reply(request, latest, known != latest.result().digest(), staleness)));
+    }
+
+    private void reply(Request request, Cached cached, boolean changed, Staleness staleness) {
         try {
             request.viewer().recheck();
-            request.reply().complete(response(request, cached, changed));
+            request.reply().complete(response(request, cached, changed, staleness));
         } catch (RegistryException e) {
             request.reply().completeExceptionally(e);
         }
@@ -293,11 +321,29 @@ final class BlockingQueries implements AutoCloseable {
                     watch,
                     Group.of(cached.version().namespaces(), request.query().topics()));
         }
+        Duration wait = request.viewer().untilExpiry(patience);
         watch.parked.put(
                 request,
                 new Parked(
-                        thread.after(patience, () -> timeOut(request)),
+                        thread.after(wait, () -> timeOut(request)),
                         cached.result().digest()));
+        CompletionStage<HttpReply> ended = request.reply();
+        ended.whenComplete((reply, error) -> {
+            if (error != null) {
+                thread.execute(() -> unpark(request));
+            }
+        });
+        if (!refreshing) {
+            keepRefreshing();
+        }
+    }
+
+    private void keepRefreshing() {
+        refreshing = !watches.isEmpty();
+        if (refreshing) {
+            thread.after(REFRESH_INTERVAL, this::keepRefreshing);
+            mirror.refresh();
+        }
     }
 
     /** Replaces the groups whose changes wake a watch. */
@@ -327,7 +373,7 @@ final class BlockingQueries implements AutoCloseable {
     }
 
     private void timeOut(Request request) {
-        evaluate(List.of(request)).ifPresent(cached -> reply(request, cached));
+        evaluate(List.of(request)).ifPresent(cached -> release(request, cached));
     }
 
     /** Makes the waiting lookups follow a changed fallback list. */
@@ -385,7 +431,7 @@ final class BlockingQueries implements AutoCloseable {
             Cached shared = (long) woken.size() * result.body().remaining() > COPIED_BYTES_MAX
                     ? new Cached(result.offHeap(), cached.version(), cached.tick())
                     : cached;
-            woken.forEach(request -> reply(request, shared));
+            woken.forEach(request -> release(request, shared));
         });
     }
 

@@ -1,6 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.edge.consul;
 
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import io.tagbahn.server.cluster.read.Staleness;
 import io.tagbahn.server.edge.http.HttpCall;
 import java.time.Duration;
 import java.util.Locale;
@@ -11,11 +17,17 @@ import java.util.Map;
  *
  * @param hash the content hash that the client has, or empty
  * @param patience how long the request may wait for a change
+ * @param lagMax if present, a majority must have confirmed the result at most this long before the request
  * @param cached whether the client expects the headers of Consul's agent cache
  * @param pretty whether to indent the JSON
  */
 record ReadOptions(
-        QueryIndex index, String hash, Duration patience, Consistency consistency, boolean cached, boolean pretty) {
+        QueryIndex index, String hash, Duration patience, Consistency consistency, Optional<Duration> lagMax, boolean cached, boolean pretty) {
+
+    private static final Pattern MAX_AGE = Pattern.compile("max-age=(\\d{1,9})");
+
+    /** A longer bound on the age of a result is as good as none, and could overflow. */
+    private static final Duration LAG_MAX = Duration.ofDays(365);
 
     /** Consul may answer early, and proxies close connections that are idle for longer. */
     static final Duration WAIT_MAX = Duration.ofSeconds(55);
@@ -48,33 +60,42 @@ record ReadOptions(
                 : GoDuration.parse("wait", ConsulDialect.parameter(call, "wait"))
                         .filter(asked -> asked.compareTo(WAIT_MAX) < 0)
                         .orElse(WAIT_MAX);
+        Optional<Duration> lagMax = lagMax(call);
         return new ReadOptions(
                 index,
                 hash,
                 wait,
-                consistency(call, weakest),
+                ConsulDialect.has(call, "consistent")
+                        ? Consistency.CONSISTENT
+                        : lagMax.isPresent() ? Consistency.LEADER : weakest,
+                // The reads that are never stale are an agent's, which needs no servers for them.
+                lagMax.filter(any -> weakest == Consistency.STALE),
                 ConsulDialect.has(call, "cached"),
                 ConsulDialect.has(call, "pretty"));
     }
 
-    /** The strictest demand wins. A current result satisfies every bound on its age. */
-    private static Consistency consistency(HttpCall call, Consistency weakest) {
+    private static Optional<Duration> lagMax(HttpCall call) {
         if (ConsulDialect.has(call, "consistent")) {
-            return Consistency.CONSISTENT;
+            return Optional.of(Duration.ZERO);
         }
         String maxStale = ConsulDialect.parameter(call, "max_stale");
-        if (!maxStale.isEmpty()) {
-            GoDuration.parse("max_stale", maxStale);
-            return Consistency.LEADER;
+        Optional<Duration> asked = maxStale.isEmpty()
+                ? Optional.empty()
+                : Optional.of(GoDuration.parse("max_stale", maxStale).orElse(Duration.ZERO));
+        if (ConsulDialect.has(call, "leader")) {
+            return Optional.of(Duration.ZERO);
         }
-        return ConsulDialect.has(call, "leader") || (ConsulDialect.has(call, "cached") && boundsAge(call))
-                ? Consistency.LEADER
-                : weakest;
+        return asked.or(() -> ConsulDialect.has(call, "cached") ? cacheAgeMax(call) : Optional.empty())
+                .map(lag -> Collections.min(List.of(lag, LAG_MAX)));
     }
 
-    private static boolean boundsAge(HttpCall call) {
+    private static Optional<Duration> cacheAgeMax(HttpCall call) {
         String directives = call.request().header("cache-control").orElse("").toLowerCase(Locale.ROOT);
-        return directives.contains("max-age=") || directives.contains("must-revalidate");
+        if (directives.contains("must-revalidate")) {
+            return Optional.of(Duration.ZERO);
+        }
+        Matcher maxAge = MAX_AGE.matcher(directives);
+        return maxAge.find() ? Optional.of(Duration.ofSeconds(Long.parseLong(maxAge.group(1)))) : Optional.empty();
     }
 
     boolean mayBlock() {
@@ -93,18 +114,14 @@ record ReadOptions(
                 .orElseGet(() -> index.matches(result.digest()));
     }
 
-    /**
-     * Adds the response headers that say how the read was served.
-     *
-     * @param lag how far the result may be behind, if that is more than a stale read allows
-     */
-    void describe(Map<String, String> headers, Duration lag) {
-        headers.put("X-Consul-KnownLeader", "true");
-        headers.put("X-Consul-LastContact", Long.toString(lag.toMillis()));
+    /** Adds the response headers that say how the read was served. A majority stands for Consul's leader. */
+    void describe(Map<String, String> headers, Staleness staleness) {
+        headers.put("X-Consul-KnownLeader", Boolean.toString(staleness.hasMajority()));
+        headers.put("X-Consul-LastContact", Long.toString(staleness.lag().toMillis()));
         headers.put("X-Consul-Effective-Consistency", consistency.text);
         if (cached) {
             headers.put("X-Cache", mustCatchUp() ? "MISS" : "HIT");
-            headers.put("Age", "0");
+            headers.put("Age", Long.toString(staleness.lag().toSeconds()));
         }
     }
 }

@@ -84,6 +84,9 @@ public final class NamespaceReplicator {
     }
 
     private synchronized void publish() {
+        if (!table.local().isEmpty()) {
+            namespaces.copiedFrom(table.freshness());
+        }
         namespaces.replace(table.local().values().stream()
                 .filter(NamespaceRow::exists)
                 .map(NamespaceRow::definition)

@@ -75,6 +75,7 @@ public final class AccessService {
         this.limits = limits;
         this.clock = clock;
         this.random = random;
+        tokens.onRevocation(guard::endDeniedPolls);
     }
 
     /**

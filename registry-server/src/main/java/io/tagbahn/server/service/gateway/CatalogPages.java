@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.service.gateway;
 
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import io.tagbahn.model.CatalogPage;
 import io.tagbahn.model.Namespace;
 import io.tagbahn.model.StoreKeys;
@@ -21,11 +23,13 @@ import java.util.function.LongSupplier;
 /**
  * Reads one page of the catalog: a part of the snapshot, or the changes since the last page.
  *
+ * @param guarded may fail a wait, to end the poll
  * @param scope the namespace whose entries are read; if empty, the pages hold the store keys of all namespaces
  */
 record CatalogPages(
         Cluster cluster,
         WatchHub hub,
+        Function<CompletableFuture<Boolean>, CompletionStage<Boolean>> guarded,
         ServiceLimits limits,
         LongSupplier ticker,
         Optional<Namespace> scope,
@@ -111,7 +115,7 @@ record CatalogPages(
                     && page.removed().isEmpty()
                     && !page.more()
                     && left.compareTo(Duration.ZERO) > 0) {
-                return hub.awaitEntries(scope.orElse(Namespace.DEFAULT), version, left)
+                return guarded.apply(hub.awaitEntries(scope.orElse(Namespace.DEFAULT), version, left))
                         .thenCompose(woken ->
                                 changes(part.get().next(), limit, woken ? remaining(untilNanos) : Duration.ZERO));
             }

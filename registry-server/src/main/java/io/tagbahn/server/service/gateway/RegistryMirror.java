@@ -5,6 +5,8 @@ import static java.util.stream.Collectors.groupingBy;
 import static java.util.stream.Collectors.mapping;
 import static java.util.stream.Collectors.toList;
 
+import java.util.Objects;
+import io.tagbahn.server.cluster.read.Staleness;
 import io.tagbahn.concurrent.Scheduler;
 import io.tagbahn.model.CallContext;
 import io.tagbahn.model.InstanceId;
@@ -135,7 +137,7 @@ public final class RegistryMirror implements AutoCloseable {
     }
 
     /**
-     * Authorizes a read, and waits briefly if the copy is not complete.
+     * Authorizes a read, and waits briefly if the copy is not current.
      *
      * @return fails with {@link io.tagbahn.model.Unauthorized} or {@link io.tagbahn.model.NotReady}
      */
@@ -143,9 +145,12 @@ public final class RegistryMirror implements AutoCloseable {
         return guard.admitted(
                 context, Permissions.READ, RequestGuard.READ_DEADLINE_DEFAULT, (deadlineNanos, gateway) -> {
                     Viewer viewer = new Viewer(gateway.caller(), context.fallback());
-                    return isComplete() && closures.get().equals(applied)
+                    viewer.checkFallback();
+                    return isCurrent() && closures.get().equals(applied)
                             ? CompletableFuture.completedFuture(viewer)
-                            : catchUp().thenApply(done -> viewer);
+                            : guard.whileAllowed(
+                                    gateway.caller(),
+                                    catchUp().thenApply(done -> viewer).toCompletableFuture());
                 });
     }
 
@@ -172,23 +177,40 @@ public final class RegistryMirror implements AutoCloseable {
      * @return fails with {@link io.tagbahn.model.NotReady} if the copy does not become complete within a few seconds
      */
     public CompletionStage<Void> catchUp() {
+        return catchUp(Optional.empty()).thenAccept(staleness -> {});
+    }
+
+    /** See {@link RecordMirror#catchUp(Optional)}. */
+    public CompletionStage<Staleness> catchUp(Optional<Duration> lagMax) {
         RecordMirror started = records;
         if (started == null) {
             return CompletableFuture.failedFuture(RecordMirror.incomplete());
         }
-        return started.catchUp()
-                .thenRunAsync(
-                        () -> {
+        return guard.afterHold(CallContext.NONE, () -> started.catchUp(lagMax))
+                .thenApplyAsync(
+                        staleness -> {
                             applyOntologies();
                             checkComplete();
+                            return staleness;
                         },
                         thread);
     }
 
     /** See {@link RecordMirror#refresh}. */
-    public CompletionStage<Duration> refresh() {
+    public CompletionStage<Staleness> refresh() {
         RecordMirror started = records;
         return started == null ? CompletableFuture.failedFuture(RecordMirror.incomplete()) : started.refresh();
+    }
+
+    /** Returns how current the copy is. Call only after a {@link #read} has succeeded. */
+    public Staleness staleness() {
+        return Objects.requireNonNull(records).staleness();
+    }
+
+    /** Returns false if a read must {@link #catchUp} first, as after a pause. */
+    public boolean isCurrent() {
+        RecordMirror started = records;
+        return started != null && started.isCurrent() && applied != null && !guard.isHolding();
     }
 
     /** Returns true unless registrations may be missing from the copy. */
@@ -276,6 +298,23 @@ public final class RegistryMirror implements AutoCloseable {
          */
         public void recheck() {
             guard.recheck(caller);
+            checkFallback();
+        }
+
+        private void checkFallback() {
+            if (fallsBack) {
+                guard.namespaces().checkFallback(namespace());
+            }
+        }
+
+        /** Fails a long poll as soon as the token is revoked or the namespace is deleted. */
+        public void whileAllowed(CompletableFuture<?> poll) {
+            guard.whileAllowed(caller, poll);
+        }
+
+        /** Shortens the wait of a long poll, so that it ends when the token expires. */
+        public Duration untilExpiry(Duration wait) {
+            return guard.untilExpiry(caller, wait);
         }
     }
 }

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.service.gateway;
 
+import io.tagbahn.server.trace.Span;
+import io.tagbahn.server.cluster.ownership.Freshness;
 import io.tagbahn.concurrent.Futures;
 import io.tagbahn.model.CallContext;
 import io.tagbahn.model.InstanceId;
@@ -60,6 +62,7 @@ public final class RequestGuard {
     private final LongSupplier ticker;
     private final Namespaces namespaces = new Namespaces();
     private final Denials denials = new Denials();
+    private final OpenPolls polls = new OpenPolls(this::checkStillValid);
     private final LimitedRenewals limitedRenewals;
     private final Function<Namespace, ConceptCensus> censuses;
     private volatile Phase phase = Phase.STARTING;
@@ -76,6 +79,7 @@ public final class RequestGuard {
         this.closure = closure;
         this.node = node;
         this.ticker = ticker;
+        namespaces.onChange(polls::endDenied);
         this.limitedRenewals = new LimitedRenewals(this, data::cluster, closure, ticker);
         this.censuses = ConceptCensus.byNamespace(data::cluster, ticker);
     }
@@ -102,6 +106,11 @@ public final class RequestGuard {
 
     public boolean isReady() {
         return phase == Phase.READY;
+    }
+
+    /** Returns true if this node has its data and can judge tokens, so that it is worth sending requests to. */
+    public boolean isServing() {
+        return isReady() && data.isReady() && access.isAvailable();
     }
 
     public void audit(Audit newAudit) {
@@ -179,11 +188,45 @@ public final class RequestGuard {
     }
 
     /**
-     * Checks the phase, the permission and the deadline, then starts the request.
+     * Checks the phase, the permission and the deadline, then starts the request. After a pause it waits first.
      *
      * @param defaultTimeout the timeout to use if the request has no deadline
      */
     public <T> CompletionStage<T> admitted(
+            CallContext context, Permission permission, Duration defaultTimeout, GatewayCall<T> call) {
+        if (!isHolding()) {
+            return start(context, permission, defaultTimeout, call);
+        }
+        long arrivalNanos = ticker.getAsLong();
+        return afterHold(context, () -> {
+            CallContext later = context.deadline()
+                    .map(deadline -> deadline.minusNanos(ticker.getAsLong() - arrivalNanos))
+                    .map(left -> context.withDeadline(left.isNegative() ? Duration.ZERO : left))
+                    .orElse(context);
+            return start(later, permission, defaultTimeout, call);
+        });
+    }
+
+    /** See {@link Freshness#isHolding}. Without tokens and namespaces, requests have nothing to wait for. */
+    boolean isHolding() {
+        return isReady()
+                && (access.mode() != AccessMode.OPEN || namespaces.areInUse())
+                && data.cluster().context().freshness().isHolding();
+    }
+
+    /**
+     * Runs a step at once, or after a {@link Freshness#hold} if this node has just been paused. The hold takes at most
+     * half of the request's deadline, so that the caller has time to try another node.
+     */
+    public <T> CompletionStage<T> afterHold(CallContext context, Supplier<CompletionStage<T>> step) {
+        if (!isHolding()) {
+            return step.get();
+        }
+        Optional<Duration> patience = context.deadline().map(deadline -> deadline.dividedBy(2));
+        return Span.carried(data.cluster().context().freshness().hold(patience)).thenCompose(released -> step.get());
+    }
+
+    private <T> CompletionStage<T> start(
             CallContext context, Permission permission, Duration defaultTimeout, GatewayCall<T> call) {
         try {
             checkPhase();
@@ -333,6 +376,31 @@ public final class RequestGuard {
 
     /** Authenticates again after a long poll, because the token or the namespace may have been deleted in the meantime. */
     void recheck(Principal caller) {
+        checkStillValid(caller);
+        access.checkSynchronized(caller);
+    }
+
+    /**
+     * Fails a long poll as soon as its token is revoked or its namespace is deleted.
+     *
+     * @param poll must release what it holds when it fails
+     */
+    <T> CompletionStage<T> whileAllowed(Principal caller, CompletableFuture<T> poll) {
+        polls.add(caller, poll);
+        return poll;
+    }
+
+    /** Ends the long polls whose tokens have been revoked. */
+    public void endDeniedPolls() {
+        polls.endDenied();
+    }
+
+    /** Shortens the wait of a long poll, so that it ends when the caller's token expires. */
+    Duration untilExpiry(Principal caller, Duration wait) {
+        return access.untilExpiry(caller, wait);
+    }
+
+    private void checkStillValid(Principal caller) {
         counted(() -> {
             access.recheck(caller);
             namespaces.checkExists(caller.namespace(), namespace -> false);
@@ -362,14 +430,19 @@ public final class RequestGuard {
 
     /** Returns what the caller may see in a lookup, which includes the fallback unless the request turns it off. */
     Visibility lookupVisibility(Principal caller, CallContext context) {
-        List<Namespace> fallback = context.fallback() ? namespaces.fallback(caller.namespace()) : List.of();
-        return fallback.isEmpty()
-                ? visibility(caller)
-                : Fallback.of(
-                        visibility(caller),
-                        fallback.stream()
-                                .<Visibility>map(namespace -> visibility(caller.inFallback(namespace)))
-                                .toList());
+        if (!context.fallback()) {
+            return visibility(caller);
+        }
+        namespaces.checkCaughtUp();
+        boolean confirmed = namespaces.isCurrent();
+        List<Namespace> fallback = namespaces.fallback(caller.namespace());
+        if (fallback.isEmpty()) {
+            return visibility(caller);
+        }
+        List<Visibility> others = fallback.stream()
+                .<Visibility>map(namespace -> visibility(caller.inFallback(namespace)))
+                .toList();
+        return confirmed ? Fallback.of(visibility(caller), others) : Fallback.unconfirmed(visibility(caller), others);
     }
 
     /** Runs a check and counts it if it denies the caller. */

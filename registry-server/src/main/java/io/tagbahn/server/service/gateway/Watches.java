@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.service.gateway;
 
+import java.util.concurrent.CompletableFuture;
 import io.tagbahn.model.CallContext;
 import io.tagbahn.model.CatalogPage;
 import io.tagbahn.model.InstanceQuery;
@@ -20,7 +21,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
-/** The part of a {@link Gateway} that serves long polls. It checks the token and the namespace again when a poll ends. */
+/** The part of a {@link Gateway} that serves long polls. A poll ends as soon as its token or namespace does. */
 public final class Watches {
 
     /** The maximum duration of a long poll. */
@@ -83,15 +84,23 @@ public final class Watches {
 
     private CompletionStage<WatchHub.Update> watch(WatchTarget target, Poll poll) {
         WatchHub hub = guard.data().watches();
-        CompletionStage<WatchHub.Update> polled = hub.watch(
-                target,
-                poll.token(),
-                left(poll.patience(), poll.deadlineNanos()),
-                left(WAIT_MAX, poll.deadlineNanos()));
+        CompletionStage<WatchHub.Update> polled = guard.whileAllowed(
+                caller, hub.watch(target, poll.token(), patience(poll), left(WAIT_MAX, poll.deadlineNanos())));
         if (context.fallback() && isOutdated(target, guard.namespaces())) {
             hub.endPolls(target::equals); // the namespace changed while the poll was starting
         }
-        return rechecked(polled);
+        return rechecked(polled).thenApply(update -> withCurrentFallback(target, poll, update));
+    }
+
+    /** After a pause, a result may be ready before the news that the fallback list has changed. */
+    private WatchHub.Update withCurrentFallback(WatchTarget target, Poll poll, WatchHub.Update update) {
+        if (!context.fallback() || poll.token().isEmpty()) {
+            return update;
+        }
+        guard.namespaces().checkCaughtUp();
+        return isOutdated(target, guard.namespaces())
+                ? new WatchHub.Update(poll.token().get(), Optional.empty())
+                : update;
     }
 
     /** Returns the next page of the namespace's catalog, which cannot be filtered. */
@@ -111,16 +120,27 @@ public final class Watches {
             Optional<Namespace> scope, int limit, ServiceLimits limits, Poll poll) {
         guard.check(caller, Permissions.READ_CATALOG);
         NodeData data = guard.data();
-        return rechecked(
-                new CatalogPages(data.cluster(), data.watches(), limits, guard::nanoTime, scope, poll.deadlineNanos())
-                        .next(poll.token(), limit, left(poll.patience(), poll.deadlineNanos())));
+        CatalogPages pages = new CatalogPages(
+                data.cluster(),
+                data.watches(),
+                waiting -> guard.whileAllowed(caller, waiting),
+                limits,
+                guard::nanoTime,
+                scope,
+                poll.deadlineNanos());
+        return rechecked(guard.whileAllowed(
+                caller, pages.next(poll.token(), limit, patience(poll)).toCompletableFuture()));
     }
 
     private <T> CompletionStage<T> rechecked(CompletionStage<T> polled) {
-        return polled.thenApply(result -> {
+        return polled.thenCompose(result -> guard.afterHold(context, () -> {
             guard.recheck(caller);
-            return result;
-        });
+            return CompletableFuture.completedFuture(result);
+        }));
+    }
+
+    private Duration patience(Poll poll) {
+        return left(guard.untilExpiry(caller, poll.patience()), poll.deadlineNanos());
     }
 
     /** Shortens the wait so that a "no change" response still arrives before the deadline. */

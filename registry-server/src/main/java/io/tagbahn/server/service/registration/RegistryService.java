@@ -292,7 +292,7 @@ public final class RegistryService {
         return new NodeStatus(
                 node.id(),
                 node.version(),
-                up && guard.data().isReady(),
+                guard.isServing(),
                 node.replicas(),
                 guard.data().entryCount(),
                 guard.data().instanceCount(),
