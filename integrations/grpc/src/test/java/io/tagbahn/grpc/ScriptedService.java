@@ -35,7 +35,13 @@ final class ScriptedService {
     private static final Metadata.Key<String> SEEN = Metadata.Key.of("seen", Metadata.ASCII_STRING_MARSHALLER);
     /** The headers that the manual says the router adds, and the timeout, which differs from call to call. */
     private static final Set<String> VARYING = Set.of(
-            "via", "x-forwarded-for", "x-forwarded-host", "x-forwarded-proto", "tagbahn-instance", "grpc-timeout");
+            "via",
+            "x-forwarded-for",
+            "x-forwarded-host",
+            "x-forwarded-proto",
+            "tagbahn-instance",
+            "date",
+            "grpc-timeout");
 
     private static final MethodDescriptor<String, String> ECHO = MethodDescriptor.newBuilder(new Bytes(), new Bytes())
             .setType(MethodDescriptor.MethodType.BIDI_STREAMING)

@@ -73,6 +73,7 @@ public final class AdminListener implements Listener {
             return;
         }
         HttpServerResponse response = request.response();
+        DateHeader.addIfAbsent(response);
         String current = state.get();
         switch (Objects.requireNonNullElse(request.path(), "")) {
             case "/health" ->

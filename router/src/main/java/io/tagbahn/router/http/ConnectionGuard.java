@@ -46,6 +46,8 @@ final class ConnectionGuard extends ChannelInboundHandlerAdapter {
     private static final int RAPID_RESETS_MAX = 10_000;
     private static final Duration RAPID_RESET_WINDOW = Duration.ofSeconds(10);
 
+    final HalfClose halfClose;
+
     private final ClientLimits limits;
     private final LongSupplier nanos;
     private @Nullable ChannelHandlerContext context;
@@ -66,6 +68,7 @@ final class ConnectionGuard extends ChannelInboundHandlerAdapter {
     ConnectionGuard(ClientLimits limits, LongSupplier nanos) {
         this.limits = limits;
         this.nanos = nanos;
+        this.halfClose = new HalfClose(this, limits.stallTimeout(), nanos);
     }
 
     static ConnectionGuard of(HttpServerRequest request) {
@@ -160,6 +163,9 @@ final class ConnectionGuard extends ChannelInboundHandlerAdapter {
             abort();
             return false;
         }
+        if (!multiplexed) {
+            halfClose.awaiting(request.response());
+        }
         requests++;
         return true;
     }
@@ -201,6 +207,15 @@ final class ConnectionGuard extends ChannelInboundHandlerAdapter {
         Channel channel = Objects.requireNonNull(context).channel();
         if (channel.isActive()) {
             channel.config().setOption(ChannelOption.SO_LINGER, reset ? 0 : -1);
+        }
+    }
+
+    /** Closes the connection of a client that has ended its input, and is owed no further response. */
+    void clientClosed() {
+        if (requests == 0 && !multiplexed) {
+            closeWhenFlushed();
+        } else {
+            abort();
         }
     }
 

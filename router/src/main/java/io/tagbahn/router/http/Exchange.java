@@ -348,7 +348,7 @@ final class Exchange implements RelayedCall<Attempt>, RequestBody.Observer {
         }
         current = attempt;
         try {
-            ProxyHeaders.reverse(upstream, request.response(), attempt.instance());
+            ProxyHeaders.reverse(upstream, request, attempt.instance());
         } catch (IllegalArgumentException e) { // a header that HTTP/2 allows and HTTP/1.1 does not
             refuse(Refusal.badGateway());
             return;
@@ -426,13 +426,15 @@ final class Exchange implements RelayedCall<Attempt>, RequestBody.Observer {
         }
         if (request.version() != HttpVersion.HTTP_2
                 && (closeAfterResponse || loop.dispatcher.state() == Dispatcher.State.DRAINING)) {
-            request.response().putHeader(HttpHeaders.CONNECTION, HttpHeaders.CLOSE);
+            request.response().headers().add(HttpHeaders.CONNECTION, HttpHeaders.CLOSE);
         }
     }
 
     void afterResponse(Future<Void> written) {
         if (closeAfterResponse) {
             written.onComplete(done -> request.connection().close());
+        } else if (request.version() != HttpVersion.HTTP_2) {
+            written.onComplete(done -> guard.halfClose.responseSent(request.response()));
         }
     }
 

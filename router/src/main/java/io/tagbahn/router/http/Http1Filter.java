@@ -21,6 +21,8 @@ import org.jspecify.annotations.Nullable;
 /** Sits between Netty's HTTP/1.1 decoder and Vert.x, and preserves what Vert.x would drop or misread. */
 final class Http1Filter extends ChannelInboundHandlerAdapter {
 
+    /** Absent on a connection to an instance. */
+    private @Nullable HalfClose halfClose;
     /** The request whose body is arriving, if that body can have trailers. */
     private @Nullable HttpRequest chunkedRequest;
     /** An upper bound on the messages that Vert.x holds back while it is paused. */
@@ -39,6 +41,11 @@ final class Http1Filter extends ChannelInboundHandlerAdapter {
     /** Returns the trailers of a request that has ended. */
     static Iterable<Map.Entry<String, String>> trailers(HttpServerRequest request) {
         return request.decoderResult() instanceof WithTrailers found ? found.trailers : List.of();
+    }
+
+    @Override
+    public void handlerAdded(ChannelHandlerContext context) {
+        halfClose = context.pipeline().get(HalfClose.class);
     }
 
     @Override
@@ -61,6 +68,9 @@ final class Http1Filter extends ChannelInboundHandlerAdapter {
                 chunkedRequest.setDecoderResult(new WithTrailers(last.trailingHeaders()));
             }
             chunkedRequest = null;
+        }
+        if (message instanceof LastHttpContent && halfClose != null) {
+            halfClose.requestReceived();
         }
         context.fireChannelRead(message);
     }

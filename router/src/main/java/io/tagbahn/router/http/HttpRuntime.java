@@ -75,7 +75,8 @@ final class HttpRuntime implements AutoCloseable {
             }
             connections.incrementAndGet();
             var unused = accepted.closeFuture().addListener(closed -> connections.decrementAndGet());
-            accepted.pipeline().addFirst(new ConnectionGuard(limits, nanos));
+            ConnectionGuard guard = new ConnectionGuard(limits, nanos);
+            accepted.pipeline().addFirst(guard, guard.halfClose);
             context.fireChannelRead(accepted);
         }
     }

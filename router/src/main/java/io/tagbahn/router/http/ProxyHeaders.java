@@ -233,12 +233,19 @@ final class ProxyHeaders {
     }
 
     /** Copies the status and the end-to-end headers of an instance's response. */
-    static void reverse(HttpClientResponse from, HttpServerResponse to, Instance instance) {
+    static void reverse(HttpClientResponse from, HttpServerRequest request, Instance instance) {
+        HttpServerResponse to = request.response();
         to.setStatusCode(from.statusCode());
         if (from.version() != HttpVersion.HTTP_2 && !from.statusMessage().equals(to.getStatusMessage())) {
             to.setStatusMessage(from.statusMessage());
         }
         removeHopByHop(to.headers().addAll(from.headers()));
+        // 426 must name the protocols (RFC 9110, section 15.5.22). Only HTTP/1.1 can upgrade.
+        String protocols = from.statusCode() == 426 ? joined(from.headers(), HttpHeaders.UPGRADE, ", ") : null;
+        if (protocols != null && request.version() == HttpVersion.HTTP_1_1) {
+            to.headers().set(HttpHeaders.CONNECTION, HttpHeaders.UPGRADE).set(HttpHeaders.UPGRADE, protocols);
+        }
+        DateHeader.addIfAbsent(to);
         to.headers().set(INSTANCE, printable(instance.id().value()));
     }
 

@@ -88,6 +88,7 @@ final class Refusal extends RuntimeException {
     }
 
     Future<Void> send(HttpServerResponse response, boolean grpc) {
+        DateHeader.addIfAbsent(response);
         if (retryAfterSeconds > 0) {
             response.putHeader("Retry-After", Long.toString(retryAfterSeconds));
         }

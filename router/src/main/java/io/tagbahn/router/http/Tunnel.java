@@ -39,6 +39,7 @@ final class Tunnel {
                             Tunnel tunnel = new Tunnel(exchange, loop);
                             tunnel.copy(client, instance);
                             tunnel.copy(instance, client);
+                            guard.halfClose.upgraded();
                         },
                         failure -> exchange.abort());
     }
