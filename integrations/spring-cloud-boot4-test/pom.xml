@@ -12,7 +12,7 @@
 
   <artifactId>tagbahn-spring-cloud-boot4-test</artifactId>
   <name>Tagbahn for Spring Cloud: tests on Spring Boot 4</name>
-  <description>Runs the library's EcosystemTest on Spring Boot 4.</description>
+  <description>Runs the library's ConventionsTest and EcosystemTest on Spring Boot 4.</description>
 
   <properties>
     <module.name>io.tagbahn.spring.boot4test</module.name>
@@ -76,6 +76,7 @@
           <compilerArgs combine.self="override"/>
           <proc>none</proc>
           <testIncludes>
+            <testInclude>**/ConventionsTest.java</testInclude>
             <testInclude>**/EcosystemTest.java</testInclude>
             <testInclude>**/Shop.java</testInclude>
           </testIncludes>

@@ -23,14 +23,21 @@ import org.springframework.context.annotation.Bean;
 class Boot4HealthAutoConfiguration {
 
     @Bean
+    RegistryHealth tagbahnRegistryHealth(
+            RegistryClient registry,
+            ObjectProvider<TagbahnServiceRegistry> registrations,
+            TagbahnProperties properties) {
+        return RegistryHealth.start(registry, registrations, properties);
+    }
+
+    @Bean
     @ConditionalOnMissingBean(name = "tagbahnHealthIndicator")
-    HealthIndicator tagbahnHealthIndicator(
-            RegistryClient registry, ObjectProvider<TagbahnServiceRegistry> registrations) {
+    HealthIndicator tagbahnHealthIndicator(RegistryHealth health) {
         return new AbstractHealthIndicator("Tagbahn health check failed") {
             @Override
             protected void doHealthCheck(Health.Builder builder) {
-                RegistryHealth health = RegistryHealth.check(registry, registrations);
-                builder.status(health.status()).withDetails(health.details());
+                RegistryHealth.Report report = health.report();
+                builder.status(report.status()).withDetails(report.details());
             }
         };
     }

@@ -2,11 +2,14 @@
 package io.tagbahn.spring;
 
 import io.tagbahn.client.RegistryClient;
-import io.tagbahn.model.NamesPage;
-import io.tagbahn.model.ServiceName;
-import io.tagbahn.model.Tag;
+import io.tagbahn.model.RegistryFault;
+import io.tagbahn.model.ServicesQuery;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -17,6 +20,10 @@ final class ServiceNames {
 
     private static final Logger log = LoggerFactory.getLogger(ServiceNames.class);
 
+    private static final int NAMES_MAX = 100_000;
+    private static final ServicesQuery BY_NAME =
+            new ServicesQuery("", "name", OptionalInt.of(10_000), Optional.empty());
+
     private final RegistryClient registry;
     private final Runnable onChange;
     private volatile @Nullable List<String> last;
@@ -26,27 +33,40 @@ final class ServiceNames {
         this.onChange = onChange;
     }
 
-    /** Asks the registry. The future fails only if the registry has never returned a list. */
-    CompletableFuture<List<String>> fetch() {
-        return registry.allNamesAsync()
-                .toCompletableFuture()
-                .thenApply(this::update)
-                .exceptionallyCompose(error -> {
-                    log.debug("cannot list the services: {}", error.getMessage());
-                    List<String> known = last;
-                    return known == null
-                            ? CompletableFuture.failedFuture(error)
-                            : CompletableFuture.completedFuture(known);
-                });
+    /** Returns the last list, or empty if the registry has never returned one. */
+    Optional<List<String>> last() {
+        return Optional.ofNullable(last);
     }
 
-    private synchronized List<String> update(NamesPage page) {
-        Stream<String> names = page.names().stream().filter(entry -> Tag.parse(entry) instanceof ServiceName);
+    /** Asks the registry. The future fails only if the registry has never returned a list. */
+    CompletableFuture<List<String>> fetch() {
+        return fetch(BY_NAME, new ArrayList<>(), true).toCompletableFuture().exceptionallyCompose(error -> {
+            log.debug("cannot list the services: {}", error.getMessage());
+            return last().map(CompletableFuture::completedFuture)
+                    .orElseGet(() -> CompletableFuture.failedFuture(error));
+        });
+    }
+
+    private CompletionStage<List<String>> fetch(ServicesQuery query, List<String> names, boolean completeSoFar) {
+        return registry.inventory().servicesAsync(query).thenCompose(page -> {
+            if (page.total() > NAMES_MAX) {
+                throw new RegistryFault("cannot list more than " + NAMES_MAX + " services, got " + page.total());
+            }
+            page.services().stream()
+                    .filter(service -> service.counts().total() > 0)
+                    .forEach(service -> names.add(service.name()));
+            boolean complete = completeSoFar && !page.mayBeIncomplete();
+            return page.nextCursor()
+                    .map(cursor -> fetch(query.after(cursor), names, complete))
+                    .orElseGet(() -> CompletableFuture.completedFuture(update(names, complete)));
+        });
+    }
+
+    private synchronized List<String> update(List<String> names, boolean complete) {
         List<String> before = last;
-        if (before != null && page.mayBeIncomplete()) {
-            names = Stream.concat(before.stream(), names).distinct();
-        }
-        List<String> now = names.toList();
+        List<String> now = before == null || complete
+                ? List.copyOf(names)
+                : Stream.concat(before.stream(), names.stream()).distinct().toList();
         last = now;
         if (!now.equals(before)) {
             onChange.run();

@@ -12,10 +12,12 @@ import org.slf4j.LoggerFactory;
 import org.springframework.boot.availability.ApplicationAvailability;
 import org.springframework.boot.availability.AvailabilityChangeEvent;
 import org.springframework.boot.availability.ReadinessState;
+import org.springframework.cloud.client.discovery.event.InstancePreRegisteredEvent;
+import org.springframework.cloud.client.discovery.event.InstanceRegisteredEvent;
 import org.springframework.cloud.client.serviceregistry.AutoServiceRegistration;
+import org.springframework.context.ApplicationContext;
 import org.springframework.context.SmartLifecycle;
 import org.springframework.context.event.EventListener;
-import org.springframework.core.env.Environment;
 
 /**
  * Registers this application once its web server is listening, and takes it out of traffic before the server stops.
@@ -34,7 +36,7 @@ public final class TagbahnAutoRegistration implements AutoServiceRegistration, S
     private final boolean followReadiness;
     private final Duration drain;
     private final List<String> concepts;
-    private final Environment environment;
+    private final ApplicationContext context;
     private volatile @Nullable TagbahnRegistration current;
     private volatile boolean running;
     private volatile boolean draining;
@@ -43,9 +45,9 @@ public final class TagbahnAutoRegistration implements AutoServiceRegistration, S
             TagbahnServiceRegistry registry,
             RegistrationSource source,
             ApplicationAvailability availability,
-            Environment environment,
+            ApplicationContext context,
             TagbahnProperties.Registered config) {
-        this.environment = environment;
+        this.context = context;
         this.registry = registry;
         this.source = source;
         this.availability = availability;
@@ -86,12 +88,20 @@ public final class TagbahnAutoRegistration implements AutoServiceRegistration, S
             return;
         }
         current = made.get();
+        context.publishEvent(new InstancePreRegisteredEvent(this, made.get()));
         registry.register(made.get());
         registry.addConcepts(made.get(), concepts);
+        // As with Eureka, the event does not wait for the registry, which may be down.
+        context.publishEvent(new InstanceRegisteredEvent<>(this, made.get()));
     }
 
     private Optional<Integer> port(String property) {
-        return Optional.ofNullable(environment.getProperty(property, Integer.class));
+        return Optional.ofNullable(context.getEnvironment().getProperty(property, Integer.class));
+    }
+
+    /** Returns a view of the registration that can be created before the web server starts. */
+    OwnRegistration asBean() {
+        return new OwnRegistration(this, source, context.getEnvironment());
     }
 
     /** Returns the current registration, or empty while the application is not registered. */

@@ -2,6 +2,7 @@
 package io.tagbahn.spring;
 
 import io.tagbahn.client.RegistryClient;
+import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
@@ -53,6 +54,11 @@ public class TagbahnDiscoveryAutoConfiguration {
     @Configuration(proxyBeanMethods = false)
     @ConditionalOnBlockingDiscoveryEnabled
     static class Blocking {
+        @Bean
+        static DiscoveryHealthPostProcessor tagbahnDiscoveryHealthPostProcessor(BeanFactory beans) {
+            return new DiscoveryHealthPostProcessor(beans);
+        }
+
         @Bean
         @ConditionalOnMissingBean
         TagbahnDiscoveryClient tagbahnDiscoveryClient(

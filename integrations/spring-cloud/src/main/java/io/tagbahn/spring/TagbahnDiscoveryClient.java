@@ -59,7 +59,10 @@ public final class TagbahnDiscoveryClient implements DiscoveryClient {
         return orLeaveToOthers(() -> services.instances(serviceId), other -> other.getInstances(serviceId));
     }
 
-    /** Returns the semantic aliases and the registered service names, without tags. */
+    /**
+     * Returns the semantic aliases and the registered service names, without tags. The list is empty until the registry
+     * has first responded.
+     */
     @Override
     public List<String> getServices() {
         return orLeaveToOthers(services::ids, DiscoveryClient::getServices);

@@ -21,9 +21,16 @@ import org.springframework.context.annotation.Bean;
 public class TagbahnHealthAutoConfiguration {
 
     @Bean
+    RegistryHealth tagbahnRegistryHealth(
+            RegistryClient registry,
+            ObjectProvider<TagbahnServiceRegistry> registrations,
+            TagbahnProperties properties) {
+        return RegistryHealth.start(registry, registrations, properties);
+    }
+
+    @Bean
     @ConditionalOnMissingBean
-    TagbahnHealthIndicator tagbahnHealthIndicator(
-            RegistryClient registry, ObjectProvider<TagbahnServiceRegistry> registrations) {
-        return new TagbahnHealthIndicator(registry, registrations);
+    TagbahnHealthIndicator tagbahnHealthIndicator(RegistryHealth health) {
+        return new TagbahnHealthIndicator(health);
     }
 }

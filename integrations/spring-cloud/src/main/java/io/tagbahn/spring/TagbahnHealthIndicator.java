@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.spring;
 
-import io.tagbahn.client.RegistryClient;
-import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.actuate.health.AbstractHealthIndicator;
 import org.springframework.boot.actuate.health.Health;
 
@@ -14,18 +12,16 @@ import org.springframework.boot.actuate.health.Health;
  */
 public final class TagbahnHealthIndicator extends AbstractHealthIndicator {
 
-    private final RegistryClient registry;
-    private final ObjectProvider<TagbahnServiceRegistry> registrations;
+    private final RegistryHealth health;
 
-    TagbahnHealthIndicator(RegistryClient registry, ObjectProvider<TagbahnServiceRegistry> registrations) {
+    TagbahnHealthIndicator(RegistryHealth health) {
         super("Tagbahn health check failed");
-        this.registry = registry;
-        this.registrations = registrations;
+        this.health = health;
     }
 
     @Override
     protected void doHealthCheck(Health.Builder builder) {
-        RegistryHealth health = RegistryHealth.check(registry, registrations);
-        builder.status(health.status()).withDetails(health.details());
+        RegistryHealth.Report report = health.report();
+        builder.status(report.status()).withDetails(report.details());
     }
 }

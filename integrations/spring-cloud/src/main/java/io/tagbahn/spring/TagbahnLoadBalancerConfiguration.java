@@ -1,27 +1,39 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.spring;
 
+import static org.springframework.cloud.loadbalancer.support.LoadBalancerEnvironmentPropertyUtils.equalToForClientOrDefault;
+import static org.springframework.cloud.loadbalancer.support.LoadBalancerEnvironmentPropertyUtils.equalToOrMissingForClientOrDefault;
+
 import io.tagbahn.model.RegistryException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.IntPredicate;
 import java.util.stream.Collectors;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
-import org.springframework.boot.autoconfigure.condition.ConditionalOnExpression;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.cache.CacheManager;
+import org.springframework.cache.support.NoOpCacheManager;
 import org.springframework.cloud.client.ServiceInstance;
 import org.springframework.cloud.client.discovery.DiscoveryClient;
 import org.springframework.cloud.client.discovery.ReactiveDiscoveryClient;
 import org.springframework.cloud.client.discovery.composite.CompositeDiscoveryClient;
 import org.springframework.cloud.client.discovery.composite.reactive.ReactiveCompositeDiscoveryClient;
+import org.springframework.cloud.loadbalancer.cache.LoadBalancerCacheManager;
 import org.springframework.cloud.loadbalancer.core.DiscoveryClientServiceInstanceListSupplier;
 import org.springframework.cloud.loadbalancer.core.ServiceInstanceListSupplier;
 import org.springframework.cloud.loadbalancer.core.ServiceInstanceListSupplierBuilder;
 import org.springframework.cloud.loadbalancer.support.LoadBalancerClientFactory;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Condition;
+import org.springframework.context.annotation.ConditionContext;
+import org.springframework.context.annotation.Conditional;
 import org.springframework.core.Ordered;
+import org.springframework.core.env.Environment;
+import org.springframework.core.type.AnnotatedTypeMetadata;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
@@ -31,17 +43,54 @@ import reactor.core.publisher.Mono;
  * clients are cached as usual, because a lookup there may be a remote call.
  *
  * <p>Applies if {@code spring.cloud.loadbalancer.configurations} is {@code default} or {@code zone-preference}. Other
- * values use Spring's own suppliers, which query the discovery client.
+ * values, and the application's own suppliers, query the discovery client. {@link OtherClientsCache} and
+ * {@link StillRegistered} keep those from calling stopped instances.
  */
 class TagbahnLoadBalancerConfiguration {
 
-    static final String CONFIGURATIONS = "spring.cloud.loadbalancer.configurations";
+    private static final String CONFIGURATIONS = "configurations";
+
+    /**
+     * Takes the place of the application's cache manager within one service's load balancer. That bean is absent if
+     * caching is off, but {@code ConditionalOnBean} never finds it, because it is no candidate for autowiring.
+     */
+    @Bean
+    LoadBalancerCacheManager tagbahnLoadBalancerCacheManager(ConfigurableApplicationContext context) {
+        CacheManager shared = Objects.requireNonNull(context.getParent())
+                .getBeanProvider(LoadBalancerCacheManager.class)
+                .getIfAvailable();
+        return new OtherClientsCache(shared == null ? new NoOpCacheManager() : shared);
+    }
+
+    @Bean
+    static BeanPostProcessor tagbahnHealthChecksPostProcessor(ObjectProvider<WatchedServices> services) {
+        return new BeanPostProcessor() {
+            @Override
+            public Object postProcessAfterInitialization(Object bean, String name) {
+                return bean instanceof ServiceInstanceListSupplier supplier && StillRegistered.isNeededFor(supplier)
+                        ? new StillRegistered(supplier, services.getObject())
+                        : bean;
+            }
+        };
+    }
+
+    /** Reads the setting as Spring does, so that the value for a single client takes precedence. */
+    static final class DefaultOrZonePreference implements Condition {
+        @Override
+        public boolean matches(ConditionContext context, AnnotatedTypeMetadata metadata) {
+            return equalToOrMissingForClientOrDefault(context.getEnvironment(), CONFIGURATIONS, "default")
+                    || prefersZone(context.getEnvironment());
+        }
+    }
+
+    private static boolean prefersZone(Environment environment) {
+        return equalToForClientOrDefault(environment, CONFIGURATIONS, "zone-preference");
+    }
 
     @Bean
     @ConditionalOnMissingBean
     @ConditionalOnBean(WatchedServices.class)
-    @ConditionalOnExpression("'${" + CONFIGURATIONS + ":default}' == 'default' or '${" + CONFIGURATIONS
-            + ":default}' == 'zone-preference'")
+    @Conditional(DefaultOrZonePreference.class)
     ServiceInstanceListSupplier tagbahnServiceInstanceListSupplier(
             ConfigurableApplicationContext context, WatchedServices services, TagbahnProperties properties) {
         String serviceId = Objects.requireNonNull(LoadBalancerClientFactory.getName(context.getEnvironment()));
@@ -58,7 +107,7 @@ class TagbahnLoadBalancerConfiguration {
         ServiceInstanceListSupplierBuilder builder =
                 ServiceInstanceListSupplier.builder().withBase(new Source(serviceId, instances));
         String zone = properties.locality().zone();
-        if (context.getEnvironment().getProperty(CONFIGURATIONS, "default").equals("zone-preference")) {
+        if (prefersZone(context.getEnvironment())) {
             builder = zone == null ? builder.withZonePreference() : builder.withZonePreference(zone);
         }
         return builder.build(context);

@@ -12,7 +12,8 @@ import org.springframework.boot.context.properties.bind.ConstructorBinding;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 
 /**
- * The {@code tagbahn.*} configuration properties.
+ * The {@code tagbahn.*} configuration properties. An empty value, as {@code ${TOKEN:}} gives, counts as unset. The
+ * namespace and the TLS files are exceptions, because their defaults could expose another environment or the token.
  *
  * @param enabled Whether to enable the Tagbahn integration.
  * @param registries Addresses of registry nodes, as HOST:PORT. One is enough; the others are discovered.
@@ -44,6 +45,9 @@ public record TagbahnProperties(
     /** @throws IllegalArgumentException if both token and tokenFile are set */
     @ConstructorBinding
     public TagbahnProperties {
+        caller = unlessBlank(caller);
+        token = unlessBlank(token);
+        tokenFile = tokenFile == null || tokenFile.toString().isBlank() ? null : tokenFile;
         if (token != null && tokenFile != null) {
             throw new IllegalArgumentException("set either tagbahn.token or tagbahn.token-file, not both");
         }
@@ -62,6 +66,10 @@ public record TagbahnProperties(
             Discovery discovery,
             Registered registration) {
         this(enabled, registries, caller, token, tokenFile, tls, locality, discovery, registration, null, true);
+    }
+
+    private static @Nullable String unlessBlank(@Nullable String value) {
+        return value == null || value.isBlank() ? null : value;
     }
 
     /** Describes the properties without revealing the token. */
@@ -101,7 +109,14 @@ public record TagbahnProperties(
     public record Place(
             @Nullable String node,
             @Nullable String zone,
-            @Nullable String region) {}
+            @Nullable String region) {
+
+        public Place {
+            node = unlessBlank(node);
+            zone = unlessBlank(zone);
+            region = unlessBlank(region);
+        }
+    }
 
     /**
      * Settings for discovering other services.
@@ -112,8 +127,8 @@ public record TagbahnProperties(
      *     used watch is closed.
      * @param meanings Semantic aliases. Each maps a service id to a concept or a statement pattern. Other service
      *     ids are looked up by name.
-     * @param heartbeatInterval How often to look for new services and, after a change, publish a HeartbeatEvent. At
-     *     least 100ms.
+     * @param heartbeatInterval How often to check the registry's health, look for new services and, after a change,
+     *     publish a HeartbeatEvent. At least 100ms.
      */
     public record Discovery(
             @DefaultValue("0") int order,
@@ -190,6 +205,9 @@ public record TagbahnProperties(
             if (drain.isNegative()) {
                 throw new IllegalArgumentException("tagbahn.registration.drain must not be negative, got " + drain);
             }
+            serviceName = unlessBlank(serviceName);
+            instanceId = unlessBlank(instanceId);
+            host = unlessBlank(host);
             namedPorts = Map.copyOf(namedPorts);
             tags = List.copyOf(tags);
             metadata = Map.copyOf(metadata);

@@ -2,6 +2,7 @@
 package io.tagbahn.spring;
 
 import io.tagbahn.client.RegistryClient;
+import io.tagbahn.model.NotReady;
 import io.tagbahn.model.RegistryException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -53,9 +54,14 @@ public final class TagbahnReactiveDiscoveryClient implements ReactiveDiscoveryCl
         return "Tagbahn, reactive";
     }
 
+    /**
+     * Returns the instances of a service. A listed service whose first list has not arrived has none, because one failed
+     * lookup would leave Spring Cloud Gateway without any route. A {@code HeartbeatEvent} announces the list.
+     */
     @Override
     public Flux<ServiceInstance> getInstances(String serviceId) {
-        return orLeaveToOthers(() -> services.instancesAsync(serviceId), other -> other.getInstances(serviceId));
+        return orLeaveToOthers(() -> services.instancesAsync(serviceId), other -> other.getInstances(serviceId))
+                .onErrorComplete(error -> error instanceof NotReady && services.isListed(serviceId));
     }
 
     @Override

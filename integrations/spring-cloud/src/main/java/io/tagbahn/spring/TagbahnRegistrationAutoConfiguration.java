@@ -8,10 +8,13 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.availability.ApplicationAvailability;
+import org.springframework.cloud.client.ConditionalOnDiscoveryEnabled;
 import org.springframework.cloud.client.serviceregistry.AutoServiceRegistrationAutoConfiguration;
+import org.springframework.cloud.client.serviceregistry.Registration;
 import org.springframework.cloud.client.serviceregistry.ServiceRegistryAutoConfiguration;
 import org.springframework.cloud.commons.util.InetUtils;
 import org.springframework.cloud.commons.util.UtilAutoConfiguration;
+import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Fallback;
@@ -41,10 +44,17 @@ public class TagbahnRegistrationAutoConfiguration {
 
     /** Registers the application automatically. */
     @Configuration(proxyBeanMethods = false)
+    @ConditionalOnDiscoveryEnabled
     @ConditionalOnProperty(
             name = {"spring.cloud.service-registry.auto-registration.enabled", "tagbahn.registration.enabled"},
             matchIfMissing = true)
     static class Automatic {
+        @Bean
+        @Fallback
+        Registration tagbahnRegistration(TagbahnAutoRegistration automatic) {
+            return automatic.asBean();
+        }
+
         @Bean
         @Fallback
         @ConditionalOnMissingBean
@@ -52,8 +62,9 @@ public class TagbahnRegistrationAutoConfiguration {
                 TagbahnServiceRegistry registry,
                 TagbahnProperties properties,
                 ApplicationAvailability availability,
-                Environment environment,
+                ApplicationContext context,
                 InetUtils addresses) {
+            Environment environment = context.getEnvironment();
             boolean tls = environment.getProperty("server.ssl.enabled", Boolean.class, true)
                     && (environment.containsProperty("server.ssl.key-store")
                             || environment.containsProperty("server.ssl.bundle")
@@ -66,7 +77,7 @@ public class TagbahnRegistrationAutoConfiguration {
             };
             RegistrationSource source = new RegistrationSource(
                     properties, environment.getProperty("spring.application.name"), tls, ownHost);
-            return new TagbahnAutoRegistration(registry, source, availability, environment, properties.registration());
+            return new TagbahnAutoRegistration(registry, source, availability, context, properties.registration());
         }
     }
 }

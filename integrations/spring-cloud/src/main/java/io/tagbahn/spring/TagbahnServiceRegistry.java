@@ -26,8 +26,12 @@ import org.springframework.cloud.client.serviceregistry.ServiceRegistry;
  * deregistered or this object is closed.
  *
  * <p>The statuses are {@code UP}, {@code DRAINING} and {@code OUT_OF_SERVICE}, in any letter case.
+ *
+ * <p>It takes a {@link TagbahnRegistration} or the application's {@code Registration} bean. The interface is therefore
+ * raw, and Spring injects it as a {@code ServiceRegistry} of either type.
  */
-public final class TagbahnServiceRegistry implements ServiceRegistry<TagbahnRegistration> {
+@SuppressWarnings("rawtypes")
+public final class TagbahnServiceRegistry implements ServiceRegistry {
 
     private static final Logger log = LoggerFactory.getLogger(TagbahnServiceRegistry.class);
 
@@ -73,7 +77,6 @@ public final class TagbahnServiceRegistry implements ServiceRegistry<TagbahnRegi
      * Registers an instance in the background, or updates it if it is already registered. The registry need not be
      * running yet.
      */
-    @Override
     public void register(TagbahnRegistration registration) {
         kept.compute(registration.instance().id(), (id, before) -> {
             if (before == null || before.state().isFinal()) {
@@ -88,6 +91,16 @@ public final class TagbahnServiceRegistry implements ServiceRegistry<TagbahnRegi
         });
     }
 
+    @Override
+    public void register(org.springframework.cloud.client.serviceregistry.Registration registration) {
+        register(resolve(registration));
+    }
+
+    private static TagbahnRegistration resolve(
+            org.springframework.cloud.client.serviceregistry.Registration registration) {
+        return registration instanceof OwnRegistration own ? own.current() : (TagbahnRegistration) registration;
+    }
+
     /** Adds concepts to a registered instance, as soon as the registry can resolve their names. */
     void addConcepts(TagbahnRegistration registration, List<String> concepts) {
         Registration running = kept.get(registration.instance().id());
@@ -97,7 +110,6 @@ public final class TagbahnServiceRegistry implements ServiceRegistry<TagbahnRegi
     }
 
     /** Deregisters an instance and waits up to the client's {@code lease.closeTimeout} for the registry. */
-    @Override
     public void deregister(TagbahnRegistration registration) {
         Registration ended = kept.remove(registration.instance().id());
         if (ended != null) {
@@ -105,8 +117,12 @@ public final class TagbahnServiceRegistry implements ServiceRegistry<TagbahnRegi
         }
     }
 
-    /** @throws IllegalArgumentException if the status is unknown */
     @Override
+    public void deregister(org.springframework.cloud.client.serviceregistry.Registration registration) {
+        deregister(resolve(registration));
+    }
+
+    /** @throws IllegalArgumentException if the status is unknown */
     public void setStatus(TagbahnRegistration registration, String status) {
         InstanceStatus requested = status(status);
         Registration one = kept.get(registration.instance().id());
@@ -125,6 +141,11 @@ public final class TagbahnServiceRegistry implements ServiceRegistry<TagbahnRegi
         }
     }
 
+    @Override
+    public void setStatus(org.springframework.cloud.client.serviceregistry.Registration registration, String status) {
+        setStatus(resolve(registration), status);
+    }
+
     private static InstanceStatus status(String requested) {
         String name = requested.strip().toUpperCase(Locale.ROOT).replace('-', '_');
         try {
@@ -136,11 +157,15 @@ public final class TagbahnServiceRegistry implements ServiceRegistry<TagbahnRegi
     }
 
     /** Returns the name of the status that the instance reports, or {@code UNKNOWN} if it is not registered. */
-    @Override
     @SuppressWarnings({"unchecked", "TypeParameterUnusedInFormals"})
     public <T> T getStatus(TagbahnRegistration registration) {
         Registration one = kept.get(registration.instance().id());
         return (T) (one == null ? "UNKNOWN" : one.instance().status().name());
+    }
+
+    @Override
+    public Object getStatus(org.springframework.cloud.client.serviceregistry.Registration registration) {
+        return getStatus(resolve(registration));
     }
 
     /** Returns the registrations of this process. */

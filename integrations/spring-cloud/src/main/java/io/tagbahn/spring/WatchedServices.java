@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -19,8 +20,12 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.springframework.cloud.client.ServiceInstance;
 
 /**
@@ -28,6 +33,8 @@ import org.springframework.cloud.client.ServiceInstance;
  * registry by tens of milliseconds. Thread-safe.
  */
 public final class WatchedServices implements AutoCloseable {
+
+    private static final Logger log = LoggerFactory.getLogger(WatchedServices.class);
 
     private final RegistryClient registry;
     private final Map<String, CallTarget> meanings;
@@ -38,6 +45,7 @@ public final class WatchedServices implements AutoCloseable {
 
     private final ServiceNames names;
     private final AtomicLong version = new AtomicLong();
+    private final AtomicBoolean warnedOfNoNames = new AtomicBoolean();
     private volatile boolean idsRequested;
     private boolean closed;
 
@@ -111,20 +119,46 @@ public final class WatchedServices implements AutoCloseable {
         }
     }
 
-    /** Returns the semantic aliases and the service names. Fails only if the registry has never listed them. */
+    /**
+     * Returns the semantic aliases and the service names. The list is empty while the registry has never returned one,
+     * because Spring Cloud Gateway exits if this call fails at its start. It fails only if access is denied.
+     */
     CompletableFuture<List<String>> idsAsync() {
         idsRequested = true;
-        // A restarted registry may not list a service yet whose instances are retained here.
-        return names.fetch()
-                .thenApply(listed -> Stream.of(meanings.keySet(), listed, withInstances())
-                        .flatMap(Collection::stream)
-                        .distinct()
-                        .toList());
+        return names.fetch().handle((listed, error) -> {
+            if (error == null) {
+                return knownIds();
+            }
+            RegistryException cause = failure("the service names", error);
+            if (cause instanceof Unauthorized) {
+                throw cause;
+            }
+            if (!warnedOfNoNames.getAndSet(true)) {
+                log.warn("listing no services until the registry responds: {}", cause.getMessage());
+            }
+            return List.of();
+        });
     }
 
     /** Blocking version of {@link #idsAsync}. */
     List<String> ids() {
         return await("the service names", idsAsync());
+    }
+
+    /** Returns the semantic aliases and the service names that are known without asking the registry. */
+    List<String> knownIds() {
+        // A restarted registry may not list a service yet whose instances are retained here.
+        return Stream.of(meanings.keySet(), names.last().orElse(List.of()), withInstances())
+                .flatMap(Collection::stream)
+                .distinct()
+                .toList();
+    }
+
+    /** Returns whether {@link #idsAsync} lists an id. */
+    boolean isListed(String serviceId) {
+        return names.last()
+                .filter(listed -> meanings.containsKey(serviceId) || listed.contains(serviceId))
+                .isPresent();
     }
 
     private List<String> withInstances() {
@@ -148,12 +182,44 @@ public final class WatchedServices implements AutoCloseable {
 
     /**
      * Returns the current instances of a service, or an empty list if there are none. Leaves out instances of
-     * weight 0.
+     * weight 0. An id in upper case, as Eureka writes it, also finds a service whose name differs only in case.
      *
      * @return a future that is safe to cancel, as Reactor does after use. Before the first list has arrived, it fails
      *     with a {@link RegistryException} on timeout, or immediately with {@link Unauthorized} if access is denied
      */
     public CompletableFuture<List<ServiceInstance>> instancesAsync(String serviceId) {
+        CompletableFuture<List<ServiceInstance>> exact = exactly(serviceId);
+        String lowerCase = serviceId.toLowerCase(Locale.ROOT);
+        if (lowerCase.equals(serviceId)
+                || !serviceId.equals(serviceId.toUpperCase(Locale.ROOT))
+                || meanings.containsKey(serviceId)) {
+            return exact;
+        }
+        // Listings omit the fallback namespaces, so the usual spelling is tried without one.
+        return orElse(orElse(exact, () -> exactly(lowerCase)), () -> asListed(serviceId));
+    }
+
+    /** Tries an alternative if a lookup has no instances or fails. If that finds none either, the first outcome stands. */
+    private static CompletableFuture<List<ServiceInstance>> orElse(
+            CompletableFuture<List<ServiceInstance>> first,
+            Supplier<CompletableFuture<List<ServiceInstance>>> alternative) {
+        return first.exceptionally(error -> List.of())
+                .thenCompose(found -> found.isEmpty() ? alternative.get().exceptionally(error -> List.of()) : first)
+                .thenCompose(found -> found.isEmpty() ? first : CompletableFuture.completedFuture(found));
+    }
+
+    /** Looks up the only listed name that equals an id, ignoring case. */
+    private CompletableFuture<List<ServiceInstance>> asListed(String serviceId) {
+        // After the first request, HeartbeatPublisher keeps the names current.
+        CompletableFuture<?> listed = idsRequested ? CompletableFuture.completedFuture(null) : idsAsync();
+        return listed.thenCompose(done -> {
+            List<String> spellings =
+                    knownIds().stream().filter(serviceId::equalsIgnoreCase).toList();
+            return spellings.size() == 1 ? exactly(spellings.get(0)) : CompletableFuture.completedFuture(List.of());
+        });
+    }
+
+    private CompletableFuture<List<ServiceInstance>> exactly(String serviceId) {
         Service service;
         try {
             service = service(serviceId);

@@ -232,21 +232,22 @@ class SpringCloudTest {
         ConfigurableApplicationContext provider = provider("a");
         ConfigurableApplicationContext consumer = consumer(
                 "--tagbahn.discovery.timeout=300ms",
+                "--tagbahn.discovery.heartbeat-interval=100ms",
                 "--spring.cloud.discovery.client.simple.instances.legacy[0].uri=" + uri(provider));
         await().atMost(PATIENCE)
                 .ignoreException(NotReady.class)
                 .until(() -> ask(consumer, "http://shop/who").equals("a"));
         assertThat(consumer.getBean(DiscoveryClient.class).getServices()).containsExactly("shop", "legacy");
         HealthIndicator health = consumer.getBean(TagbahnHealthIndicator.class);
-        assertThat(health.health()).extracting(Health::getStatus).isEqualTo(Status.UP);
+        await().atMost(PATIENCE).until(() -> health.health().getStatus().equals(Status.UP));
 
         cluster.kill(0);
         assertThat(ask(consumer, "http://shop/who")).isEqualTo("a");
-        assertThat(health.health()).extracting(Health::getStatus).isEqualTo(Status.UNKNOWN);
+        await().atMost(PATIENCE).until(() -> health.health().getStatus().equals(Status.UNKNOWN));
         assertThat(provider.getBean(DiscoveryClientHealthIndicator.class).health())
-                .as("Spring Cloud's own, which an InstanceRegisteredEvent would have ask the registry")
+                .as("Spring Cloud's own indicator, whose DOWN would restart the application")
                 .extracting(Health::getStatus)
-                .isEqualTo(Status.UNKNOWN);
+                .isEqualTo(Status.UP);
         assertThatThrownBy(() -> consumer.getBean(DiscoveryClient.class).getInstances("another"))
                 .isInstanceOf(NotReady.class)
                 .hasMessageContaining("another");
@@ -260,6 +261,22 @@ class SpringCloudTest {
                         .toIterable())
                 .hasSize(1);
         assertThat(consumer.getBean(DiscoveryClient.class).getServices()).containsExactly("shop", "legacy");
+    }
+
+    @Test
+    void healthChecksDoNotCallTheRegistry() {
+        ConfigurableApplicationContext provider = provider("a", "--tagbahn.discovery.heartbeat-interval=1h");
+        RegistryClient client = provider.getBean(RegistryClient.class);
+        long before = client.counters().calls();
+
+        for (int i = 0; i < 100; i++) {
+            assertThat(provider.getBean(TagbahnHealthIndicator.class).health().getDetails())
+                    .containsValue("REGISTERED");
+            assertThat(provider.getBean(DiscoveryClientHealthIndicator.class).health())
+                    .isNotNull();
+        }
+
+        assertThat(client.counters().calls() - before).as("only heartbeats").isLessThan(50);
     }
 
     private static String uri(ConfigurableApplicationContext application) {
@@ -341,13 +358,12 @@ class SpringCloudTest {
 
     @Test
     void nothingHappensWhenDisabled() {
+        assertThat(consumer("--tagbahn.registration.enabled=false").getBeansOfType(TagbahnAutoRegistration.class))
+                .isEmpty();
         ConfigurableApplicationContext off = consumer("--tagbahn.enabled=false");
         assertThat(off.getBeansOfType(RegistryClient.class)).isEmpty();
-        ConfigurableApplicationContext quiet = Shop.provider(
-                cluster.addresses(),
-                "a",
-                "--tagbahn.registration.enabled=false",
-                "--spring.cloud.discovery.enabled=false");
+        ConfigurableApplicationContext quiet =
+                Shop.provider(cluster.addresses(), "a", "--spring.cloud.discovery.enabled=false");
         opened.push(quiet);
         assertThat(quiet.getBeansOfType(TagbahnAutoRegistration.class)).isEmpty();
         assertThat(quiet.getBeansOfType(TagbahnDiscoveryClient.class)).isEmpty();

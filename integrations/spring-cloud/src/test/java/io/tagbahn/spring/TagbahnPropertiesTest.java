@@ -90,6 +90,28 @@ class TagbahnPropertiesTest {
     }
 
     @Test
+    void emptyPlaceholderCountsAsUnset() {
+        TagbahnProperties empty = bound(Map.of(
+                "tagbahn.token", "",
+                "tagbahn.token-file", "",
+                "tagbahn.caller", "",
+                "tagbahn.locality.zone", "",
+                "tagbahn.registration.service-name", "",
+                "tagbahn.registration.instance-id", "",
+                "tagbahn.registration.host", ""));
+
+        assertThat(empty.token()).isNull();
+        assertThat(empty.tokenFile()).isNull();
+        assertThat(TagbahnAutoConfiguration.config(empty, "shop").caller()).contains("shop");
+        assertThat(new RegistrationSource(empty, "shop", false, () -> "10.0.0.1")
+                        .registration(Optional.of(80), Optional.empty(), true))
+                .hasValueSatisfying(own -> assertThat(own.getInstanceId()).isEqualTo("shop/10.0.0.1:80"));
+        assertThat(bound(Map.of("tagbahn.token", "", "tagbahn.token-file", "token"))
+                        .tokenFile())
+                .isEqualTo(Path.of("token"));
+    }
+
+    @Test
     void tokenIsNotExposed() {
         assertThat(bound(Map.of("tagbahn.token", "s3cret")).toString()).doesNotContain("s3cret");
     }

@@ -1,0 +1,301 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.spring;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.sun.net.httpserver.HttpServer;
+import io.tagbahn.client.RegistryClient;
+import io.tagbahn.model.InstanceStatus;
+import io.tagbahn.model.NotReady;
+import io.tagbahn.testing.RegistryCluster;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.boot.WebApplicationType;
+import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.cloud.client.ServiceInstance;
+import org.springframework.cloud.client.discovery.DiscoveryClient;
+import org.springframework.cloud.client.discovery.event.InstancePreRegisteredEvent;
+import org.springframework.cloud.client.discovery.event.InstanceRegisteredEvent;
+import org.springframework.cloud.client.loadbalancer.LoadBalanced;
+import org.springframework.cloud.client.serviceregistry.Registration;
+import org.springframework.cloud.client.serviceregistry.ServiceRegistry;
+import org.springframework.cloud.loadbalancer.annotation.LoadBalancerClient;
+import org.springframework.cloud.loadbalancer.core.ServiceInstanceListSupplier;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.context.event.EventListener;
+import org.springframework.http.MediaType;
+import org.springframework.web.client.RestClient;
+import org.springframework.web.client.RestClientResponseException;
+
+/**
+ * Spring Cloud's conventions, in a gateway that starts before its registry. Runs on Spring Boot 3 here, and on Spring
+ * Boot 4 in the module spring-cloud-boot4-test.
+ */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class ConventionsTest {
+
+    /** Less than the 25 s between the balancer's health checks, and than the 35 s of its cache. */
+    private static final Duration PATIENCE = Duration.ofSeconds(20);
+
+    private static final List<String> BALANCERS =
+            List.of("weighted", "same-instance-preference", "request-based-sticky-session", "subset", "health-check");
+
+    private final Deque<AutoCloseable> opened = new ArrayDeque<>();
+    private final AtomicInteger healthChecks = new AtomicInteger();
+    private RegistryCluster cluster;
+    private RegistryClient registry;
+    private ConfigurableApplicationContext gateway;
+    private String healthWithoutRegistry;
+    private String first;
+    private String second;
+
+    /** Records its registration events, and has a balancer of its own for one service. */
+    @Configuration(proxyBeanMethods = false)
+    @EnableAutoConfiguration
+    @LoadBalancerClient(name = "custom", configuration = CustomBalancer.class)
+    static class Application {
+        private final List<String> events = new CopyOnWriteArrayList<>();
+
+        @Bean
+        @LoadBalanced
+        RestClient.Builder balanced() {
+            return RestClient.builder();
+        }
+
+        /** Injects the registry by its full type. */
+        @Bean
+        String registryType(ServiceRegistry<TagbahnRegistration> registrations) {
+            return registrations.getClass().getSimpleName();
+        }
+
+        @EventListener
+        void registering(InstancePreRegisteredEvent event) {
+            events.add("registering " + event.getRegistration().getServiceId());
+        }
+
+        @EventListener(InstanceRegisteredEvent.class)
+        void registered() {
+            events.add("registered");
+        }
+    }
+
+    static class CustomBalancer {
+        @Bean
+        ServiceInstanceListSupplier instances(ConfigurableApplicationContext context) {
+            return ServiceInstanceListSupplier.builder()
+                    .withDiscoveryClient()
+                    .withCaching()
+                    .withHints()
+                    .build(context);
+        }
+    }
+
+    @BeforeAll
+    void start(@TempDir Path folder) throws IOException {
+        first = startServer("first");
+        second = startServer("second");
+        cluster = open(RegistryCluster.start(folder, 1));
+        cluster.kill(0);
+        List<String> arguments = new ArrayList<>(List.of(
+                "--tagbahn.token=",
+                "--tagbahn.registration.service-name=gateway",
+                "--tagbahn.discovery.timeout=500ms",
+                "--tagbahn.discovery.heartbeat-interval=100ms",
+                "--tagbahn.discovery.meanings.anything=http://example.org/Anything",
+                "--management.endpoints.web.exposure.include=health,serviceregistry",
+                "--management.endpoint.health.show-details=always",
+                "--spring.cloud.gateway.server.webflux.discovery.locator.enabled=true"));
+        BALANCERS.forEach(name ->
+                arguments.add("--spring.cloud.loadbalancer.clients.%s.configurations=%s".formatted(name, name)));
+        gateway = open(Shop.run(
+                Application.class,
+                WebApplicationType.REACTIVE,
+                cluster.addresses(),
+                "none",
+                arguments.toArray(String[]::new)));
+        healthWithoutRegistry = routed("actuator/health");
+        cluster.start(0);
+        registry = open(RegistryClient.connect(cluster.addresses()));
+        eventually(() -> assertThat(listed()).contains("gateway"));
+    }
+
+    private <T extends AutoCloseable> T open(T resource) {
+        opened.push(resource);
+        return resource;
+    }
+
+    private String startServer(String name) throws IOException {
+        HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        server.createContext("/", exchange -> {
+            if (exchange.getRequestURI().getPath().equals("/actuator/health")) {
+                healthChecks.incrementAndGet();
+            }
+            exchange.sendResponseHeaders(200, 0);
+            exchange.getResponseBody().write(name.getBytes(StandardCharsets.UTF_8));
+            exchange.close();
+        });
+        server.start();
+        opened.push(() -> server.stop(0));
+        return "127.0.0.1:" + server.getAddress().getPort();
+    }
+
+    @AfterAll
+    void stop() throws Exception {
+        while (!opened.isEmpty()) {
+            opened.pop().close();
+        }
+    }
+
+    @Test
+    void gatewayAddsRoutesForServicesButNotForTags() {
+        registry.register("ledger", first, "emea");
+
+        eventually(() -> assertThat(routed("ledger/who")).isEqualTo("first"));
+        assertThat(listed()).contains("ledger").doesNotContain("emea");
+        assertThat(routed("emea/who")).isEqualTo("404");
+    }
+
+    @Test
+    void upperCaseIdFindsAServiceInAnyCaseUnlessOneHasThatName() {
+        registry.register("wallets", first);
+        registry.register("GiftCards", first);
+        registry.register("iban", first);
+        registry.register("IBAN", second);
+
+        eventually(() -> assertThat(balanced("WALLETS")).isEqualTo("first"));
+        eventually(() -> assertThat(balanced("GIFTCARDS")).isEqualTo("first"));
+        eventually(() -> assertThat(balanced("IBAN")).isEqualTo("second"));
+        eventually(() -> assertThat(instances("Wallets")).isEmpty());
+        assertThat(listed()).doesNotContain("WALLETS", "GIFTCARDS");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "weighted",
+                "same-instance-preference",
+                "request-based-sticky-session",
+                "subset",
+                "health-check",
+                "custom"
+            })
+    void balancerLeavesADrainingInstanceAtOnce(String service) {
+        var leaving = registry.register(service, first);
+        eventually(() -> assertThat(instances(service)).hasSize(1));
+        eventually(() -> assertThat(balanced(service)).isEqualTo("first"));
+
+        registry.register(service, second);
+        registry.setStatus(leaving.id(), InstanceStatus.DRAINING);
+        eventually(() -> assertThat(instances(service))
+                .extracting(instance -> instance.getUri().getAuthority())
+                .containsExactly(second));
+
+        for (int i = 0; i < 4; i++) {
+            assertThat(balanced(service)).isEqualTo("second");
+        }
+        if (service.equals("health-check")) {
+            assertThat(healthChecks)
+                    .as("the setting of a single client applies")
+                    .hasPositiveValue();
+        }
+    }
+
+    @Test
+    void registrationIsABeanAndIsAnnounced() {
+        Registration own = gateway.getBean(Registration.class);
+
+        assertThat(own.getServiceId()).isEqualTo("gateway");
+        assertThat(own.getUri()).hasToString(url(""));
+        assertThat(gateway.getBean(Application.class).events).containsExactly("registering gateway", "registered");
+    }
+
+    @Test
+    void actuatorTakesTheInstanceOutOfService() {
+        eventually(() -> assertThat(instances("gateway")).hasSize(1));
+
+        setStatus("OUT_OF_SERVICE");
+        assertThat(routed("actuator/serviceregistry")).contains("OUT_OF_SERVICE");
+        eventually(() -> assertThat(instances("gateway")).isEmpty());
+
+        setStatus("UP");
+        eventually(() -> assertThat(instances("gateway")).hasSize(1));
+    }
+
+    private void setStatus(String status) {
+        RestClient.create()
+                .post()
+                .uri(url("/actuator/serviceregistry"))
+                .contentType(MediaType.APPLICATION_JSON)
+                .body("{\"status\":\"" + status + "\"}")
+                .retrieve()
+                .toBodilessEntity();
+    }
+
+    @Test
+    void applicationIsHealthyWithAndWithoutItsRegistry() {
+        assertThat(healthWithoutRegistry)
+                .contains("\"UNKNOWN\"", "\"registry\"")
+                .doesNotContain("\"DOWN\"");
+        assertThat(routed("actuator/health/discoveryComposite"))
+                .contains("\"UP\"")
+                .doesNotContain("UNKNOWN");
+        eventually(() -> assertThat(routed("actuator/health/tagbahn")).contains("\"status\":\"UP\""));
+    }
+
+    private static void eventually(Runnable assertion) {
+        await().atMost(PATIENCE)
+                .pollInterval(Duration.ofMillis(20))
+                // The first list, or the balancer's first instance, has not arrived yet.
+                .ignoreExceptionsMatching(error -> error instanceof NotReady || error instanceof IllegalStateException)
+                .untilAsserted(assertion::run);
+    }
+
+    private List<String> listed() {
+        return gateway.getBean(DiscoveryClient.class).getServices();
+    }
+
+    private List<ServiceInstance> instances(String service) {
+        return gateway.getBean(DiscoveryClient.class).getInstances(service);
+    }
+
+    private String url(String path) {
+        return "http://127.0.0.1:" + gateway.getEnvironment().getProperty("local.server.port") + path;
+    }
+
+    private String balanced(String service) {
+        return get(gateway.getBean("balanced", RestClient.Builder.class).build(), "http://" + service + "/who");
+    }
+
+    private String routed(String path) {
+        return get(RestClient.create(), url("/" + path));
+    }
+
+    /** Returns the body, or the status code of an error. */
+    private static String get(RestClient client, String url) {
+        try {
+            return String.valueOf(client.get().uri(url).retrieve().body(String.class));
+        } catch (RestClientResponseException e) {
+            return String.valueOf(e.getStatusCode().value());
+        }
+    }
+}
