@@ -136,8 +136,8 @@ public final class Cluster implements AutoCloseable {
                 new AntiEntropySchedule(new AntiEntropy(context, transfer), config.repairInterval(), timer, random);
         this.handoff = new HintedHandoff(hints, context);
         this.decommission = new Decommission(context, membership);
-        ownership.caughtUpWhen(
-                () -> overrides.sync().freshness().hasMetMajority() && persistent.sync().freshness().hasMetMajority());
+        ownership.caughtUpWhen(() -> overrides.sync().freshness().hasMetMajority()
+                && persistent.sync().freshness().hasMetMajority());
         ownership.onViewChanged(handoff::viewChanged);
         ownership.onPartitionHealed(antiEntropy::partitionHealed);
     }

@@ -1,17 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.inference;
 
-import java.util.Optional;
-import java.time.Duration;
-import io.tagbahn.model.NotReady;
 import io.tagbahn.model.DegradedReason;
 import io.tagbahn.model.Namespace;
+import io.tagbahn.model.NotReady;
 import io.tagbahn.model.QueryResult;
 import io.tagbahn.model.Where;
 import io.tagbahn.server.cluster.read.LookupResult;
 import io.tagbahn.server.store.InstanceView;
+import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.namespace;
 
-import io.tagbahn.server.cluster.ownership.Freshness;
 import io.tagbahn.model.Namespace;
 import io.tagbahn.model.NamespaceInfo;
 import io.tagbahn.model.NotFound;
 import io.tagbahn.model.NotReady;
+import io.tagbahn.server.cluster.ownership.Freshness;
 import io.tagbahn.text.Suggestions;
 import java.time.Duration;
 import java.util.Collection;

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.node;
 
-import io.tagbahn.server.service.gateway.RequestGuard;
 import io.tagbahn.net.Addresses;
 import io.tagbahn.net.EventLoops;
 import io.tagbahn.net.TlsProvider;
@@ -18,6 +17,7 @@ import io.tagbahn.server.edge.rest.RestApi;
 import io.tagbahn.server.node.config.BindFailure;
 import io.tagbahn.server.node.config.HttpSettings;
 import io.tagbahn.server.service.Services;
+import io.tagbahn.server.service.gateway.RequestGuard;
 import io.tagbahn.server.trace.Tracing;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
@@ -67,13 +67,10 @@ final class HttpPort implements AutoCloseable {
             return Optional.empty();
         }
         ListenAddress listen = http.listen().get();
-        Router router = new Router(
-                routes(services, compat),
-                resources,
-                route -> {
-                    Route held = heldAfterPauses(route, services.guard());
-                    return tracing.map(tracer -> TracedRoutes.of(held, tracer)).orElse(held);
-                });
+        Router router = new Router(routes(services, compat), resources, route -> {
+            Route held = heldAfterPauses(route, services.guard());
+            return tracing.map(tracer -> TracedRoutes.of(held, tracer)).orElse(held);
+        });
         HttpLimits limits = http.limits().withConnectionsMax(connectionsMax).withMoreHosts(compat.hosts());
         EventLoops loops =
                 EventLoops.start("http", http.loops(Runtime.getRuntime().availableProcessors()), sources.ticker());

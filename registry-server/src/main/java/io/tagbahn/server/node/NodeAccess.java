@@ -48,12 +48,8 @@ final class NodeAccess implements AutoCloseable {
         this.tls = config.access().tls().map(tlsFiles -> tls(tlsFiles, sources.clock()));
         this.files = new AccessFiles(directory, tls);
         this.tokens = new TokenTable(files, config.access().tokensMax(), sources.clock());
-        this.access = new Access(
-                mode,
-                config.access().anonymousRule(),
-                tokens::current,
-                this::replicator,
-                sources.clock());
+        this.access =
+                new Access(mode, config.access().anonymousRule(), tokens::current, this::replicator, sources.clock());
     }
 
     /** @throws InvalidConfig if the certificate cannot be loaded */

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.watch;
 
-import io.tagbahn.server.cluster.ownership.Freshness;
 import io.tagbahn.concurrent.Scheduler;
 import io.tagbahn.concurrent.Throttle;
+import io.tagbahn.server.cluster.ownership.Freshness;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.Optional;

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.watch;
 
-import io.tagbahn.server.cluster.ownership.Freshness;
 import io.tagbahn.concurrent.Futures;
 import io.tagbahn.concurrent.Scheduler;
 import io.tagbahn.concurrent.ThreadScheduler;
@@ -12,6 +11,7 @@ import io.tagbahn.model.Overloaded;
 import io.tagbahn.model.Signal;
 import io.tagbahn.server.changes.ChangeLogs;
 import io.tagbahn.server.cluster.Cluster;
+import io.tagbahn.server.cluster.ownership.Freshness;
 import io.tagbahn.server.cluster.read.ChangeFeed;
 import io.tagbahn.server.cluster.read.LogFollower;
 import io.tagbahn.server.cluster.read.ReadGap;
@@ -177,7 +177,8 @@ public final class WatchHub implements AutoCloseable {
      * @param timeout total time limit
      * @return an update, without a result if nothing changed in time; the caller may fail it to end the poll
      */
-    public CompletableFuture<Update> watch(WatchTarget target, Optional<String> token, Duration wait, Duration timeout) {
+    public CompletableFuture<Update> watch(
+            WatchTarget target, Optional<String> token, Duration wait, Duration timeout) {
         Subscription.Reader reader = new Subscription.Reader(token, wait, timeout);
         thread.submit(reader.response, () -> arrive(target, reader));
         return reader.response;

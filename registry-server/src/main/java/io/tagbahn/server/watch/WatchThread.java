@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.watch;
 
-import java.util.concurrent.CompletionStage;
 import io.tagbahn.concurrent.Scheduler;
 import io.tagbahn.model.NotReady;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;

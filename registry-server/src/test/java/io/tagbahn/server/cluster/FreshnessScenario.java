@@ -5,6 +5,7 @@ import static io.tagbahn.server.cluster.SimulatedShop.BLUE;
 import static io.tagbahn.server.cluster.SimulatedShop.GREEN;
 import static io.tagbahn.server.cluster.SimulatedShop.PREVIEW;
 
+import io.tagbahn.concurrent.Futures;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.LeaseRef;
 import io.tagbahn.model.Namespace;
@@ -13,7 +14,6 @@ import io.tagbahn.model.NotReady;
 import io.tagbahn.model.Unauthorized;
 import io.tagbahn.server.cluster.ReadPath.Answer;
 import io.tagbahn.server.sim.SwimCluster;
-import io.tagbahn.concurrent.Futures;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -235,7 +235,6 @@ final class FreshnessScenario {
 
     // ------------------------------------------------------------ the operator
 
-    
     private <T> CompletionStage<T> track(Write<?> write, String what, Supplier<CompletionStage<T>> call) {
         write.begunNanos = Math.min(write.begunNanos, now());
         long begunMillis = now() / SimulatedCluster.MILLI;
@@ -258,7 +257,10 @@ final class FreshnessScenario {
         track(write, "revoke at " + node, () -> shop.revoke(node, write.value)).thenAccept(notTold -> {
             token.notTold().addAll(notTold);
             for (Read read : open) {
-                if (read.continues() && read.token().equals(Optional.of(token)) && !notTold.contains(read.node()) && !isHolding(read.node())) {
+                if (read.continues()
+                        && read.token().equals(Optional.of(token))
+                        && !notTold.contains(read.node())
+                        && !isHolding(read.node())) {
                     violations.add(read + " stays open after its token was revoked");
                 }
             }
@@ -324,7 +326,11 @@ final class FreshnessScenario {
                 if (path.waits()) {
                     keepPolling(node, path, Optional.empty());
                 } else {
-                    read(node, path, Optional.of(tokens.get(0)).filter(any -> path != ReadPath.CONSUL_DNS), Optional.empty());
+                    read(
+                            node,
+                            path,
+                            Optional.of(tokens.get(0)).filter(any -> path != ReadPath.CONSUL_DNS),
+                            Optional.empty());
                 }
             }
         }
@@ -362,7 +368,8 @@ final class FreshnessScenario {
 
     private void check(Read read, @Nullable Answer answer, @Nullable Throwable error) {
         Optional<Write<NewToken>> revocation = read.token().map(Credential::revocation);
-        if (error instanceof Unauthorized && revocation.filter(write -> write.begunNanos != NEVER).isPresent()) {
+        if (error instanceof Unauthorized
+                && revocation.filter(write -> write.begunNanos != NEVER).isPresent()) {
             refusedRevoked++;
         } else if (error != null && !(error instanceof NotReady)) {
             violate(read, "failed with " + error);
@@ -393,7 +400,8 @@ final class FreshnessScenario {
     /** @param afterHealingNanos how long a partition has effect after it has healed, if that is longer than the repair */
     private long visible(long atNanos, long afterHealingNanos) {
         return partitions.stream()
-                .filter(partition -> atNanos < partition.repairedNanos || atNanos - afterHealingNanos < partition.healedNanos)
+                .filter(partition ->
+                        atNanos < partition.repairedNanos || atNanos - afterHealingNanos < partition.healedNanos)
                 .mapToLong(partition -> partition.begunNanos)
                 .reduce(atNanos, Math::min);
     }
@@ -415,7 +423,9 @@ final class FreshnessScenario {
     }
 
     private void checkInstances(Read read, Set<String> hosts, Duration lag, long authorizedNanos) {
-        long ageNanos = read.path().isConfirmed() ? 0 : Math.max(SECOND, lag.plusMillis(1).toNanos());
+        long ageNanos = read.path().isConfirmed()
+                ? 0
+                : Math.max(SECOND, lag.plusMillis(1).toNanos());
         long sinceNanos = visible(read.begunNanos() - ageNanos, read.path().onlyFollowsLogs() ? LOST_POLL_NANOS : 0);
         List<List<Namespace>> lists =
                 read.path().fallsBack() ? possibleFallbacks(visible(authorizedNanos)) : List.of(List.of(BLUE));

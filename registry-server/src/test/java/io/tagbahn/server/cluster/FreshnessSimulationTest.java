@@ -39,7 +39,8 @@ final class FreshnessSimulationTest {
     private static final List<ReadPath> ALL = List.of(ReadPath.values());
     private static final List<ReadPath> WITH_TOKEN =
             ALL.stream().filter(path -> path != ReadPath.CONSUL_DNS).toList();
-    private static final List<ReadPath> POLLS = ALL.stream().filter(ReadPath::waits).toList();
+    private static final List<ReadPath> POLLS =
+            ALL.stream().filter(ReadPath::waits).toList();
     private static final Duration UNTIL_DEAD = Duration.ofSeconds(8);
     private static final Duration MOMENT = Duration.ofMillis(50);
 
@@ -128,14 +129,17 @@ final class FreshnessSimulationTest {
         SimulatedShop shop = new SimulatedShop(1, 3);
         Optional<NewToken> token = Optional.of(shop.readerToken());
         LeaseRef lease = new LeaseRef(
-                new InstanceId("blue-1"), shop.await(shop.register("n0", BLUE, 1)).generation());
+                new InstanceId("blue-1"),
+                shop.await(shop.register("n0", BLUE, 1)).generation());
         shop.cluster.run(Duration.ofSeconds(6));
         shop.cluster.node("n2").process.pause(Duration.ofMillis(300));
         List<CompletableFuture<Answer>> reads = read(shop, "n2", ALL, token);
-        var renewed = shop.cluster.call(shop.cluster.node("n2"), deadline -> shop.at("n2")
-                .services()
-                .registry()
-                .heartbeat(List.of(lease), shop.operator.withNamespace(BLUE)));
+        var renewed = shop.cluster.call(
+                shop.cluster.node("n2"),
+                deadline -> shop.at("n2")
+                        .services()
+                        .registry()
+                        .heartbeat(List.of(lease), shop.operator.withNamespace(BLUE)));
 
         assertThat(shop.cluster.runUntil(() -> !isReady(shop, "n2"), Duration.ofSeconds(2)))
                 .isFalse();
@@ -227,7 +231,8 @@ final class FreshnessSimulationTest {
         shop.cluster.run(Duration.ofSeconds(30));
         assertThat(isReady(shop, "n2")).isTrue();
         for (ReadPath path : List.of(ReadPath.LOOKUP, ReadPath.CONSUL, ReadPath.EUREKA_APPLICATION)) {
-            assertThat(shop.await(shop.read("n2", path, token, Optional.empty())).hosts())
+            assertThat(shop.await(shop.read("n2", path, token, Optional.empty()))
+                            .hosts())
                     .contains(Set.of("blue-0"));
         }
     }
@@ -288,14 +293,20 @@ final class FreshnessSimulationTest {
         NewToken other = shop.readerToken();
         List<CompletableFuture<Answer>> polls = park(shop, "n1", token);
         Answer first = shop.await(shop.read("n1", ReadPath.TAG_WATCH, Optional.of(other), Optional.empty()));
-        CompletableFuture<Answer> unaffected = shop.read("n1", ReadPath.TAG_WATCH, Optional.of(other), first.position());
+        CompletableFuture<Answer> unaffected =
+                shop.read("n1", ReadPath.TAG_WATCH, Optional.of(other), first.position());
 
         shop.await(shop.revoke("n0", token));
 
         assertFailed(polls, Unauthorized.class);
         assertThat(unaffected).isNotDone();
         assertThat(shop.at("n1").consul().waiting()).isZero();
-        assertThat(shop.await(shop.cluster.node("n1").services.orElseThrow().hub().stats())
+        assertThat(shop.await(shop.cluster
+                                .node("n1")
+                                .services
+                                .orElseThrow()
+                                .hub()
+                                .stats())
                         .readers())
                 .isOne();
     }
@@ -318,8 +329,8 @@ final class FreshnessSimulationTest {
         shop.await(shop.deregister("n0", BLUE, new LeaseRef(new InstanceId("blue-0"), 0)));
         List<CompletableFuture<Answer>> polls = park(shop, "n0", shop.readerToken());
         List.of(PREVIEW, BLUE)
-                .forEach(namespace -> shop.await(
-                        shop.at("n0").services().namespaces().delete(namespace, false, shop.operator)));
+                .forEach(namespace ->
+                        shop.await(shop.at("n0").services().namespaces().delete(namespace, false, shop.operator)));
         shop.cluster.run(MOMENT);
 
         assertFailed(polls, NotFound.class);

@@ -3,7 +3,6 @@ package io.tagbahn.server.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tagbahn.server.cluster.read.Staleness;
 import io.tagbahn.model.HostPort;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceId;
@@ -13,6 +12,7 @@ import io.tagbahn.model.RegisterRequest;
 import io.tagbahn.model.ServiceName;
 import io.tagbahn.server.cluster.SimulatedCluster.SimulatedNode;
 import io.tagbahn.server.cluster.read.RecordMirror;
+import io.tagbahn.server.cluster.read.Staleness;
 import io.tagbahn.server.protocol.RegisterCommand;
 import java.time.Duration;
 import java.util.HashSet;
@@ -46,7 +46,8 @@ class MirrorRefreshSimulationTest {
     }
 
     private Duration refresh() {
-        return await(mirror.refresh(), ClusterConfig.STALE_READ_MAX.plusMillis(10)).lag();
+        return await(mirror.refresh(), ClusterConfig.STALE_READ_MAX.plusMillis(10))
+                .lag();
     }
 
     @Test

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.cluster;
 
+import io.tagbahn.concurrent.Futures;
 import io.tagbahn.model.CallContext;
 import io.tagbahn.model.DegradedReason;
 import io.tagbahn.model.Instance;
@@ -16,7 +17,6 @@ import io.tagbahn.server.edge.http.WebResponse;
 import io.tagbahn.server.service.lookup.PeersByTag;
 import io.tagbahn.server.service.lookup.SemanticDiscoverResult;
 import io.tagbahn.server.store.InstanceView;
-import io.tagbahn.concurrent.Futures;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Collection;
@@ -82,7 +82,8 @@ enum ReadPath {
 
     /** Returns true if the node relies on its long polls for changes, and asks nobody to confirm an answer. */
     boolean onlyFollowsLogs() {
-        return Set.of(TAG_WATCH, CONCEPT_WATCH, CONSUL_DNS, EUREKA_APPLICATION, EUREKA_LISTING).contains(this);
+        return Set.of(TAG_WATCH, CONCEPT_WATCH, CONSUL_DNS, EUREKA_APPLICATION, EUREKA_LISTING)
+                .contains(this);
     }
 
     /** Reads in the namespace of the context. A service without instances is an answer, not an error. */
@@ -106,7 +107,8 @@ enum ReadPath {
                         .discovery()
                         .discover(SERVICE, context.withStale(this == STALE_LOOKUP))
                         .thenApply(found -> answer(instances(found.peers()), found.degradedReason()));
-            case TAGS -> at.services().discovery().tagDiscover(List.of(TAG), context).thenApply(ReadPath::answer);
+            case TAGS ->
+                at.services().discovery().tagDiscover(List.of(TAG), context).thenApply(ReadPath::answer);
             case CONCEPT ->
                 at.services()
                         .queries()
@@ -150,7 +152,8 @@ enum ReadPath {
                         .in(context.namespace().orElse(Namespace.DEFAULT))
                         .service(SERVICE, Optional.empty(), Optional.empty(), ConsulDirectory.Family.ANY)
                         .thenApply(found -> answer(found.stream(), DegradedReason.NONE));
-            case EUREKA_APPLICATION -> at.get("/eureka/apps/" + SERVICE, context).thenApply(ReadPath::answer);
+            case EUREKA_APPLICATION ->
+                at.get("/eureka/apps/" + SERVICE, context).thenApply(ReadPath::answer);
             case EUREKA_LISTING -> at.get("/eureka/apps", context).thenApply(ReadPath::answer);
         };
     }

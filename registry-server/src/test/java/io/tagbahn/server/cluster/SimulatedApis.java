@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.cluster;
 
+import io.tagbahn.concurrent.Scheduler;
 import io.tagbahn.model.CallContext;
 import io.tagbahn.model.HostPort;
 import io.tagbahn.server.cluster.SimulatedCluster.SimulatedNode;
@@ -26,7 +27,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
-import io.tagbahn.concurrent.Scheduler;
 
 /** Consul's and Eureka's APIs on a simulated node, without the HTTP server. */
 record SimulatedApis(SimulatedNode node, Services services, ConsulApi consul, Router router) {
@@ -51,7 +51,10 @@ record SimulatedApis(SimulatedNode node, Services services, ConsulApi consul, Ro
         eureka.start();
         mirror.start(node.cluster, node.ontologies::isReady);
         Router router = new Router(
-                Stream.concat(consul.routes().stream(), eureka.routes().stream()).toList(), List.of(), route -> route);
+                Stream.concat(consul.routes().stream(), eureka.routes().stream())
+                        .toList(),
+                List.of(),
+                route -> route);
         return new SimulatedApis(node, services, consul, router);
     }
 

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.cluster;
 
-import io.tagbahn.model.TokenRule;
 import io.tagbahn.concurrent.Scheduler;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceId;
@@ -9,6 +8,7 @@ import io.tagbahn.model.Locality;
 import io.tagbahn.model.MemberState;
 import io.tagbahn.model.OutcomeUnknown;
 import io.tagbahn.model.RegistryFault;
+import io.tagbahn.model.TokenRule;
 import io.tagbahn.server.access.Access;
 import io.tagbahn.server.access.AccessMode;
 import io.tagbahn.server.access.cluster.TokenReplicator;
@@ -294,12 +294,8 @@ public final class SimulatedCluster {
                             id + "/" + name, file -> new SimulatedTableStore(() -> fullDisks.contains(id))),
                     cluster.hybridClock());
             this.notes = withoutNotes.contains(id) ? Optional.empty() : Optional.of(tables.open(new NoteTable()));
-            
-            this.access = new Access(
-                    AccessMode.TOKENS, anonymous,
-                    table::current,
-                    () -> tokens,
-                    clock);
+
+            this.access = new Access(AccessMode.TOKENS, anonymous, table::current, () -> tokens, clock);
             this.health = Optional.ofNullable(prober)
                     .map(probes -> new HealthChecker(
                             new HealthChecks(NodeConfig.defaults().health().terms(), own, nowNanos()),

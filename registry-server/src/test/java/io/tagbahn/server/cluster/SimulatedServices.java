@@ -33,8 +33,8 @@ record SimulatedServices(NamespaceReplicator replicator, WatchHub hub, Services 
     static SimulatedServices of(SimulatedNode node, Access access, TokenTable tokens) {
         Cluster cluster = node.cluster;
         ClusterContext context = cluster.context();
-        WatchHub hub =
-                new WatchHub(cluster, node.inference, NodeConfig.defaults().watches(), context.ticker(), node::schedule);
+        WatchHub hub = new WatchHub(
+                cluster, node.inference, NodeConfig.defaults().watches(), context.ticker(), node::schedule);
         NodeData data = new NodeData(
                 context.local(),
                 () -> cluster,

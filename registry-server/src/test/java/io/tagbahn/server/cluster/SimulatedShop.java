@@ -59,8 +59,8 @@ final class SimulatedShop {
         cluster.startAll(nodes);
         cluster.running().forEach(this::at);
         cluster.run(Duration.ofSeconds(1));
-        operator = CallContext.NONE.withToken(
-                Optional.of(token("read,register,operate namespace=*", Optional.empty()).token()));
+        operator = CallContext.NONE.withToken(Optional.of(
+                token("read,register,operate namespace=*", Optional.empty()).token()));
         for (Namespace namespace : List.of(BLUE, GREEN)) {
             await(setFallback("n0", namespace, List.of()));
             await(register("n0", namespace, 0));

@@ -58,9 +58,10 @@ class DnsTest {
         return answer.answers().stream().map(Record::rdataToString).collect(Collectors.toCollection(TreeSet::new));
     }
 
+    /** Waits until the index of names has every earlier registration. Only the index knows a name's parent. */
     private void awaitNames() {
-        await().atMost(Duration.ofSeconds(20))
-                .until(() -> at.dns().udp("nothing.service.tagbahn.", Type.A).code() == Rcode.NXDOMAIN);
+        at.caller().register(instance("marker", "marker.indexed", "10.0.0.99", 80));
+        await().until(() -> at.dns().udp("indexed.service.tagbahn.", Type.A).code() == Rcode.NOERROR);
     }
 
     // ------------------------------------------------------------ name resolution

@@ -63,8 +63,7 @@ final class OutdatedCopiesTest {
         await().atMost(PATIENCE)
                 .until(() -> Stream.of("a", "b")
                         .map(id -> nodes.node(id).cluster().context().quorum())
-                        .allMatch(quorum -> quorum.isMajority(Set.of("a", "b"))
-                                && !quorum.isMajority(Set.of("a"))));
+                        .allMatch(quorum -> quorum.isMajority(Set.of("a", "b")) && !quorum.isMajority(Set.of("a"))));
         return first;
     }
 
@@ -129,7 +128,8 @@ final class OutdatedCopiesTest {
 
         start("new"); // as a seed, it spares the restarted node the wait for its former peer
         TestingWeb alone = start("a", nodes.address("new"));
-        await().atMost(PATIENCE).until(() -> get(alone, "/v1/tokens").response().body().contains("has not met a majority"));
+        await().atMost(PATIENCE)
+                .until(() -> get(alone, "/v1/tokens").response().body().contains("has not met a majority"));
         await().atMost(PATIENCE).until(nodes.node("a").cluster()::isReady);
         assertThat(alone.get("/health/ready").status()).isEqualTo(503);
         assertThat(alone.get("/health/live").status()).isEqualTo(200);

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.access.cluster;
 
-import io.tagbahn.server.access.TokenSync;
 import io.tagbahn.concurrent.Futures;
 import io.tagbahn.model.NotReady;
 import io.tagbahn.server.access.Token;
 import io.tagbahn.server.access.TokenLine;
+import io.tagbahn.server.access.TokenSync;
 import io.tagbahn.server.cluster.ownership.ClusterContext;
 import io.tagbahn.server.cluster.replica.Broadcast;
 import io.tagbahn.server.cluster.replica.BroadcastResult;
@@ -15,7 +15,6 @@ import io.tagbahn.server.cluster.table.TableSync;
 import io.tagbahn.server.cluster.view.ClusterView;
 import io.tagbahn.server.cluster.view.Quorum;
 import io.tagbahn.server.protocol.TokenPage;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -34,8 +33,6 @@ import org.slf4j.LoggerFactory;
  * <p>A token never changes except to be revoked, and revocation wins, so no versions or clocks are needed.
  */
 public final class TokenReplicator implements TokenPeer, TokenSync {
-
-    
 
     private static final Logger log = LoggerFactory.getLogger(TokenReplicator.class);
 
@@ -111,7 +108,8 @@ public final class TokenReplicator implements TokenPeer, TokenSync {
         ClusterView view = context.view();
         Quorum quorum = context.quorum();
         // An absent node that is only cut off still accepts a revoked token, but it does not reject one that it lacks.
-        boolean revokes = changed.stream().anyMatch(token -> token.info().revoked().isPresent());
+        boolean revokes =
+                changed.stream().anyMatch(token -> token.info().revoked().isPresent());
         List<String> absent = quorum.isReachable() && !revokes
                 ? List.of()
                 : quorum.absent().stream()

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.cluster.ownership;
 
+import io.tagbahn.concurrent.Scheduler;
 import io.tagbahn.model.NotReady;
 import io.tagbahn.server.cluster.view.ClusterView;
-import io.tagbahn.concurrent.Scheduler;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.List;

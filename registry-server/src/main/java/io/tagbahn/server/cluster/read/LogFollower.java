@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.cluster.read;
 
-import java.util.concurrent.ConcurrentHashMap;
-import io.tagbahn.server.protocol.ReplicaStatus;
 import io.tagbahn.concurrent.Futures;
 import io.tagbahn.concurrent.Scheduler;
 import io.tagbahn.server.changes.ChangeLogs;
@@ -10,6 +8,7 @@ import io.tagbahn.server.cluster.ownership.ClusterContext;
 import io.tagbahn.server.protocol.LogPosition;
 import io.tagbahn.server.protocol.LoggedChange;
 import io.tagbahn.server.protocol.LoggedChanges;
+import io.tagbahn.server.protocol.ReplicaStatus;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -17,9 +16,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.Executor;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /** Long-polls one change log on each of a set of nodes. Only one thread at a time may call {@link #follow}. */

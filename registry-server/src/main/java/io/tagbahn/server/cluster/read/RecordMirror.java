@@ -1,19 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.cluster.read;
 
-import io.tagbahn.server.cluster.view.Quorum;
-import io.tagbahn.server.protocol.ReplicaStatus;
-import java.util.Optional;
-import io.tagbahn.server.cluster.ownership.Freshness;
 import io.tagbahn.concurrent.Scheduler;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.NotReady;
 import io.tagbahn.server.changes.ChangeLogs;
 import io.tagbahn.server.cluster.ClusterConfig;
 import io.tagbahn.server.cluster.ownership.ClusterContext;
+import io.tagbahn.server.cluster.ownership.Freshness;
 import io.tagbahn.server.cluster.view.ClusterView;
+import io.tagbahn.server.cluster.view.Quorum;
 import io.tagbahn.server.protocol.Change;
 import io.tagbahn.server.protocol.LoggedChange;
+import io.tagbahn.server.protocol.ReplicaStatus;
 import io.tagbahn.server.protocol.ScanCursor;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -22,6 +21,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -228,8 +228,8 @@ public final class RecordMirror implements AutoCloseable {
                         read -> {
                             draining = false;
                             boolean majority = context.quorum().isMajority(read.keySet());
-                            Round round =
-                                    new Round(startNanos, sequence, startEpoch, coversAll(read), bootstrapped, majority);
+                            Round round = new Round(
+                                    startNanos, sequence, startEpoch, coversAll(read), bootstrapped, majority);
                             callers.forEach(caller -> caller.round = round);
                             settle();
                             drain();

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.cluster.table;
 
-import io.tagbahn.server.cluster.ownership.Freshness;
 import io.tagbahn.concurrent.Futures;
 import io.tagbahn.model.NotFound;
 import io.tagbahn.model.NotReady;
 import io.tagbahn.model.RegistryFault;
 import io.tagbahn.server.cluster.ownership.ClusterContext;
+import io.tagbahn.server.cluster.ownership.Freshness;
 import io.tagbahn.server.cluster.replica.FeatureSupport;
 import io.tagbahn.server.cluster.replica.PeerLookup;
 import io.tagbahn.server.cluster.replica.Replica;

@@ -1,12 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.cluster.table;
 
-import io.tagbahn.server.cluster.ownership.Freshness;
 import io.tagbahn.concurrent.Futures;
 import io.tagbahn.model.NotReady;
 import io.tagbahn.server.cluster.ownership.ClusterContext;
+import io.tagbahn.server.cluster.ownership.Freshness;
 import io.tagbahn.server.cluster.ownership.Ownership;
-import io.tagbahn.server.cluster.ownership.Voters;
 import io.tagbahn.server.cluster.replica.FeatureSupport;
 import io.tagbahn.server.cluster.view.ClusterMember;
 import io.tagbahn.server.cluster.view.ClusterView;
@@ -48,8 +47,6 @@ public final class TableSync {
     private static final Duration RETRY_AFTER = Duration.ofSeconds(1);
     /** How long a joining or resuming node tries a member that only other nodes can reach. */
     private static final Duration UNREACHABLE_MAX = Duration.ofSeconds(10);
-
-    
 
     private static final Logger log = LoggerFactory.getLogger(TableSync.class);
 
@@ -95,7 +92,6 @@ public final class TableSync {
     private long epoch;
     private int mergers;
     private int turn;
-    
 
     /**
      * @param subject what is pulled, for messages
@@ -171,7 +167,8 @@ public final class TableSync {
         if (seen != ownership.view()) {
             pullMissing();
         }
-        return freshness.isCatchingUp() || sources.values().stream().anyMatch(source -> source.progress == Progress.UNTRIED);
+        return freshness.isCatchingUp()
+                || sources.values().stream().anyMatch(source -> source.progress == Progress.UNTRIED);
     }
 
     /** A joining node waits for the end of its state transfer, because only then do all nodes send it their writes. */
@@ -187,7 +184,9 @@ public final class TableSync {
             return;
         }
         seen = view;
-        if (epoch != before || self.incarnation() != incarnation || ownership.voters().mergers() != mergers) {
+        if (epoch != before
+                || self.incarnation() != incarnation
+                || ownership.voters().mergers() != mergers) {
             mergers = ownership.voters().mergers();
             incarnation = self.incarnation();
             sources.clear();

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.edge.consul;
 
-import java.util.function.Consumer;
-import io.tagbahn.server.cluster.read.Staleness;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.tagbahn.concurrent.Scheduler;
@@ -10,6 +8,7 @@ import io.tagbahn.model.Namespace;
 import io.tagbahn.model.Overloaded;
 import io.tagbahn.model.RegistryException;
 import io.tagbahn.model.Signal;
+import io.tagbahn.server.cluster.read.Staleness;
 import io.tagbahn.server.edge.Operation;
 import io.tagbahn.server.edge.consul.ConsulCatalog.Group;
 import io.tagbahn.server.edge.http.HttpCall;
@@ -33,6 +32,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -99,7 +99,6 @@ final class BlockingQueries implements AutoCloseable {
     /** Identifies the state from which a result was computed. */
     private record Version(List<Namespace> namespaces, long changes) {}
 
-    
     private record Request(
             Key key,
             Query query,
@@ -154,8 +153,7 @@ final class BlockingQueries implements AutoCloseable {
         });
     }
 
-    private static Request request(
-            HttpCall call, Query query, RegistryMirror.Viewer viewer, ReadOptions options) {
+    private static Request request(HttpCall call, Query query, RegistryMirror.Viewer viewer, ReadOptions options) {
         List<List<String>> parameters = new ArrayList<>(SELECTING.size());
         SELECTING.forEach(name -> parameters.add(call.parameters(name)));
         Key key = new Key(
@@ -293,9 +291,13 @@ final class BlockingQueries implements AutoCloseable {
             reply(request, cached, known != cached.result().digest(), mirror.staleness());
             return;
         }
-        catchUp(request, staleness -> evaluate(List.of(request))
-                .map(latest -> latest.version().equals(cached.version()) ? cached : latest) // keeps a shared body
-                .ifPresent(latest -> reply(request, latest, known != latest.result().digest(), staleness)));
+        catchUp(
+                request,
+                staleness -> evaluate(List.of(request))
+                        .map(latest ->
+                                latest.version().equals(cached.version()) ? cached : latest) // keeps a shared body
+                        .ifPresent(latest ->
+                                reply(request, latest, known != latest.result().digest(), staleness)));
     }
 
     private void reply(Request request, Cached cached, boolean changed, Staleness staleness) {

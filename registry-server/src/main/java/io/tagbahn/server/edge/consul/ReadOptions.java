@@ -1,16 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.edge.consul;
 
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
-import java.util.Collections;
-import java.util.List;
-import java.util.Optional;
 import io.tagbahn.server.cluster.read.Staleness;
 import io.tagbahn.server.edge.http.HttpCall;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * The parameters of a read that say when and how to answer, and how current the result must be.
@@ -22,7 +22,13 @@ import java.util.Map;
  * @param pretty whether to indent the JSON
  */
 record ReadOptions(
-        QueryIndex index, String hash, Duration patience, Consistency consistency, Optional<Duration> lagMax, boolean cached, boolean pretty) {
+        QueryIndex index,
+        String hash,
+        Duration patience,
+        Consistency consistency,
+        Optional<Duration> lagMax,
+        boolean cached,
+        boolean pretty) {
 
     private static final Pattern MAX_AGE = Pattern.compile("max-age=(\\d{1,9})");
 

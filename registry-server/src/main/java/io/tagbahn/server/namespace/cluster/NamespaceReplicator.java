@@ -71,7 +71,8 @@ public final class NamespaceReplicator {
         this.contents = new NamespaceContents(cluster, table);
         this.limits = new InstanceLimits(cluster);
         namespaces.replicatedBy(
-                new NamespaceGate(table, contents, limits), () -> cluster.isReady() && table.freshness().isCurrent());
+                new NamespaceGate(table, contents, limits),
+                () -> cluster.isReady() && table.freshness().isCurrent());
         table.onChange(keys -> {
             limits.invalidate();
             publish();

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.service.gateway;
 
-import java.util.function.Function;
-import java.util.function.UnaryOperator;
 import io.tagbahn.model.CatalogPage;
 import io.tagbahn.model.Namespace;
 import io.tagbahn.model.StoreKeys;
@@ -18,6 +16,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 
 /**

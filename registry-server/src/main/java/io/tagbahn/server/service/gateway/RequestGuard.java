@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.service.gateway;
 
-import io.tagbahn.server.trace.Span;
-import io.tagbahn.server.cluster.ownership.Freshness;
 import io.tagbahn.concurrent.Futures;
 import io.tagbahn.model.CallContext;
 import io.tagbahn.model.InstanceId;
@@ -23,10 +21,12 @@ import io.tagbahn.server.access.AccessMode;
 import io.tagbahn.server.access.Permission;
 import io.tagbahn.server.access.Permissions;
 import io.tagbahn.server.access.Principal;
+import io.tagbahn.server.cluster.ownership.Freshness;
 import io.tagbahn.server.inference.Fallback;
 import io.tagbahn.server.inference.Visibility;
 import io.tagbahn.server.namespace.Namespaces;
 import io.tagbahn.server.protocol.PersistentCopy;
+import io.tagbahn.server.trace.Span;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.LinkedHashMap;

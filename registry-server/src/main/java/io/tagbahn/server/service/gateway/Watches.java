@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.service.gateway;
 
-import java.util.concurrent.CompletableFuture;
 import io.tagbahn.model.CallContext;
 import io.tagbahn.model.CatalogPage;
 import io.tagbahn.model.InstanceQuery;
@@ -19,6 +18,7 @@ import io.tagbahn.server.watch.WatchTarget;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** The part of a {@link Gateway} that serves long polls. A poll ends as soon as its token or namespace does. */
