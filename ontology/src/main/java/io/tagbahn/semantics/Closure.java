@@ -57,10 +57,12 @@ public final class Closure {
     private final PlainNames plainNames;
     private final Segment plainNameTerms;
     private final Concepts concepts;
+    private final ConceptHistory history;
     private final Map<String, Set<String>> domains = new HashMap<>();
     private final Map<String, Set<String>> ranges = new HashMap<>();
 
-    private Closure(Collection<Ontology> ontologies, OntologyScope scope, List<Axiom> derived) {
+    private Closure(Collection<Ontology> ontologies, OntologyScope scope, List<Axiom> derived, ConceptHistory history) {
+        this.history = history;
         this.derived = new HashSet<>(derived);
         List<Ontology> ordered = new ArrayList<>(ontologies);
         ordered.sort(Comparator.comparing((Ontology o) -> o.iri().value()));
@@ -121,6 +123,11 @@ public final class Closure {
         return concepts;
     }
 
+    /** Returns what earlier closures said. It is shared with them, and affects neither matching nor the version. */
+    public ConceptHistory history() {
+        return history;
+    }
+
     /** Returns the service names and plain tags that the ontologies mention. */
     public PlainNames plainNames() {
         return plainNames;
@@ -155,12 +162,17 @@ public final class Closure {
      * @throws IllegalArgumentException if two ontologies have the same IRI
      */
     public static Closure of(Collection<Ontology> ontologies, OntologyScope scope) {
-        return new Closure(ontologies, scope, List.of());
+        return of(ontologies, scope, new ConceptHistory());
+    }
+
+    /** Like {@link #of(Collection, OntologyScope)}, for one of the successive closures of a node, which share a history. */
+    public static Closure of(Collection<Ontology> ontologies, OntologyScope scope, ConceptHistory history) {
+        return new Closure(ontologies, scope, List.of(), history);
     }
 
     /** Adds the axioms that a reasoner derived from the ontologies. They do not change the {@link #version}. */
     static Closure withDerived(Collection<Ontology> ontologies, OntologyScope scope, List<Axiom> derived) {
-        return new Closure(ontologies, scope, derived);
+        return new Closure(ontologies, scope, derived, new ConceptHistory());
     }
 
     /** Returns a closure without ontologies, in which every term matches only itself. */
@@ -334,6 +346,16 @@ public final class Closure {
     int node(String name) {
         Integer node = nodes.get(name);
         return node == null ? NO_NODE : node;
+    }
+
+    /** Returns the terms by node. */
+    List<String> names() {
+        return names;
+    }
+
+    /** Returns the axioms, sorted. */
+    List<Axiom> axioms() {
+        return axioms;
     }
 
     Hierarchy terms() {

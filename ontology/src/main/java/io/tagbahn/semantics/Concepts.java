@@ -22,6 +22,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -39,8 +40,9 @@ public final class Concepts {
     private static final int CANDIDATES_SHOWN_MAX = 10;
     private static final int SUGGESTIONS_MAX = 3;
     private static final int SUGGESTED_NAMESPACES_MAX = 16;
+    private static final int SUGGESTIONS_CACHED_MAX = 1_000;
 
-    /** With more concepts than this, an unknown name gets no suggestion, because finding one scans all names. */
+    /** With more concepts than this, only names that are one edit away are suggested, which needs no scan of all. */
     private static final int SUGGESTED_AMONG_MAX = 5_000;
 
     private static final String TYPE_INFIX = "> " + Statement.RDF_TYPE.ntriples() + " <";
@@ -76,6 +78,9 @@ public final class Concepts {
     private final Map<String, List<String>> deprecated = new HashMap<>();
     private final Map<Iri, Iri> renamed = new HashMap<>();
     private final Map<Iri, List<Iri>> formerNames = new HashMap<>();
+
+    /** Cached, because a valid query such as {@code not: deprecated} needs them each time that it runs. */
+    private final Map<String, List<String>> suggestions = new ConcurrentHashMap<>();
 
     /** Where the short names of properties and individuals are sought. */
     private final Set<String> namespaces = new TreeSet<>();
@@ -288,12 +293,33 @@ public final class Concepts {
                                 : "did you mean '" + meant + "'?"));
     }
 
+    /** Returns the warning for a term of a query that is not a concept, and that no instance has. */
+    public String meaningless(String term) {
+        if (suggestions.size() >= SUGGESTIONS_CACHED_MAX) {
+            suggestions.clear();
+        }
+        String local = term.substring(Vocabulary.namespace(term).length());
+        List<String> closest = local.length() > ConceptNotes.TEXT_CHARS_MAX
+                ? List.of()
+                : suggestions.computeIfAbsent(local, this::closest);
+        return TermWarnings.about(
+                term,
+                "is not a concept, and no available instance has it as its name or as a tag"
+                        + (closest.isEmpty() ? "" : "; did you mean '" + String.join("' or '", closest) + "'?"));
+    }
+
     /** Returns the names that are a few edits away, and then those that contain the name. */
     private List<String> closest(String name) {
-        if (listed.size() > SUGGESTED_AMONG_MAX) {
-            return List.of();
-        }
         String local = folded(name.substring(name.indexOf(':') + 1));
+        if (listed.size() > SUGGESTED_AMONG_MAX) {
+            return inEachNamespace(local)
+                    .limit(SUGGESTED_NAMESPACES_MAX)
+                    .flatMap(term -> closure.probablyMeant(term).stream())
+                    .map(Concepts::shortName)
+                    .distinct()
+                    .limit(SUGGESTIONS_MAX)
+                    .toList();
+        }
         List<String> names = listed.stream().map(Concepts::shortName).toList();
         return Stream.concat(
                         Suggestions.closest(local, names, SUGGESTIONS_MAX).stream(),
@@ -310,7 +336,7 @@ public final class Concepts {
      *
      * @throws InvalidArgument with field {@code pattern} if the name is unknown or ambiguous
      */
-    private Iri term(String name) {
+    Iri term(String name) {
         List<Iri> named = candidates(name);
         if (name.indexOf(':') < 0
                 && named.stream().noneMatch(concept -> shortName(concept).equals(name))) {

@@ -52,7 +52,8 @@ public final class PlainNames {
         return isService(iri) || iri.startsWith(TAG);
     }
 
-    static boolean isService(String iri) {
+    /** Returns whether a term stands for a service name, and thus not for a tag of that spelling. */
+    public static boolean isService(String iri) {
         return iri.startsWith(SERVICE);
     }
 

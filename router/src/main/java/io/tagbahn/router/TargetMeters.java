@@ -51,6 +51,13 @@ final class TargetMeters implements AutoCloseable {
                 .description("Instances that take calls")
                 .tags(tags)
                 .register(registry));
+        all.add(Gauge.builder(
+                        "tagbahn.router.term.warnings",
+                        relay,
+                        each -> each.termWarnings().size())
+                .description("Terms of the target that are deprecated, mean nothing, or have lost their concept")
+                .tags(tags)
+                .register(registry));
         count(relay, "retries", "Attempts other than the first of a request", tags, CallCounters::retries);
         count(relay, "breakers.opened", "Times a circuit breaker opened", tags, CallCounters::breakersOpened);
         for (String distance : DISTANCES) {

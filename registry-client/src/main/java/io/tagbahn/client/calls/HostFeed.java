@@ -26,6 +26,9 @@ interface HostFeed extends AutoCloseable {
         /** Called with hosts that are missing from the list because they were deregistered or drained, not lost. */
         default void withdrawn(Set<InstanceId> ids) {}
 
+        /** Called before each list of a query, with the registry's warnings about its terms. */
+        default void warned(List<String> warnings) {}
+
         /** Called when a request to the registry fails. */
         default void unavailable(RegistryException why) {}
 

@@ -74,6 +74,7 @@ public final class InstanceWatch implements AutoCloseable {
     private boolean deliveryQueued;
     private boolean waking;
     private volatile Optional<RegistryException> error = Optional.empty();
+    private volatile List<String> termWarnings = List.of();
     private volatile boolean closed;
 
     /**
@@ -123,6 +124,11 @@ public final class InstanceWatch implements AutoCloseable {
                     guard.withdraw(ids);
                 }
                 notifyListener();
+            }
+
+            @Override
+            public void warned(List<String> warnings) {
+                termWarnings = warnings;
             }
 
             @Override
@@ -237,6 +243,11 @@ public final class InstanceWatch implements AutoCloseable {
         synchronized (guard) {
             return guard.effective(nanos.getAsLong());
         }
+    }
+
+    /** Returns the registry's current warnings about the terms of the target. */
+    List<String> termWarnings() {
+        return termWarnings;
     }
 
     /** Returns the newest error from the registry, unless it has responded since. */

@@ -14,10 +14,13 @@ import io.tagbahn.model.RegistryException;
 import io.tagbahn.model.TagPeers;
 import io.tagbahn.model.Unauthorized;
 import io.tagbahn.semantics.MatchQuery;
+import io.tagbahn.text.TermWarnings;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -31,10 +34,12 @@ import org.slf4j.LoggerFactory;
 final class RegistryFeed implements HostFeed {
 
     private static final Logger log = LoggerFactory.getLogger(RegistryFeed.class);
+    private static final int WARNINGS_REMEMBERED_MAX = 100;
 
     private final RegistryClient registry;
     private final CallTarget target;
     private final WatchFailureLog failureLog = new WatchFailureLog();
+    private final Set<String> logged = ConcurrentHashMap.newKeySet();
     private volatile boolean received;
     private @Nullable Watch watch;
     private @Nullable MissingInstances missing;
@@ -87,6 +92,11 @@ final class RegistryFeed implements HostFeed {
         }
 
         @Override
+        public void warned(List<String> warnings) {
+            receiver.warned(warnings);
+        }
+
+        @Override
         public void unavailable(RegistryException why) {
             missing.unavailable();
             receiver.unavailable(why);
@@ -113,7 +123,10 @@ final class RegistryFeed implements HostFeed {
                 query,
                 listener(
                         sink,
-                        (answer, complete) -> sink.listed(answer.instances(), complete),
+                        (answer, complete) -> {
+                            report(answer.diagnostics(), sink);
+                            sink.listed(answer.instances(), complete);
+                        },
                         () -> registry.semanticDiscoverAsync(query)));
     }
 
@@ -122,8 +135,25 @@ final class RegistryFeed implements HostFeed {
                 query,
                 listener(
                         sink,
-                        (result, complete) -> sink.ranked(result.instances(), complete),
+                        (result, complete) -> {
+                            report(result.diagnostics(), sink);
+                            sink.ranked(result.instances(), complete);
+                        },
                         () -> registry.queryAsync(query)));
+    }
+
+    /** Logs each warning once, even if it comes and goes with the instances that have a tag. */
+    private void report(List<String> diagnostics, Sink sink) {
+        List<String> warnings = TermWarnings.among(diagnostics);
+        if (logged.size() >= WARNINGS_REMEMBERED_MAX) {
+            logged.retainAll(warnings);
+        }
+        for (String warning : warnings) {
+            if (logged.add(warning)) {
+                log.warn("watching the hosts of {}: {}", target, warning);
+            }
+        }
+        sink.warned(warnings);
     }
 
     /** @param deliver passes a result, and whether it is complete, to the sink */

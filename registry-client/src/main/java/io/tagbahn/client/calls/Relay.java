@@ -84,6 +84,11 @@ public final class Relay implements AutoCloseable {
         return feed.watch.flatMap(InstanceWatch::error);
     }
 
+    /** Returns the registry's warnings about terms of the target that are deprecated, mean nothing, or have lost their concept. */
+    public List<String> termWarnings() {
+        return feed.watch.map(InstanceWatch::termWarnings).orElse(List.of());
+    }
+
     /** Returns a snapshot of the counters. */
     public CallCounters counters() {
         return caller.counters();

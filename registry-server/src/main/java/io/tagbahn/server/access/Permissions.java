@@ -39,10 +39,16 @@ import java.util.stream.Stream;
  * name limits cannot register an instance without tags, because nothing would distinguish it from the instances of
  * other services. The plain tags that the limits list are allowed in addition.
  *
+ * <p>A registration is judged by the ontologies of now, or by those of the time that its generation states, so that a
+ * change to them ends no lease. A caller can claim any generation: only revoking a token takes away what it once had.
+ *
  * <p>Ontologies, tokens, namespaces and members belong to the whole cluster. The permissions for them do not depend on
  * the namespace of the request.
  */
 public final class Permissions {
+
+    /** Stands for the generation of a registration that is newer than every change to the ontologies. */
+    public static final long NEW_REGISTRATION = Long.MAX_VALUE;
 
     private static final int SHOWN_CHARS_MAX = 200;
 
@@ -217,21 +223,26 @@ public final class Permissions {
         });
     }
 
-    /** Permits registering an instance with its complete list of tags. */
+    /** Permits registering a new instance with its complete list of tags. */
     public static Permission register(Instance instance, List<Tag> tags) {
-        return register(instance, tags, true);
+        return register(instance, tags, NEW_REGISTRATION);
+    }
+
+    /** Permits registering an instance with its complete list of tags. */
+    public static Permission register(Instance instance, List<Tag> tags, long generation) {
+        return register(instance, tags, generation, true);
     }
 
     /** Permits adding tags to an instance or removing them. {@link #modify} checks the stored registration. */
-    public static Permission amend(Instance instance, List<Tag> tags) {
-        return register(instance, tags, false);
+    public static Permission amend(Instance instance, List<Tag> tags, long generation) {
+        return register(instance, tags, generation, false);
     }
 
-    private static Permission register(Instance instance, List<Tag> tags, boolean areAll) {
+    private static Permission register(Instance instance, List<Tag> tags, long generation, boolean areAll) {
         Permission permission = limited(
                 REGISTERING,
                 (limits, closure) -> foreignId(limits, instance.id())
-                        .or(() -> outside(limits, instance, tags, areAll, closure)
+                        .or(() -> outside(limits, instance, tags, generation, areAll, closure)
                                 .map(what -> "may not register " + what)));
         return (caller, closure) -> {
             try {
@@ -288,10 +299,21 @@ public final class Permissions {
                 "may not register this service, or an id that has the form of another service's default id, name/host:port");
     }
 
-    /** Permits modifying or removing a stored registration. */
+    /** Permits modifying or removing a stored registration that is within the limits now. */
     public static Permission modify(Instance stored, List<String> entries) {
+        return modify(stored, entries, NEW_REGISTRATION);
+    }
+
+    /** Permits modifying or removing a stored registration. */
+    public static Permission modify(Instance stored, List<String> entries, long generation) {
         return limited(
-                WRITING, (limits, closure) -> objectIf(!isWithin(limits, stored, entries, closure), MAY_NOT_MODIFY));
+                WRITING,
+                (limits, closure) -> objectIf(!isWithin(limits, stored, entries, generation, closure), MAY_NOT_MODIFY));
+    }
+
+    /** Permits renewing the lease of a registration that ever was within the limits, whatever its client's clock says. */
+    public static Permission renew(Instance stored, List<String> entries) {
+        return modify(stored, entries, 0);
     }
 
     /** Returns whether a stored registration is within the limits of a rule that lets the caller write. */
@@ -301,7 +323,7 @@ public final class Permissions {
         List<Scope> scopes = WRITING.stream().anyMatch(caller::has) ? WRITING : READING;
         return scopes.stream()
                 .flatMap(scope -> caller.limits(scope).stream())
-                .anyMatch(limits -> isWithin(limits, stored, entries, closure));
+                .anyMatch(limits -> isWithin(limits, stored, entries, NEW_REGISTRATION, closure));
     }
 
     /**
@@ -313,7 +335,7 @@ public final class Permissions {
         return !exportsOnlyItsOwn(caller)
                 || Stream.of(Scope.REGISTER, Scope.READ)
                         .allMatch(scope -> caller.limits(scope).stream()
-                                .anyMatch(limits -> isWithin(limits, stored, entries, closure)));
+                                .anyMatch(limits -> isWithin(limits, stored, entries, NEW_REGISTRATION, closure)));
     }
 
     private static boolean exportsOnlyItsOwn(Principal caller) {
@@ -321,9 +343,9 @@ public final class Permissions {
     }
 
     private static boolean isWithin(
-            TokenLimits limits, Instance stored, List<String> entries, Supplier<Closure> closure) {
+            TokenLimits limits, Instance stored, List<String> entries, long generation, Supplier<Closure> closure) {
         return limits.isNone()
-                || outside(limits, stored, entries.stream().map(Tag::parse).toList(), true, closure)
+                || outside(limits, stored, entries.stream().map(Tag::parse).toList(), generation, true, closure)
                         .isEmpty();
     }
 
@@ -349,24 +371,30 @@ public final class Permissions {
     }
 
     /** Requires that a registration is still within the caller's limits after the given tags are removed. */
-    public static Permission removeTags(Instance stored, List<String> entries, List<Tag> removed) {
+    public static Permission removeTags(Instance stored, List<String> entries, List<Tag> removed, long generation) {
         Set<Tag> gone = new HashSet<>(removed);
         return register(
                 stored,
                 entries.stream()
                         .map(Tag::parse)
                         .filter(tag -> !gone.contains(tag))
-                        .toList());
+                        .toList(),
+                generation);
     }
 
     /** Describes, for an error message, the first name or tag of a registration that is outside the caller's limits. */
     private static Optional<String> outside(
-            TokenLimits limits, Instance instance, List<Tag> tags, boolean areAll, Supplier<Closure> closure) {
+            TokenLimits limits,
+            Instance instance,
+            List<Tag> tags,
+            long generation,
+            boolean areAll,
+            Supplier<Closure> closure) {
         String name = instance.serviceName().value();
         if (isForeign(limits, name)) {
             return Optional.of("'" + abbreviate(name) + "'");
         }
-        TokenReach reach = new TokenReach(limits, closure.get());
+        TokenReach reach = new TokenReach(limits, closure.get(), generation);
         Tag asTag = Tag.parse(name);
         if (!(asTag instanceof ServiceName) && limits.isOfTags() && !reach.covers(asTag)) {
             return Optional.of("'" + abbreviate(name) + "', which is also a tag");

@@ -21,6 +21,9 @@ import java.util.Optional;
  * with subject and object swapped (an inverse or symmetric property). {@code S a C} advertises C as a kind of S: C must
  * be within the limits, and S must be a superclass of C or within the limits itself, so that the statement cannot be
  * found under an unrelated term.
+ *
+ * <p>Removing a concept takes nothing away: a removed term keeps its last place, and a removed concept its last members.
+ * Moving a term out of the limits does, except from the registrations that are older than the change.
  */
 final class TokenReach {
 
@@ -31,8 +34,15 @@ final class TokenReach {
 
     private final TokenLimits limits;
     private final Closure closure;
+    private final long generation;
 
     TokenReach(TokenLimits limits, Closure closure) {
+        this(limits, closure, Permissions.NEW_REGISTRATION);
+    }
+
+    /** @param generation that of the registration to be checked, which is the time at which it was made */
+    TokenReach(TokenLimits limits, Closure closure, long generation) {
+        this.generation = generation;
         this.limits = limits;
         this.closure = closure;
     }
@@ -59,7 +69,8 @@ final class TokenReach {
     boolean isListedTag(Tag tag) {
         List<Iri> named = closure.concepts().namedByTag(tag.spelling());
         return limits.tags().contains(tag.spelling())
-                || (!named.isEmpty() && named.stream().allMatch(this::coversTerm));
+                || (!named.isEmpty() && named.stream().allMatch(this::coversTerm))
+                || coversAny(closure.history().namedByTag(tag.spelling(), generation, closure));
     }
 
     /** Returns whether the instances of a service are visible by their name. */
@@ -96,6 +107,13 @@ final class TokenReach {
 
     /** Returns whether a term of a query over several terms is within the limits, as a name or as a concept. */
     boolean mayQuery(String term) {
+        return mayQueryNow(term)
+                || closure.history().lastMeaning(term, closure).stream()
+                        .flatMap(last -> last.patterns().stream())
+                        .anyMatch(this::coversResolved);
+    }
+
+    private boolean mayQueryNow(String term) {
         Optional<ServiceName> name = InstanceQuery.plainName(term);
         if (name.isPresent()) {
             return mayLookUp(name.get())
@@ -143,14 +161,21 @@ final class TokenReach {
                 || limits.tagPrefixes().stream()
                         .anyMatch(prefix -> prefix.length() > objectAt && spelling.startsWith(prefix));
         if (statement.predicate().equals(Statement.RDF_TYPE)) {
-            return coversObject && (coversSubject || subject.equals(ANYTHING) || closure.isUnder(object, subject));
+            return coversObject && (coversSubject || subject.equals(ANYTHING) || isUnder(object, subject));
         }
-        return coversSubject && (coversObject || !closure.answersExchanged(statement.predicate()));
+        return coversSubject
+                && (coversObject
+                        || !closure.answersExchanged(statement.predicate())
+                        || closure.history().wasOneWay(statement.predicate(), generation));
+    }
+
+    private boolean isUnder(Iri term, Iri concept) {
+        return closure.isUnder(term, concept) || closure.history().wasUnder(term, concept, generation, closure);
     }
 
     private boolean coversTerm(Iri term) {
         for (Iri concept : limits.concepts()) {
-            if (closure.isUnder(term, concept)) {
+            if (isUnder(term, concept)) {
                 return true;
             }
         }

@@ -13,6 +13,7 @@ import io.tagbahn.model.Selector;
 import io.tagbahn.model.TagPattern;
 import io.tagbahn.model.Where;
 import io.tagbahn.semantics.Closure;
+import io.tagbahn.semantics.ConceptHistory.LastMeaning;
 import io.tagbahn.semantics.Concepts;
 import io.tagbahn.semantics.MatchQuery;
 import io.tagbahn.server.cache.ReadCache;
@@ -78,16 +79,22 @@ public final class ClusterInference {
      * @throws io.tagbahn.model.InvalidArgument if a short name is ambiguous
      */
     public CompletionStage<QueryLookupResult> query(InstanceQuery query, Visibility visibility, long deadlineNanos) {
+        return query(query, MeaningSince.NOW, visibility, deadlineNanos);
+    }
+
+    /** Like {@link #query(InstanceQuery, Visibility, long)}, for a watch, whose terms outlive their concepts. */
+    public CompletionStage<QueryLookupResult> query(
+            InstanceQuery query, MeaningSince since, Visibility visibility, long deadlineNanos) {
         // Stale terms differ in age, so an instance could appear without the tag that excludes it.
         ClusterInference reads = mode == ReadMode.STALE && !query.not().isEmpty() ? in(ReadMode.CONFIRMED) : this;
-        return reads.query(query, visibility, RESTARTS_MAX, deadlineNanos);
+        return reads.query(query, since, visibility, RESTARTS_MAX, deadlineNanos);
     }
 
     private CompletionStage<QueryLookupResult> query(
-            InstanceQuery query, Visibility visibility, int restartsLeft, long deadlineNanos) {
+            InstanceQuery query, MeaningSince since, Visibility visibility, int restartsLeft, long deadlineNanos) {
         Closure closure = closure();
         Supplier<TermReads> reads = () -> new TermReads(this, visibility, closure.version(), deadlineNanos);
-        return new QueryLookup(QueryPlan.of(query, closure), engine, reads, deadlineNanos)
+        return new QueryLookup(QueryPlan.of(query, closure, since), engine, reads, deadlineNanos)
                 .find()
                 .thenCompose(result -> {
                     if (result.isPresent()) {
@@ -96,13 +103,13 @@ public final class ClusterInference {
                     if (restartsLeft == 0) {
                         throw new NotReady("the ontologies kept changing during the query; retry", Optional.empty());
                     }
-                    return query(query, visibility, restartsLeft - 1, deadlineNanos);
+                    return query(query, since, visibility, restartsLeft - 1, deadlineNanos);
                 });
     }
 
     /**
      * Finds the tags that match a query, and their visible and selected instances. The limit counts only tags that have
-     * such instances. An unknown short name matches nothing, so that a watch outlives its concept.
+     * such instances. An unknown short name matches nothing.
      *
      * @return fails with {@link InvalidArgument} if a short name is ambiguous
      */
@@ -128,6 +135,62 @@ public final class ClusterInference {
                     ? matchAndFilter(query, selector, visibility, deadlineNanos)
                     : CompletableFuture.completedFuture(visible);
         });
+    }
+
+    /** Like {@link #match(MatchQuery, Selector, Visibility, long)}, for a watch, whose pattern outlives its concept. */
+    public CompletionStage<SemanticLookupResult> match(
+            MatchQuery query, Selector selector, MeaningSince since, Visibility visibility, long deadlineNanos) {
+        Closure closure = closure();
+        Optional<LastMeaning> last = since.kept(query.pattern().spelling(), closure);
+        CompletionStage<SemanticLookupResult> matched = last.filter(LastMeaning::isRemoved)
+                .map(removed -> matchRemoved(query, removed, selector, visibility, deadlineNanos))
+                .orElseGet(() -> match(
+                        last.map(kept -> query.withPattern(kept.patterns().get(0)))
+                                .orElse(query),
+                        selector,
+                        visibility,
+                        deadlineNanos));
+        return matched.thenCompose(found -> {
+            if (!closure().version().equals(closure.version())) {
+                return match(query, selector, since, visibility, deadlineNanos); // the concept may just have gone
+            }
+            return CompletableFuture.completedFuture(last.map(LastMeaning::warning)
+                    .or(() -> meaningless(query.pattern(), found, closure))
+                    .map(found::withDiagnostic)
+                    .orElse(found));
+        });
+    }
+
+    private static Optional<String> meaningless(TagPattern pattern, SemanticLookupResult found, Closure closure) {
+        return found.found().isEmpty()
+                        && !found.mayBeIncomplete()
+                        && pattern instanceof TagPattern.Concept concept
+                        && !closure.knows(concept.concept())
+                        && closure.concepts().candidates(pattern.spelling()).isEmpty()
+                ? Optional.of(closure.concepts().meaningless(pattern.spelling()))
+                : Optional.empty();
+    }
+
+    /** Matches the terms that were under a removed concept. No axiom explains these matches any longer. */
+    private CompletionStage<SemanticLookupResult> matchRemoved(
+            MatchQuery query, LastMeaning last, Selector selector, Visibility visibility, long deadlineNanos) {
+        MatchQuery unexplained = new MatchQuery(query.pattern(), query.mode(), query.subjects(), false, query.limit());
+        ResolvedTerm term = ResolvedTerm.kept("pattern", query.pattern().spelling(), last, unexplained::withPattern);
+        String version = closure().version();
+        TermReads reads = new TermReads(this, visibility, version, deadlineNanos);
+        CompletionStage<LookupResult> tagged = find(visibility.namespace(), selector.entries(), deadlineNanos);
+        return reads.read(List.of(term.withoutEntry()))
+                .thenCompose(hits -> tagged.thenCompose(required -> engine.submit(deadlineNanos, () -> {
+                    Set<String> seen = new HashSet<>();
+                    List<SemanticLookupResult.Found> found = hits.stream()
+                            .sorted(Hit.BEST_FIRST.thenComparing(
+                                    hit -> -hit.peers().size()))
+                            .filter(hit -> seen.add(hit.match().tag()))
+                            .map(hit -> new SemanticLookupResult.Found(hit.match(), hit.peers()))
+                            .toList();
+                    var all = new SemanticLookupResult(found, version, reads.degradedReason(), List.of(), reads.by());
+                    return selected(unexplained, all, selector.where(), required);
+                })));
     }
 
     private CompletionStage<SemanticLookupResult> matchAndFilter(

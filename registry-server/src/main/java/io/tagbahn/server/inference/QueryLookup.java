@@ -7,6 +7,7 @@ import io.tagbahn.model.QueryResult;
 import io.tagbahn.model.Rank;
 import io.tagbahn.model.RankedInstance;
 import io.tagbahn.model.TermMatch;
+import io.tagbahn.semantics.ConceptHistory.LastMeaning;
 import io.tagbahn.server.limits.ResponseMemory;
 import io.tagbahn.server.store.Utf8;
 import java.util.ArrayList;
@@ -23,6 +24,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -205,6 +207,7 @@ final class QueryLookup {
         }
         Set<String> diagnostics = reads.diagnostics();
         diagnostics.addAll(exclusionReads.diagnostics());
+        plan.writtenTerms().forEach(term -> warning(term).ifPresent(diagnostics::add));
         List<String> hints = new ArrayList<>(diagnostics);
         hints.addAll(unmet);
         Set<String> by = new HashSet<>(reads.by());
@@ -212,6 +215,19 @@ final class QueryLookup {
         DegradedReason degraded = reads.degradedReason().worst(exclusionReads.degradedReason());
         return new QueryLookupResult(
                 new QueryResult(instances, total, plan.closure().version(), hints, degraded, Freshness.NOW), by, bytes);
+    }
+
+    /** Returns the warning for a term that has lost its concept, or that means nothing. */
+    private Optional<String> warning(ResolvedTerm term) {
+        boolean isMeaningless = term.isUnknown(plan.closure())
+                && reads.degradedReason() != DegradedReason.INCOMPLETE
+                && Stream.concat(hits.stream().flatMap(List::stream), excluded.stream())
+                        .filter(hit -> !hit.peers().isEmpty())
+                        .noneMatch(hit -> hit.match().tag().equals(term.text())
+                                || hit.query().filter(term.queries()::contains).isPresent());
+        return isMeaningless
+                ? Optional.of(plan.closure().concepts().meaningless(term.text()))
+                : term.kept().map(LastMeaning::warning);
     }
 
     /** A hit of a term. It is compared by identity, because a hit can list very many instances. */

@@ -17,12 +17,13 @@ import java.util.stream.Stream;
 public record QueryPlan(InstanceQuery query, Closure closure, List<ResolvedTerm> terms, List<ResolvedTerm> excluded) {
 
     /** @throws io.tagbahn.model.InvalidArgument if a short name is ambiguous */
-    public static QueryPlan of(InstanceQuery query, Closure closure) {
-        List<ResolvedTerm> terms = new ArrayList<>(ResolvedTerm.of("all", query.all(), query.mode(), closure));
-        terms.addAll(ResolvedTerm.of("any", query.any(), query.mode(), closure));
-        terms.addAll(ResolvedTerm.of("prefer", query.prefer(), query.mode(), closure));
+    public static QueryPlan of(InstanceQuery query, Closure closure, MeaningSince since) {
+        List<ResolvedTerm> terms = new ArrayList<>(ResolvedTerm.of("all", query.all(), query.mode(), closure, since));
+        terms.addAll(ResolvedTerm.of("any", query.any(), query.mode(), closure, since));
+        terms.addAll(ResolvedTerm.of("prefer", query.prefer(), query.mode(), closure, since));
         query.where().tag().map(ResolvedTerm::exactly).ifPresent(terms::add);
-        return new QueryPlan(query, closure, terms, ResolvedTerm.of("not", query.not(), MatchMode.SPECIALISE, closure));
+        return new QueryPlan(
+                query, closure, terms, ResolvedTerm.of("not", query.not(), MatchMode.SPECIALISE, closure, since));
     }
 
     /** The terms from {@code from} up to {@code to}, of which an instance must meet at least one. */
@@ -55,7 +56,7 @@ public record QueryPlan(InstanceQuery query, Closure closure, List<ResolvedTerm>
 
     /** Returns the entries that the query looks up without inference. */
     public List<String> entries() {
-        return allTerms().flatMap(term -> term.entry().stream()).distinct().toList();
+        return allTerms().flatMap(ResolvedTerm::entries).distinct().toList();
     }
 
     /** Returns every semantic query that may be run, including those that supply substitutes. */
@@ -67,6 +68,11 @@ public record QueryPlan(InstanceQuery query, Closure closure, List<ResolvedTerm>
         return Stream.concat(allTerms().flatMap(term -> term.queries().stream()), ancestors)
                 .distinct()
                 .toList();
+    }
+
+    /** Returns the terms that the caller wrote, which excludes the tag of {@code where}. */
+    Stream<ResolvedTerm> writtenTerms() {
+        return Stream.concat(terms.stream().limit(preferTo()), excluded.stream());
     }
 
     private Stream<ResolvedTerm> allTerms() {

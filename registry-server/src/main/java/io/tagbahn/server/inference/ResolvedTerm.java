@@ -7,14 +7,18 @@ import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Iri;
 import io.tagbahn.model.Match;
 import io.tagbahn.model.MatchMode;
+import io.tagbahn.model.NotReady;
 import io.tagbahn.model.Tag;
 import io.tagbahn.model.TagPattern;
 import io.tagbahn.semantics.Closure;
+import io.tagbahn.semantics.ConceptHistory.LastMeaning;
 import io.tagbahn.semantics.MatchQuery;
+import io.tagbahn.semantics.PlainNames;
 import io.tagbahn.semantics.TagIndex;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -26,9 +30,18 @@ import java.util.stream.Stream;
  * @param entry the tag or service name to look up without inference, if any
  * @param queries the semantic queries to run
  * @param concept the concept whose ancestors supply substitutes, if the term is one
+ * @param kept the term's last meaning, if a watch keeps it; its patterns are among the queries
  */
 record ResolvedTerm(
-        String field, String text, Optional<String> entry, List<MatchQuery> queries, Optional<Iri> concept) {
+        String field,
+        String text,
+        Optional<String> entry,
+        List<MatchQuery> queries,
+        Optional<Iri> concept,
+        Optional<LastMeaning> kept) {
+
+    /** The most terms under a removed concept that a watch follows. Each takes a lookup of its own. */
+    static final int KEPT_TERMS_MAX = 256;
 
     /** Maximum number of ancestors, nearest first, under which substitutes for a concept are sought. */
     static final int ANCESTORS_MAX = 16;
@@ -46,12 +59,20 @@ record ResolvedTerm(
     }
 
     /** @throws InvalidArgument if a short name is ambiguous */
-    static List<ResolvedTerm> of(String list, List<String> texts, MatchMode mode, Closure closure) {
+    static List<ResolvedTerm> of(String list, List<String> texts, MatchMode mode, Closure closure, MeaningSince since) {
         List<ResolvedTerm> terms = new ArrayList<>(texts.size());
         for (String text : texts) {
             String field = list + "[" + terms.size() + "]";
             try {
-                terms.add(of(field, text, mode, closure));
+                Optional<LastMeaning> last = since.kept(text, closure);
+                terms.add(
+                        last.isPresent()
+                                ? kept(
+                                        field,
+                                        text,
+                                        last.get(),
+                                        pattern -> MatchQuery.of(pattern).inMode(mode))
+                                : of(field, text, mode, closure));
             } catch (InvalidArgument e) {
                 throw e.at(field);
             }
@@ -73,7 +94,8 @@ record ResolvedTerm(
                     text,
                     Optional.empty(),
                     List.of(MatchQuery.of(pattern).inMode(mode)),
-                    named.or(() -> written));
+                    named.or(() -> written),
+                    Optional.empty());
         }
         // A word means both the plain name and the concept, so that loading an ontology never takes matches away.
         List<MatchQuery> queries = Stream.concat(
@@ -90,12 +112,61 @@ record ResolvedTerm(
                 text,
                 Optional.of(text),
                 Stream.concat(queries.stream(), statement).toList(),
-                named);
+                named,
+                Optional.empty());
+    }
+
+    /**
+     * Returns a term with the meaning that it had before it became unknown or ambiguous.
+     *
+     * @throws NotReady if that meaning cannot be followed, so that the watch's readers keep their last result
+     */
+    static ResolvedTerm kept(String field, String text, LastMeaning last, Function<TagPattern, MatchQuery> query) {
+        List<MatchQuery> queries = last.patterns().stream().map(query).toList();
+        if (last.isRemoved()
+                && (queries.size() + last.plainNames().size() > KEPT_TERMS_MAX
+                        || queries.get(0).mode() != MatchMode.SPECIALISE)) {
+            throw new NotReady(
+                    "the concept '" + text + "' was removed, and this watch cannot follow its last meaning;"
+                            + " restore the concept, or change the query",
+                    Optional.empty());
+        }
+        Optional<Iri> concept = !last.isRemoved() && last.patterns().get(0) instanceof TagPattern.Concept meant
+                ? Optional.of(meant.concept())
+                : Optional.empty();
+        return new ResolvedTerm(
+                field, text, InstanceQuery.plainName(text).map(name -> text), queries, concept, Optional.of(last));
+    }
+
+    /** Returns this term as the pattern of a semantic query, which does not match a name of its own spelling. */
+    ResolvedTerm withoutEntry() {
+        return new ResolvedTerm(field, text, Optional.empty(), queries, concept, kept);
+    }
+
+    /** Returns the terms of the services and plain tags that were under a removed concept. */
+    List<Iri> keptNames() {
+        return kept.map(LastMeaning::plainNames).orElse(List.of());
+    }
+
+    /** Returns the tags and service names that the term looks up without inference. */
+    Stream<String> entries() {
+        return Stream.concat(entry.stream(), keptNames().stream().map(term -> PlainNames.name(term.value())));
+    }
+
+    /** Returns whether no ontology gives the term a meaning, so that it matches only an equal name or tag. */
+    boolean isUnknown(Closure closure) {
+        if (kept.isPresent()) {
+            return false;
+        }
+        return entry.isPresent()
+                ? queries.isEmpty() && closure.plainNames().terms(text).isEmpty()
+                : concept.filter(iri -> !closure.knows(iri)).isPresent();
     }
 
     /** Returns a term that only this very tag meets. */
     static ResolvedTerm exactly(Tag tag) {
-        return new ResolvedTerm("tag", tag.spelling(), Optional.of(tag.spelling()), List.of(), Optional.empty());
+        return new ResolvedTerm(
+                "tag", tag.spelling(), Optional.of(tag.spelling()), List.of(), Optional.empty(), Optional.empty());
     }
 
     /** Returns the concepts above this term, nearest first. Those that cover everything, such as owl:Thing, are left out. */

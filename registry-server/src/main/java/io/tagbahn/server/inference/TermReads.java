@@ -6,9 +6,14 @@ import io.tagbahn.model.Degradable;
 import io.tagbahn.model.DegradedReason;
 import io.tagbahn.model.Degree;
 import io.tagbahn.model.InvalidArgument;
+import io.tagbahn.model.Iri;
 import io.tagbahn.model.Match;
 import io.tagbahn.model.NotReady;
+import io.tagbahn.model.StoreKeys;
 import io.tagbahn.semantics.MatchQuery;
+import io.tagbahn.semantics.PlainNames;
+import io.tagbahn.server.store.InstanceView;
+import io.tagbahn.text.TermWarnings;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -19,6 +24,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
 
 /** Reads the hits of one query's terms that the caller may see, and tracks how far they can be trusted. Thread-safe. */
 final class TermReads {
@@ -48,6 +54,7 @@ final class TermReads {
         List<CompletionStage<List<Hit>>> reads = new ArrayList<>();
         for (ResolvedTerm term : terms) {
             term.entry().ifPresent(entry -> reads.add(lookUp(entry)));
+            term.keptNames().forEach(name -> reads.add(lookUp(name)));
             term.queries().forEach(query -> reads.add(match(term, query, Optional.empty())));
         }
         return concatenated(reads);
@@ -58,6 +65,24 @@ final class TermReads {
         return concatenated(ancestors.stream()
                 .map(ancestor -> match(term, ancestor.query(), Optional.of(ancestor)))
                 .toList());
+    }
+
+    /** Looks up the service or plain tag for which a term stands. */
+    private CompletionStage<List<Hit>> lookUp(Iri term) {
+        String name = PlainNames.name(term.value());
+        if (StoreKeys.isQualified(name)) {
+            return CompletableFuture.completedFuture(List.of()); // an ontology must not reach another namespace
+        }
+        Predicate<InstanceView> isMeant = peer -> !PlainNames.isService(term.value())
+                || peer.instance().serviceName().value().equals(name);
+        return lookUp(name)
+                .thenApply(hits -> hits.stream()
+                        .map(hit -> new Hit(
+                                hit.match(),
+                                hit.peers().stream().filter(isMeant).toList(),
+                                hit.query(),
+                                hit.ancestor()))
+                        .toList());
     }
 
     private CompletionStage<List<Hit>> lookUp(String entry) {
@@ -128,9 +153,9 @@ final class TermReads {
         return Set.copyOf(by);
     }
 
-    /** A limited caller gets none, because suggestions for unknown terms may name what it must not see. */
+    /** A limited caller gets only those about its own terms, because suggestions for unknown terms may name what it must not see. */
     synchronized Set<String> diagnostics() {
-        return new TreeSet<>(visibility.isLimited() ? Set.of() : diagnostics);
+        return new TreeSet<>(visibility.isLimited() ? TermWarnings.among(diagnostics) : diagnostics);
     }
 
     synchronized DegradedReason degradedReason() {

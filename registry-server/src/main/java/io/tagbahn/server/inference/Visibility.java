@@ -4,6 +4,7 @@ package io.tagbahn.server.inference;
 import io.tagbahn.model.Namespace;
 import io.tagbahn.server.cluster.read.LookupResult;
 import io.tagbahn.server.store.InstanceView;
+import io.tagbahn.text.TermWarnings;
 import java.util.List;
 import java.util.stream.IntStream;
 
@@ -30,7 +31,7 @@ public interface Visibility {
                 .toList());
     }
 
-    /** Returns the matches that the caller may see. A limited caller gets no diagnostics, because they name near misses. */
+    /** Returns the matches that the caller may see. A limited caller gets only the diagnostics about its terms, because others name near misses. */
     default SemanticLookupResult visible(SemanticLookupResult found) {
         if (!isLimited() && namespace().isDefault()) {
             return found;
@@ -44,7 +45,7 @@ public interface Visibility {
                 matches,
                 found.ontologyVersion(),
                 found.degradedReason(),
-                isLimited() ? List.of() : found.diagnostics(),
+                isLimited() ? TermWarnings.among(found.diagnostics()) : found.diagnostics(),
                 found.by());
     }
 

@@ -30,6 +30,14 @@ public interface OntologyFiles {
     /** Returns the document of a head, or empty if it has been replaced or removed. */
     Optional<byte[]> read(OntologyHead head) throws IOException;
 
+    /** Returns what {@link #writeHistory} stored last, or no bytes. */
+    default byte[] loadHistory() throws IOException {
+        return new byte[0];
+    }
+
+    /** Stores the history of concepts, and retries later if that fails. By default, it is not stored. */
+    default void writeHistory(byte[] history) {}
+
     /** Returns a store that does not persist documents. */
     static OntologyFiles inMemory() {
         return new OntologyFiles() {

@@ -10,6 +10,7 @@ import io.tagbahn.model.RegistryException;
 import io.tagbahn.model.RegistryFault;
 import io.tagbahn.model.Signal;
 import io.tagbahn.semantics.Closure;
+import io.tagbahn.semantics.ConceptHistory;
 import io.tagbahn.semantics.Jena;
 import io.tagbahn.semantics.MemoryBudget;
 import io.tagbahn.semantics.Ontology;
@@ -23,6 +24,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -55,6 +57,8 @@ public final class OntologyRepository {
     private final OntologyFiles files;
     private final Executor executor;
     private final OntologyParser parser;
+    private final ConceptHistory history = new ConceptHistory();
+    private volatile byte[] savedHistory = new byte[0];
     private volatile OntologySet active;
     private volatile Consumer<Closure> listener = closure -> {};
     private volatile boolean loaded;
@@ -72,7 +76,7 @@ public final class OntologyRepository {
         this.files = files;
         this.executor = executor;
         this.parser = new OntologyParser(config.document());
-        this.active = OntologySet.empty(config.scope());
+        this.active = OntologySet.empty(Closure.of(List.of(), config.scope(), history));
     }
 
     /**
@@ -110,6 +114,13 @@ public final class OntologyRepository {
             throw new UncheckedIOException("cannot read the stored ontologies: " + Causes.describe(e), e);
         }
         return submit(() -> {
+            try {
+                byte[] saved = files.loadHistory();
+                history.merge(saved);
+                savedHistory = saved;
+            } catch (IOException e) {
+                log.warn("starting without the history of concepts: {}", Causes.describe(e));
+            }
             Map<OntologyHead, Optional<Ontology>> read = new HashMap<>();
             long closureBytesSoFar = 0;
             // Smallest first, so that a document that is too large does not crowd out the others.
@@ -130,7 +141,7 @@ public final class OntologyRepository {
                 }
             }
             if (!read.isEmpty()) {
-                activate(active.with(read, all -> Closure.of(all, config.scope())), read.keySet());
+                activate(active.with(read, all -> Closure.of(all, config.scope(), history)), read.keySet());
             }
             loaded = true;
             return null;
@@ -139,7 +150,7 @@ public final class OntologyRepository {
 
     private Closure compile(Collection<Ontology> ontologies, MemoryBudget memory) {
         memory.charge(closureBytes(ontologies));
-        return Closure.of(ontologies, config.scope());
+        return Closure.of(ontologies, config.scope(), history);
     }
 
     private static long closureBytes(Collection<Ontology> ontologies) {
@@ -258,9 +269,23 @@ public final class OntologyRepository {
                 case REJECT -> write(head, document);
                 case USE_FROM_MEMORY -> files.writeOrRetry(head, document);
             }
+            if (next.closure() != active.closure()) {
+                if (!history.record(active.closure(), next.closure(), head.version())) {
+                    log.warn("the change to {} is too large for all leases and watches to outlive it", head.iri());
+                }
+                saveHistory();
+            }
             activate(next, Set.of(head));
             return true;
         });
+    }
+
+    private void saveHistory() {
+        byte[] bytes = history.toBytes();
+        if (!Arrays.equals(bytes, savedHistory)) {
+            savedHistory = bytes;
+            files.writeHistory(bytes);
+        }
     }
 
     private void write(OntologyHead head, byte[] document) {

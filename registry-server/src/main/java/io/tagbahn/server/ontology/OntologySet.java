@@ -3,7 +3,6 @@ package io.tagbahn.server.ontology;
 
 import io.tagbahn.semantics.Closure;
 import io.tagbahn.semantics.Ontology;
-import io.tagbahn.semantics.OntologyScope;
 import io.tagbahn.server.protocol.OntologyHead;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -23,8 +22,8 @@ import java.util.function.Function;
 public record OntologySet(
         Map<String, OntologyHead> heads, Map<String, Ontology> ontologies, Closure closure, String digest) {
 
-    static OntologySet empty(OntologyScope scope) {
-        return of(Map.of(), Map.of(), Closure.of(List.of(), scope));
+    static OntologySet empty(Closure closure) {
+        return of(Map.of(), Map.of(), closure);
     }
 
     private static OntologySet of(Map<String, OntologyHead> heads, Map<String, Ontology> ontologies, Closure closure) {

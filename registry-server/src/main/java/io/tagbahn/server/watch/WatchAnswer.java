@@ -14,6 +14,7 @@ import io.tagbahn.server.inference.QueryLookupResult;
 import io.tagbahn.server.inference.SemanticLookupResult;
 import io.tagbahn.server.store.ContentHash;
 import io.tagbahn.server.store.InstanceView;
+import io.tagbahn.text.TermWarnings;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -146,7 +147,7 @@ public sealed interface WatchAnswer extends Degradable {
                 hash = hash(hash, new Match(match.tag(), match.degree(), match.distance(), match.explanation()));
             }
         }
-        return new Ranked(found, token(hash));
+        return new Ranked(found, token(withWarnings(hash, found.result().diagnostics())));
     }
 
     static WatchAnswer of(LookupResult found) {
@@ -157,13 +158,22 @@ public sealed interface WatchAnswer extends Degradable {
         return new Exact(found, token(hash));
     }
 
-    /** The token excludes diagnostics and the ontology version, so changes to those do not wake readers. */
+    /** The token excludes most diagnostics and the ontology version, so changes to those do not wake readers. */
     static WatchAnswer of(SemanticLookupResult found) {
         long hash = 2;
         for (SemanticLookupResult.Found each : found.found()) {
             hash = ContentHash.mixed(hash(hash, each.match()), hash(each.peers()));
         }
-        return new Semantic(found, token(hash));
+        return new Semantic(found, token(withWarnings(hash, found.diagnostics())));
+    }
+
+    /** A new warning about a term wakes the readers, because they may get no other result for a long time. */
+    private static long withWarnings(long before, List<String> diagnostics) {
+        long hash = before;
+        for (String warning : TermWarnings.among(diagnostics)) {
+            hash = ContentHash.mixed(hash, ContentHash.of(warning));
+        }
+        return hash;
     }
 
     private static long bytes(List<InstanceView> peers) {

@@ -3,8 +3,11 @@ package io.tagbahn.server.watch;
 
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Namespace;
+import io.tagbahn.model.NotReady;
 import io.tagbahn.model.StoreKeys;
 import io.tagbahn.semantics.Closure;
+import io.tagbahn.semantics.ConceptHistory.LastMeaning;
+import io.tagbahn.semantics.PlainNames;
 import io.tagbahn.server.inference.QueryPlan;
 import io.tagbahn.server.inference.Visibility;
 import java.util.ArrayList;
@@ -17,6 +20,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Finds the watched queries that a changed entry may affect, including those that combine several lookups. It splits
@@ -24,6 +29,8 @@ import java.util.stream.Stream;
  * the query may look in.
  */
 final class WatchDependencies {
+
+    private static final Logger log = LoggerFactory.getLogger(WatchDependencies.class);
 
     /** The lookups that queries depend on in one namespace. */
     private record Lookups(WatchIndex index, Map<WatchTarget, Set<WatchTarget>> dependents) {}
@@ -46,7 +53,13 @@ final class WatchDependencies {
     }
 
     void add(WatchTarget target) {
-        Set<WatchTarget> parts = parts(target);
+        List<LastMeaning> kept = target.kept(closure);
+        for (LastMeaning last : kept) {
+            log.warn("in a watch of namespace {}, {}", target.visibility().namespace(), last.warning());
+        }
+        Set<WatchTarget> parts = target instanceof WatchTarget.Semantic semantic && !kept.isEmpty()
+                ? keptParts(semantic, kept.get(0))
+                : parts(target);
         partsOf.put(target, parts);
         for (Namespace namespace : namespaces(target)) {
             Lookups lookups = byNamespace.computeIfAbsent(namespace, first -> newLookups());
@@ -108,6 +121,18 @@ final class WatchDependencies {
         return affected;
     }
 
+    private static Set<WatchTarget> keptParts(WatchTarget.Semantic semantic, LastMeaning last) {
+        Set<WatchTarget> parts = new HashSet<>();
+        parts.add(new WatchTarget.Entries(semantic.selector().entries()));
+        parts.add(new WatchTarget.Entries(last.plainNames().stream()
+                .map(term -> PlainNames.name(term.value()))
+                .toList()));
+        last.patterns()
+                .forEach(pattern ->
+                        parts.add(new WatchTarget.Semantic(semantic.query().withPattern(pattern))));
+        return parts;
+    }
+
     private Set<WatchTarget> parts(WatchTarget target) {
         if (target instanceof WatchTarget.Semantic semantic
                 && !semantic.selector().entries().isEmpty()) {
@@ -118,10 +143,10 @@ final class WatchDependencies {
         }
         Set<WatchTarget> parts = new HashSet<>();
         try {
-            QueryPlan plan = QueryPlan.of(query.query(), closure);
+            QueryPlan plan = QueryPlan.of(query.query(), closure, query.since());
             parts.add(new WatchTarget.Entries(plan.entries()));
             plan.queries().forEach(part -> parts.add(new WatchTarget.Semantic(part)));
-        } catch (InvalidArgument ambiguous) {
+        } catch (InvalidArgument | NotReady unresolved) {
             return Set.of(); // the query fails until the closure changes
         }
         return parts;

@@ -43,14 +43,14 @@ record WatchQueries(Cluster cluster, ClusterInference inference) {
         if (target instanceof WatchTarget.Semantic semantic) {
             return Fallback.matches(
                             target.visibility(),
-                            visibility ->
-                                    inference.match(semantic.query(), semantic.selector(), visibility, deadlineNanos))
+                            visibility -> inference.match(
+                                    semantic.query(), semantic.selector(), semantic.since(), visibility, deadlineNanos))
                     .thenApply(WatchAnswer::of);
         }
         if (target instanceof WatchTarget.Query query) {
             return Fallback.query(
                             target.visibility(),
-                            visibility -> inference.query(query.query(), visibility, deadlineNanos))
+                            visibility -> inference.query(query.query(), query.since(), visibility, deadlineNanos))
                     .thenApply(found -> WatchAnswer.of(query.query(), found));
         }
         throw new IllegalArgumentException("unknown watch target: " + target);

@@ -5,7 +5,10 @@ import io.tagbahn.model.InstanceQuery;
 import io.tagbahn.model.Namespace;
 import io.tagbahn.model.Selector;
 import io.tagbahn.model.Where;
+import io.tagbahn.semantics.Closure;
+import io.tagbahn.semantics.ConceptHistory.LastMeaning;
 import io.tagbahn.semantics.MatchQuery;
+import io.tagbahn.server.inference.MeaningSince;
 import io.tagbahn.server.inference.Visibility;
 import java.util.List;
 import java.util.stream.Stream;
@@ -21,6 +24,11 @@ public sealed interface WatchTarget {
 
     /** Returns what the readers may see, and in which namespaces they look. */
     Visibility visibility();
+
+    /** Returns the last meanings of the terms that have become unknown or ambiguous since the watch began. */
+    default List<LastMeaning> kept(Closure closure) {
+        return List.of();
+    }
 
     /** Returns the namespace of the readers. */
     default Namespace namespace() {
@@ -53,9 +61,19 @@ public sealed interface WatchTarget {
     }
 
     /** A semantic query. */
-    record Semantic(MatchQuery query, Selector selector, Visibility visibility) implements WatchTarget {
+    record Semantic(MatchQuery query, Selector selector, Visibility visibility, MeaningSince since)
+            implements WatchTarget {
+        public Semantic(MatchQuery query, Selector selector, Visibility visibility) {
+            this(query, selector, visibility, MeaningSince.EVER);
+        }
+
         public Semantic(MatchQuery query) {
-            this(query, Selector.NONE, Visibility.ALL);
+            this(query, Selector.NONE, Visibility.ALL, MeaningSince.NOW);
+        }
+
+        @Override
+        public List<LastMeaning> kept(Closure closure) {
+            return since.kept(query.pattern().spelling(), closure).stream().toList();
         }
 
         @Override
@@ -66,12 +84,29 @@ public sealed interface WatchTarget {
     }
 
     /** A query over several terms. */
-    record Query(InstanceQuery query, Visibility visibility) implements WatchTarget {
+    record Query(InstanceQuery query, Visibility visibility, MeaningSince since) implements WatchTarget {
+
+        public Query(InstanceQuery query, Visibility visibility) {
+            this(query, visibility, MeaningSince.EVER);
+        }
+
+        /** Returns all terms of a query. */
+        public static List<String> terms(InstanceQuery query) {
+            return Stream.of(query.all(), query.any(), query.not(), query.prefer())
+                    .flatMap(List::stream)
+                    .toList();
+        }
+
+        @Override
+        public List<LastMeaning> kept(Closure closure) {
+            return terms(query).stream()
+                    .flatMap(term -> since.kept(term, closure).stream())
+                    .toList();
+        }
+
         @Override
         public long bytes() {
-            Stream<String> terms = Stream.of(query.all(), query.any(), query.not(), query.prefer())
-                    .flatMap(List::stream);
-            return FIXED_BYTES + WatchTarget.bytes(terms) + WatchTarget.bytes(query.where());
+            return FIXED_BYTES + WatchTarget.bytes(terms(query).stream()) + WatchTarget.bytes(query.where());
         }
     }
 

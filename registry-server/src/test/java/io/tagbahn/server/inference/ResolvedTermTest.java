@@ -25,7 +25,7 @@ final class ResolvedTermTest {
         }
         byte[] document = yaml.toString().getBytes(StandardCharsets.UTF_8);
         Closure closure = Closure.of(List.of(new OntologyReader().read(document).ontology()));
-        ResolvedTerm term = ResolvedTerm.of("all", List.of("c0"), MatchMode.SPECIALISE, closure)
+        ResolvedTerm term = ResolvedTerm.of("all", List.of("c0"), MatchMode.SPECIALISE, closure, MeaningSince.NOW)
                 .get(0);
         ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
 

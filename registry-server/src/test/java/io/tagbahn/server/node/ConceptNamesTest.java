@@ -257,7 +257,9 @@ final class ConceptNamesTest {
         assertThat(ids(last)).containsExactly("push");
 
         remove("urn:mail");
-        assertThat(ids(nextMail(last))).isEmpty();
+        last = nextMail(last);
+        assertThat(ids(last)).containsExactly("push");
+        assertThat(last.response().body()).contains("the term 'mail' is no longer a concept");
         assertThat(get("/v1/watch?concept=mail").status()).isEqualTo(400);
     }
 

@@ -38,6 +38,10 @@ public final class OntologyFolder implements OntologyFiles {
     private static final Logger log = LoggerFactory.getLogger(OntologyFolder.class);
     private static final String TITLE = "tagbahn ontology 1";
     private static final String SUFFIX = ".ontology";
+
+    /** Outside the folder, because a node may start without it. */
+    private static final String HISTORY = "concept-history.gz";
+
     private static final int HEADER_LINES = 7;
 
     /** Documents may be larger than the heap, so only this many bytes are kept to restore a lost file. */
@@ -46,6 +50,7 @@ public final class OntologyFolder implements OntologyFiles {
     private final DataDirectory directory;
     private final Path folder;
     private final DiskWriter writer;
+    private final StoredFile history;
     private final Map<String, StoredFile> filesByIri = new ConcurrentHashMap<>();
     private final AtomicLong copyBytes = new AtomicLong();
     /** The documents that could not be written yet, by IRI. */
@@ -55,6 +60,7 @@ public final class OntologyFolder implements OntologyFiles {
         this.directory = directory;
         this.writer = directory.writer();
         this.folder = directory.file(NAME);
+        this.history = directory.stored(HISTORY, DiskWriter.Content.ONTOLOGIES);
     }
 
     /** Returns true if a name within the data directory is that of an ontology's file. */
@@ -198,6 +204,18 @@ public final class OntologyFolder implements OntologyFiles {
             save(head, document);
             unsaved.remove(head.iri(), stored);
         });
+    }
+
+    @Override
+    public byte[] loadHistory() throws IOException {
+        Optional<byte[]> content = history.read();
+        content.ifPresent(history::adopt);
+        return content.orElse(new byte[0]);
+    }
+
+    @Override
+    public void writeHistory(byte[] content) {
+        writer.writeOrRetry(DiskWriter.Content.ONTOLOGIES, history.path(), () -> history.replace(content));
     }
 
     @Override

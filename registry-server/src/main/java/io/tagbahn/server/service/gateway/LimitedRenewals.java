@@ -171,7 +171,7 @@ final class LimitedRenewals {
         private void check(LeaseRef lease, Optional<Change.RecordCopy> record) {
             try {
                 record.map(Change.RecordCopy::plain)
-                        .map(found -> Permissions.modify(found.instance(), found.entries()))
+                        .map(found -> Permissions.renew(found.instance(), found.entries()))
                         .orElseGet(() -> Permissions.modifyUnregistered(StoreKeys.plain(lease.instanceId())))
                         .check(caller, closures);
             } catch (Unauthorized e) {

@@ -16,7 +16,9 @@ import io.tagbahn.server.cluster.Cluster;
 import io.tagbahn.server.cluster.read.EntryPage;
 import io.tagbahn.server.cluster.read.LookupResult;
 import io.tagbahn.server.inference.Fallback;
+import io.tagbahn.server.inference.MeaningSince;
 import io.tagbahn.server.inference.QueryLookupResult;
+import io.tagbahn.server.inference.QueryPlan;
 import io.tagbahn.server.inference.SemanticLookupResult;
 import io.tagbahn.server.inference.Visibility;
 import io.tagbahn.server.store.InstanceView;
@@ -96,6 +98,11 @@ public final class Lookups {
                 visibility,
                 scope ->
                         guard.data().inference().in(ReadMode.of(context)).match(query, selector, scope, deadlineNanos));
+    }
+
+    /** @throws io.tagbahn.model.InvalidArgument if a short name in the query is ambiguous */
+    public void checkResolves(InstanceQuery query) {
+        QueryPlan.of(query, guard.closure(), MeaningSince.NOW);
     }
 
     /** Runs a query over several terms. */

@@ -190,8 +190,8 @@ public final class Writes {
                 ? CompletableFuture.completedFuture(null)
                 : stored(check.instance(), deadlineNanos)
                         .thenApply(known -> known.orElseThrow(() -> unknown(key)))
-                        .thenAccept(
-                                record -> guard.check(caller, Permissions.modify(record.instance(), record.entries())));
+                        .thenAccept(record -> guard.check(
+                                caller, Permissions.modify(record.instance(), record.entries(), record.generation())));
         String cut = new CheckResult(key.checkId(), status, output, 0).output();
         return allowed.thenCompose(done -> guard.data().health().route(key, status, cut, deadlineNanos))
                 .thenAccept(accepted -> {
@@ -231,17 +231,22 @@ public final class Writes {
     }
 
     private static Permission modifying(InstanceId id, Optional<Change.RecordCopy> known) {
-        return known.map(record -> Permissions.modify(record.instance(), record.entries()))
+        return known.map(record -> Permissions.modify(record.instance(), record.entries(), record.generation()))
                 .orElseGet(() -> Permissions.modifyUnregistered(id));
     }
 
     private static Permission writing(RegisterRequest request, ReservedKeys keys, Optional<Change.RecordCopy> known) {
+        // A client that registers again, as after a restart of the registry, repeats its generation.
+        long generation = Math.min(
+                request.generation().orElse(Permissions.NEW_REGISTRATION),
+                known.map(Change.RecordCopy::generation).orElse(Permissions.NEW_REGISTRATION));
         Permission tags = request.mode() == RegisterMode.REPLACE
-                ? Permissions.register(request.instance(), request.tags())
-                : Permissions.amend(request.instance(), request.tags());
+                ? Permissions.register(request.instance(), request.tags(), generation)
+                : Permissions.amend(request.instance(), request.tags(), generation);
         Permission content = tags.and(keys.permit(request.instance(), known.map(Change.RecordCopy::instance)));
         return known.filter(record -> request.mode() == RegisterMode.REMOVE)
-                .map(record -> content.and(Permissions.removeTags(record.instance(), record.entries(), request.tags())))
+                .map(record -> content.and(
+                        Permissions.removeTags(record.instance(), record.entries(), request.tags(), generation)))
                 .orElse(content);
     }
 

@@ -177,6 +177,9 @@ public final class WatchService {
         Duration time = wait(wait, WATCH_WAIT_DEFAULT);
         Permission permission = Permissions.readQuery(query);
         return guard.admitted(context, permission, time.plus(DEADLINE_MARGIN), (deadlineNanos, gateway) -> {
+            if (token.isEmpty()) {
+                gateway.lookups().checkResolves(query); // only a running watch outlives an ambiguity
+            }
             return gateway.watches()
                     .query(query, new Watches.Poll(token, time, deadlineNanos))
                     .thenApply(update -> new Update(

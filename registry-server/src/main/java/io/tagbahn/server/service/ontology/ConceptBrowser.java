@@ -108,7 +108,11 @@ final class ConceptBrowser {
             Relevance relevance = text.isEmpty() ? Relevance.WHOLE_NAME : relevance(concepts, iri, text);
             if (relevance != Relevance.NONE
                     && (!query.roots() || concepts.parents(iri).isEmpty())) {
-                hits.add(new Hit(iri, Concepts.shortName(iri), relevance, instances.apply(iri)));
+                hits.add(new Hit(
+                        iri,
+                        Concepts.shortName(iri),
+                        relevance,
+                        instances.apply(concepts.renamedTo(iri).orElse(iri))));
             }
         }
         hits.removeIf(hit -> query.offered() && hit.instances().orElse(0) == 0);

@@ -1,0 +1,262 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.cli;
+
+import static io.tagbahn.cli.TestingShop.PATIENCE;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.tagbahn.cli.TestingRun.Outcome;
+import io.tagbahn.client.Registration;
+import io.tagbahn.client.RegistryClient;
+import io.tagbahn.client.calls.CallTarget;
+import io.tagbahn.client.calls.InstanceWatch;
+import io.tagbahn.model.InstanceQuery;
+import io.tagbahn.model.InvalidArgument;
+import io.tagbahn.model.LeaseRef;
+import io.tagbahn.model.NoPeersAvailable;
+import io.tagbahn.model.TagWarning;
+import io.tagbahn.model.Unauthorized;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.logging.Handler;
+import java.util.logging.Level;
+import java.util.logging.LogRecord;
+import java.util.logging.Logger;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What services, watches and routers notice of a change to a taxonomy. Each test has a taxonomy of its own. */
+final class TaxonomyChangeTest {
+
+    private static final Duration LEASE = Duration.ofMinutes(5);
+
+    @TempDir
+    private static Path folder;
+
+    private static TestingShop shop;
+    private static RegistryClient admin;
+
+    @BeforeAll
+    static void start() {
+        shop = new TestingShop(folder, Map.of());
+        admin = shop.client(shop.root(), LEASE);
+    }
+
+    @AfterAll
+    static void stop() {
+        shop.close();
+    }
+
+    private static LeaseRef lease(Registration registration) {
+        return new LeaseRef(
+                registration.id(), registration.grant().orElseThrow().generation());
+    }
+
+    private static void awaitServices(InstanceWatch watch, String... services) {
+        await().atMost(PATIENCE)
+                .untilAsserted(() -> assertThat(watch.instances().orElse(List.of()))
+                        .map(instance -> instance.serviceName().value())
+                        .containsExactlyInAnyOrder(services));
+    }
+
+    private static InstanceWatch watch(RegistryClient client, CallTarget target) {
+        return InstanceWatch.trustingEmptyLists(client, target, InstanceWatch.Listener.NONE);
+    }
+
+    @Test
+    void leasesOutliveTheirConceptsAndARestart(@TempDir Path own) throws IOException {
+        try (TestingShop alone = new TestingShop(own, Map.of())) {
+            String ns = "https://shop.example/ns#";
+            alone.put("shop", "payment:\nshipping:\ncard: {is-a: payment}\nrefund: {is-a: payment}");
+            RegistryClient team = alone.client(alone.token("register concept=payment"), Duration.ofSeconds(3));
+            RegistryClient cards = alone.client(alone.token("register concept=card"), Duration.ofSeconds(3));
+            RegistryClient couriers = alone.client(alone.token("register concept=shipping"), LEASE);
+            List<Registration> running = List.of(
+                    team.register("removed", "127.0.0.1:1", ns + "card"),
+                    team.register("removed-tag", "127.0.0.1:2", "card"),
+                    team.register("moved", "127.0.0.1:3", ns + "refund", "refund"));
+            Registration ofRemovedLimit = cards.register("limit", "127.0.0.1:4", ns + "card");
+
+            alone.put("shop", "payment:\nshipping:\ncredit: {is-a: payment}\nrefund: {is-a: shipping}");
+
+            assertThat(team.heartbeat(running.stream()
+                                    .map(TaxonomyChangeTest::lease)
+                                    .toList())
+                            .superseded())
+                    .isEmpty();
+            assertThat(cards.heartbeat(List.of(lease(ofRemovedLimit))).superseded())
+                    .isEmpty();
+            assertThatThrownBy(() -> couriers.heartbeat(List.of(lease(running.get(0)))))
+                    .isInstanceOf(Unauthorized.class);
+
+            alone.restart();
+
+            RegistryClient reader = alone.client(alone.root(), LEASE);
+            await().atMost(PATIENCE)
+                    .ignoreExceptions()
+                    .untilAsserted(() -> assertThat(reader.tagDiscover("removed", "removed-tag", "moved", "limit")
+                                    .allInstances())
+                            .hasSize(4));
+            Registration ofNewOwner = couriers.register("returns", "127.0.0.1:5", ns + "refund");
+            assertThatThrownBy(() -> team.register("late", "127.0.0.1:6", ns + "refund"))
+                    .isInstanceOf(Unauthorized.class);
+            assertThatThrownBy(() -> team.register("typo", "127.0.0.1:7", ns + "cardd"))
+                    .isInstanceOf(Unauthorized.class);
+            assertThatThrownBy(() -> team.deregister(lease(ofNewOwner))).isInstanceOf(Unauthorized.class);
+            running.get(2).deregister();
+            assertThatThrownBy(() -> reader.tagDiscover("moved")).isInstanceOf(NoPeersAvailable.class);
+        }
+    }
+
+    @Test
+    void watchKeepsExcludingARemovedConcept() throws Exception {
+        String ns = "https://pay.example/ns#";
+        shop.put("pay", "payment: {services: [cards, vouchers, gifts]}\nvoucher: {is-a: payment, services: vouchers}");
+        admin.register("cards", "127.0.0.1:1");
+        admin.register("vouchers", "127.0.0.1:2");
+        RegistryClient team = shop.client(shop.token("read concept=payment"), LEASE);
+        CallTarget others = CallTarget.query(
+                InstanceQuery.builder().all("payment").not("voucher").build());
+        try (InstanceWatch excluding = watch(team, others);
+                InstanceWatch vouchers = watch(team, CallTarget.concept("voucher"))) {
+            awaitServices(excluding, "cards");
+            awaitServices(vouchers, "vouchers");
+
+            shop.put(
+                    "pay",
+                    "payment: {services: [cards, vouchers, gifts]}\ncoupon: {is-a: payment, services: vouchers}");
+
+            admin.register("gifts", "127.0.0.1:3", ns + "voucher");
+            admin.register("vouchers", "127.0.0.1:4");
+            awaitServices(vouchers, "vouchers", "vouchers", "gifts");
+            admin.register("cards", "127.0.0.1:5");
+            awaitServices(excluding, "cards", "cards");
+        }
+    }
+
+    @Test
+    void watchKeepsTheMeaningOfANameThatBecomesAmbiguous() throws IOException {
+        shop.put("web", "search: {services: catalog}");
+        admin.register("catalog", "127.0.0.1:1");
+        admin.register("grep", "127.0.0.1:2");
+        InstanceQuery query = InstanceQuery.builder().all("search").build();
+        try (InstanceWatch byConcept = watch(admin, CallTarget.concept("search"));
+                InstanceWatch byQuery = watch(admin, CallTarget.query(query))) {
+            awaitServices(byConcept, "catalog");
+            awaitServices(byQuery, "catalog");
+
+            shop.put("logs", "search: {services: grep}");
+            admin.register("catalog", "127.0.0.1:3");
+
+            awaitServices(byConcept, "catalog", "catalog");
+            awaitServices(byQuery, "catalog", "catalog");
+            assertThatThrownBy(() -> shop.client(shop.root(), LEASE).query(query))
+                    .isInstanceOf(InvalidArgument.class)
+                    .hasMessageContaining("ambiguous");
+        }
+    }
+
+    @Test
+    void formerNameWorksAndIsReportedToItsUsers() throws Exception {
+        shop.put("post", "letter-mail: {was: mail}");
+        String deprecated = "the term 'mail' is deprecated: the concept is now named 'letter-mail'";
+        Outcome created = shop.succeed("token create --allow", "read,register concept=mail");
+        String token = created.out().strip();
+        RegistryClient team = shop.client(token, LEASE);
+
+        Registration byConcept = team.register(
+                "stamps", "127.0.0.1:1", team.ontologies().resolve("mail").value());
+        Registration byTag = team.register("franking", "127.0.0.1:2", "mail");
+        team.register("sorting", "127.0.0.1:3", "letter-mail");
+
+        for (Registration registration : List.of(byConcept, byTag)) {
+            assertThat(registration.grant().orElseThrow().warnings())
+                    .map(TagWarning::message)
+                    .containsExactly(deprecated);
+        }
+        for (String lookup :
+                List.of("discover --concept mail", "discover --all mail", "discover --concept post:mail")) {
+            Outcome found = TestingShop.run(shop.node(), token, lookup);
+            assertThat(found.out()).as("%s: %s", lookup, found).contains("127.0.0.1:1", "127.0.0.1:2", "127.0.0.1:3");
+            assertThat(found.err()).containsOnlyOnce(deprecated);
+        }
+        assertThat(shop.succeed("discover --concept letter-mail").err()).doesNotContain("deprecated");
+        assertThat(shop.succeed("ontology get https://post.example/ns --format yaml")
+                        .out())
+                .contains("was: mail");
+    }
+
+    @Test
+    void termThatMeansNothingIsReportedWithoutChangingTheResult() throws IOException {
+        shop.put("depot", "storage: {services: [shelves, freezer]}\ncold-storage: {services: [freezer, idle]}");
+        admin.register("shelves", "127.0.0.1:1");
+        admin.register("freezer", "127.0.0.1:2", "noisy");
+
+        for (String typo : List.of("cold-storag", "depot:cold-storag", "https://depot.example/ns#cold-storag")) {
+            for (String option : List.of("--not", "--prefer")) {
+                Outcome found = shop.succeed("discover --all storage " + option + " " + typo);
+                assertThat(found.out()).contains("127.0.0.1:1", "127.0.0.1:2");
+                assertThat(found.err()).contains("cold-storag' is not a concept", "did you mean 'cold-storage'?");
+            }
+        }
+        for (String meaningful : List.of("cold-storage", "depot:cold-storage", "noisy", "freezer", "idle")) {
+            assertThat(shop.succeed("discover --all storage --not " + meaningful)
+                            .err())
+                    .doesNotContain("the term");
+        }
+    }
+
+    @Test
+    void routerLogsEachWarningOnceAndCountsIt() throws Exception {
+        shop.put("ship", "shipping: {services: [vans, drones]}\nair: {services: drones}");
+        admin.register("vans", "127.0.0.1:1");
+        admin.register("drones", "127.0.0.1:2");
+        TestingShop.RouterUrls router =
+                shop.route(shop.token("read"), "routes:\n  - to: {query: {all: [shipping], not: [air]}}\n");
+        List<String> lines = new CopyOnWriteArrayList<>();
+        Handler handler = new Handler() {
+            @Override
+            public void publish(LogRecord line) {
+                lines.add(line.getMessage());
+            }
+
+            @Override
+            public void flush() {}
+
+            @Override
+            public void close() {}
+        };
+        Logger log = Logger.getLogger("io.tagbahn.client");
+        log.setLevel(Level.WARNING);
+        log.addHandler(handler);
+        try {
+            awaitMetrics(router, 1, 0);
+            shop.put("ship", "shipping: {services: [vans, drones]}");
+            awaitMetrics(router, 1, 1);
+            admin.register("vans", "127.0.0.1:3");
+            awaitMetrics(router, 2, 1);
+            shop.put("ship", "shipping: {services: [vans, drones]}\nair: {services: drones}");
+            awaitMetrics(router, 2, 0);
+        } finally {
+            log.removeHandler(handler);
+            log.setLevel(null);
+        }
+        assertThat(lines)
+                .filteredOn(line -> line.contains("'air' is no longer a concept"))
+                .hasSize(1);
+    }
+
+    private static void awaitMetrics(TestingShop.RouterUrls router, int instances, int warnings) {
+        await().atMost(PATIENCE)
+                .untilAsserted(() -> assertThat(shop.get(router.admin() + "/metrics"))
+                        .containsPattern("tagbahn_router_instances\\{.*} " + instances)
+                        .containsPattern("tagbahn_router_term_warnings\\{.*} " + warnings));
+    }
+}

@@ -1,0 +1,268 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.semantics;
+
+import io.tagbahn.model.InvalidArgument;
+import io.tagbahn.model.Iri;
+import io.tagbahn.model.TagPattern;
+import io.tagbahn.text.TermWarnings;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import java.util.zip.GZIPOutputStream;
+
+/**
+ * What earlier closures said and later ones no longer do, so that leases and watches can outlive an ontology change.
+ * It serves the registry's nodes, and is not part of the client API. Thread-safe.
+ *
+ * <p>A fact says that a key stood for a term until a version, which is a time in epoch milliseconds. Merging keeps the
+ * later version of each fact, so histories converge in any order. Facts are only dropped to stay within the size limit,
+ * oldest first. Whether a fact still matters is therefore decided when it is used.
+ */
+public final class ConceptHistory {
+
+    /** The size limit of the facts as text. */
+    static final int CHARS_MAX = 4 << 20;
+
+    /** The key for the properties that did not yet match with subject and object exchanged. */
+    static final String ONE_WAY = "one-way";
+
+    record Fact(String key, String term, long until) {
+
+        /** An upper bound on the length of its line. */
+        int chars() {
+            return key.length() + term.length() + 24;
+        }
+    }
+
+    /**
+     * What a term of a query meant before it became unknown or ambiguous.
+     *
+     * @param patterns together they match what the term matched, except for the plain names
+     * @param plainNames the {@linkplain PlainNames terms} of the services and tags that were under the concept
+     * @param isRemoved true if the concept is gone, so that only the terms under it are known
+     * @param until the version of the change
+     */
+    public record LastMeaning(
+            List<TagPattern> patterns, List<Iri> plainNames, boolean isRemoved, long until, String warning) {}
+
+    /** The version until which each key stood for each term. */
+    private volatile Map<String, Map<String, Long>> facts = Map.of();
+
+    /** The key for the terms under a concept. A removed term also has a fact about itself. */
+    static String conceptKey(String iri) {
+        return "concept " + iri;
+    }
+
+    /** The key for the concept to which a short or prefixed name resolved. */
+    static String nameKey(String name) {
+        return "name " + name.toLowerCase(Locale.ROOT);
+    }
+
+    /** The key for the concepts that a plain tag named through {@code concept-tags}. */
+    static String tagKey(String tag) {
+        return "tag " + tag;
+    }
+
+    // ------------------------------------------------------------ changes
+
+    /**
+     * Notes what a change takes away. Call it before the new closure is used.
+     *
+     * @return false if the change was too large to be noted in full
+     */
+    public boolean record(Closure before, Closure after, long version) {
+        LostFacts lost = new LostFacts(before, after, version);
+        add(lost.facts());
+        return lost.isComplete();
+    }
+
+    /**
+     * Adds the facts of another history.
+     *
+     * @throws IOException if the bytes are not from {@link #toBytes}
+     */
+    public void merge(byte[] bytes) throws IOException {
+        if (bytes.length == 0) {
+            return;
+        }
+        byte[] text = Gzip.decompress(bytes, 3 * CHARS_MAX, MemoryBudget.UNLIMITED)
+                .orElseThrow(() -> new IOException("the history is too large"));
+        List<Fact> read = new ArrayList<>();
+        for (String line : new String(text, StandardCharsets.UTF_8).lines().toList()) {
+            String[] fields = line.split("\t", 3);
+            if (fields.length < 3
+                    || !fields[0].matches("[0-9]{1,18}")
+                    || Concepts.iri(fields[1]).isEmpty()) {
+                throw new IOException("line " + (read.size() + 1) + " of the history is damaged");
+            }
+            read.add(new Fact(fields[2], fields[1], Long.parseLong(fields[0])));
+        }
+        add(read);
+    }
+
+    /** Returns the facts as lines of text in gzip, or no bytes if there are no facts. */
+    public byte[] toBytes() {
+        if (facts.isEmpty()) {
+            return new byte[0];
+        }
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        try (OutputStream out = new GZIPOutputStream(bytes)) {
+            for (Fact fact : all().toList()) {
+                out.write((fact.until() + "\t" + fact.term() + "\t" + fact.key() + "\n")
+                        .getBytes(StandardCharsets.UTF_8));
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return bytes.toByteArray();
+    }
+
+    private Stream<Fact> all() {
+        return facts.entrySet().stream()
+                .flatMap(key -> key.getValue().entrySet().stream()
+                        .map(term -> new Fact(key.getKey(), term.getKey(), term.getValue())));
+    }
+
+    private synchronized void add(List<Fact> added) {
+        Map<String, Map<String, Long>> next = new HashMap<>();
+        List<Fact> newestFirst = Stream.concat(all(), added.stream())
+                .sorted(Comparator.comparingLong(Fact::until).reversed())
+                .toList();
+        long chars = 0;
+        for (Fact fact : newestFirst) {
+            if (chars + fact.chars() > CHARS_MAX) {
+                break;
+            }
+            if (next.computeIfAbsent(fact.key(), key -> new HashMap<>(2)).putIfAbsent(fact.term(), fact.until())
+                    == null) {
+                chars += fact.chars();
+            }
+        }
+        facts = next;
+    }
+
+    // ------------------------------------------------------------ token limits
+
+    /**
+     * Returns whether a term was under a concept at a time, or until one of the two was removed.
+     *
+     * @param millis {@link Long#MAX_VALUE} to ask only about removals
+     */
+    public boolean wasUnder(Iri term, Iri concept, long millis, Closure now) {
+        long until = facts.isEmpty() ? 0 : until(conceptKey(concept.value()), term);
+        return until > 0 && (millis < until || until == removal(term, now) || until == removal(concept, now));
+    }
+
+    /** Returns the concepts that a plain tag named at a time, or until they were removed. */
+    public List<Iri> namedByTag(String tag, long millis, Closure now) {
+        return facts.getOrDefault(tagKey(tag), Map.of()).entrySet().stream()
+                .filter(fact -> millis < fact.getValue() || fact.getValue() == removal(new Iri(fact.getKey()), now))
+                .map(fact -> new Iri(fact.getKey()))
+                .toList();
+    }
+
+    /** Returns whether a property became {@linkplain Closure#answersExchanged inverse or symmetric} after a time. */
+    public boolean wasOneWay(Iri property, long millis) {
+        return millis < until(ONE_WAY, property);
+    }
+
+    private long until(String key, Iri term) {
+        return facts.getOrDefault(key, Map.of()).getOrDefault(term.value(), 0L);
+    }
+
+    /** Returns the version that removed a term, or 0 if it is known or never was. */
+    private long removal(Iri term, Closure now) {
+        return now.knows(term) ? 0 : until(conceptKey(term.value()), term);
+    }
+
+    // ------------------------------------------------------------ watches
+
+    /** Returns what a term of a query last meant. Empty if it resolves now, or never did. */
+    public Optional<LastMeaning> lastMeaning(String text, Closure now) {
+        if (facts.isEmpty()) {
+            return Optional.empty();
+        }
+        Optional<TagPattern.NamedShape> shape = TagPattern.NamedShape.of(text);
+        Optional<Fact> named = lostName(text, now);
+        if (named.isEmpty() && shape.isPresent()) {
+            return lastMeaning(shape.get(), now);
+        }
+        Optional<Iri> concept =
+                named.map(fact -> new Iri(fact.term())).or(() -> Concepts.iri(text.replaceFirst("^<(.*)>$", "$1")));
+        long removal = concept.map(iri -> removal(iri, now)).orElse(0L);
+        if (removal == 0) {
+            return named.map(fact -> new LastMeaning(
+                    List.of(new TagPattern.Concept(new Iri(fact.term()))),
+                    List.of(),
+                    false,
+                    fact.until(),
+                    warning(text, now, fact.term())));
+        }
+        List<TagPattern> patterns = new ArrayList<>();
+        List<Iri> plainNames = new ArrayList<>();
+        facts.getOrDefault(conceptKey(concept.orElseThrow().value()), Map.of()).forEach((term, until) -> {
+            if (until == removal && PlainNames.isTerm(term)) {
+                plainNames.add(new Iri(term));
+            } else if (until == removal) {
+                patterns.add(new TagPattern.Concept(new Iri(term)));
+            }
+        });
+        long until = named.map(Fact::until).orElse(removal);
+        return Optional.of(new LastMeaning(
+                patterns,
+                plainNames,
+                true,
+                until,
+                warning(text, now, concept.get().value())));
+    }
+
+    private Optional<LastMeaning> lastMeaning(TagPattern.NamedShape shape, Closure now) {
+        Map<String, Fact> lost = new HashMap<>();
+        Stream.of(shape.subject(), shape.predicate(), shape.object())
+                .forEach(name -> lostName(name, now).ifPresent(fact -> lost.put(name, fact)));
+        if (lost.isEmpty() || !now.concepts().resolveOrNothing(shape).isEmpty()) {
+            return Optional.empty();
+        }
+        long until = lost.values().stream().mapToLong(Fact::until).min().orElseThrow();
+        try {
+            TagPattern meant = shape.resolved(name -> Optional.ofNullable(lost.get(name))
+                    .map(fact -> new Iri(fact.term()))
+                    .orElseGet(() -> now.concepts().term(name)));
+            return Optional.of(new LastMeaning(
+                    List.of(meant), List.of(), false, until, warning(shape.spelling(), now, meant.spelling())));
+        } catch (InvalidArgument e) {
+            return Optional.empty(); // another of its names never was a concept
+        }
+    }
+
+    /** Returns the newest fact about a name that does not resolve now. */
+    private Optional<Fact> lostName(String name, Closure now) {
+        Map<String, Long> concepts = facts.get(nameKey(name));
+        if (concepts == null || now.concepts().candidates(name).size() == 1) {
+            return Optional.empty();
+        }
+        // Two concepts can differ only in letter case, and so share a key.
+        return concepts.entrySet().stream()
+                .map(concept -> new Fact(name, concept.getKey(), concept.getValue()))
+                .max(Comparator.comparingLong(Fact::until)
+                        .thenComparing(fact -> fact.term().endsWith(name))
+                        .thenComparing(Fact::term));
+    }
+
+    private static String warning(String text, Closure now, String meant) {
+        return TermWarnings.about(
+                text,
+                (now.concepts().candidates(text).size() > 1 ? "has become ambiguous" : "is no longer a concept")
+                        + "; this watch keeps its last meaning, " + meant + ", but lookups do not");
+    }
+}

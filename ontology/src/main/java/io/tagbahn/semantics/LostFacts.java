@@ -1,0 +1,124 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.semantics;
+
+import io.tagbahn.model.Iri;
+import io.tagbahn.semantics.ConceptHistory.Fact;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.Collections;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/** Finds what one closure says and its successor does not, as facts for the {@link ConceptHistory}. */
+final class LostFacts {
+
+    /** The maximum number of ancestors visited, which grows with the square of a hierarchy's depth. */
+    private static final int STEPS_MAX = 2_000_000;
+
+    private final Closure before;
+    private final Closure after;
+    private final long version;
+    private final List<Fact> facts = new ArrayList<>();
+    private long chars;
+    private long steps;
+
+    LostFacts(Closure before, Closure after, long version) {
+        this.before = before;
+        this.after = after;
+        this.version = version;
+        for (Iri concept : before.concepts().all()) {
+            findNames(concept);
+            before.concepts().formerNames(concept).forEach(this::findNames);
+        }
+        findAncestors();
+        findExchanged();
+    }
+
+    List<Fact> facts() {
+        return facts;
+    }
+
+    boolean isComplete() {
+        return chars <= ConceptHistory.CHARS_MAX && steps <= STEPS_MAX;
+    }
+
+    private void add(String key, String term) {
+        // A synonym may contain a line break, and a term of an older document may not be a valid IRI.
+        if (isComplete()
+                && key.chars().noneMatch(Character::isISOControl)
+                && Concepts.iri(term).isPresent()) {
+            Fact fact = new Fact(key, term, version);
+            facts.add(fact);
+            chars += fact.chars();
+        }
+    }
+
+    private void findNames(Iri concept) {
+        Concepts concepts = before.concepts();
+        String shortName = Concepts.shortName(concept);
+        Stream.of(List.of(shortName), concepts.prefixedName(concept).stream().toList(), concepts.synonyms(concept))
+                .flatMap(List::stream)
+                .filter(name -> after.concepts().candidates(name).size() != 1)
+                .filter(name -> concepts.candidates(name).equals(List.of(concept)))
+                .forEach(name -> add(ConceptHistory.nameKey(name), concept.value()));
+        if (concepts.hasConceptTag(concept)
+                && !concepts.namedByTag(shortName).equals(after.concepts().namedByTag(shortName))) {
+            add(ConceptHistory.tagKey(shortName), concept.value());
+        }
+    }
+
+    private void findAncestors() {
+        BitSet classes = classesUnderRemovedAxioms();
+        for (int node = 0; node < before.names().size() && isComplete(); node++) {
+            if (classes.get(before.terms().classOf(node))) {
+                int lower = node;
+                Concepts.iri(before.names().get(node)).ifPresent(term -> findAncestors(term, lower));
+            }
+        }
+    }
+
+    private void findAncestors(Iri term, int node) {
+        if (!after.knows(term) && !PlainNames.isTerm(term.value())) {
+            add(ConceptHistory.conceptKey(term.value()), term.value());
+        }
+        Set<String> kept = after.matchedBy(term);
+        steps += kept.size();
+        before.terms().forEachAbove(node, above -> {
+            steps++;
+            String name = above < before.names().size() ? before.names().get(above) : term.value();
+            if (!kept.contains("<" + name + ">") && !Axiom.isBlank(name) && !Vocabulary.isReserved(name)) {
+                add(ConceptHistory.conceptKey(name), term.value());
+            }
+        });
+    }
+
+    /** Returns the classes that may have lost an ancestor, so that a small change to a large ontology is cheap. */
+    private BitSet classesUnderRemovedAxioms() {
+        BitSet narrowed = new BitSet();
+        for (Axiom axiom : before.axioms()) {
+            if (Collections.binarySearch(after.axioms(), axiom) < 0) {
+                Stream.of(axiom.subject(), axiom.object())
+                        .filter(term -> axiom.narrows(term) || !after.defines(term))
+                        .forEach(term -> narrowed.set(before.node(term)));
+            }
+        }
+        Hierarchy terms = before.terms();
+        BitSet classes = terms.classesUnder(narrowed::get);
+        for (Axiom axiom : before.axioms()) {
+            if (axiom.kind() == AxiomKind.TYPE && classes.get(terms.classOf(before.node(axiom.object())))) {
+                classes.set(terms.classOf(before.node(axiom.subject())));
+            }
+        }
+        return classes;
+    }
+
+    private void findExchanged() {
+        if (after.hasSwaps()) {
+            after.names().stream()
+                    .flatMap(name -> Concepts.iri(name).stream())
+                    .filter(term -> after.answersExchanged(term) && !before.answersExchanged(term))
+                    .forEach(term -> add(ConceptHistory.ONE_WAY, term.value()));
+        }
+    }
+}

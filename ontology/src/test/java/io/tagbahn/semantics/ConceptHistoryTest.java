@@ -1,0 +1,156 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.semantics;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.tagbahn.model.Iri;
+import io.tagbahn.model.TagPattern;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Random;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import java.util.zip.GZIPOutputStream;
+import org.junit.jupiter.api.Test;
+
+/** What a node remembers of earlier ontologies. */
+final class ConceptHistoryTest {
+
+    private static final long SEED = Long.getLong("history.seed", 1);
+    private static final String NS = "https://shop.example/ns#";
+    private static final String HEAD = "ontology: https://shop.example/ns\nprefix: shop\nconcepts:\n";
+    private static final int CONCEPTS = 8;
+
+    private final ConceptHistory history = new ConceptHistory();
+
+    private static Closure closure(String... documents) {
+        return Closure.of(Stream.of(documents)
+                .map(text -> new OntologyReader()
+                        .read(text.getBytes(StandardCharsets.UTF_8))
+                        .ontology())
+                .toList());
+    }
+
+    private static Iri iri(String name) {
+        return new Iri(NS + name);
+    }
+
+    private static Closure randomTaxonomy(Random random) {
+        StringBuilder text = new StringBuilder(HEAD + "  c0:\n");
+        List<Integer> kept = IntStream.range(0, CONCEPTS)
+                .filter(i -> i == 0 || random.nextInt(4) > 0)
+                .boxed()
+                .toList();
+        for (int i = 1; i < kept.size(); i++) {
+            text.append("  c%d: {%s: c%d, services: s%d}\n"
+                    .formatted(
+                            kept.get(i),
+                            random.nextInt(6) == 0 ? "same-as" : "is-a",
+                            kept.get(random.nextInt(i)),
+                            random.nextInt(3)));
+        }
+        return closure(text.toString());
+    }
+
+    @Test
+    void remembersExactlyWhatAChangeTookAway() throws IOException {
+        Random random = new Random(SEED);
+        List<Iri> concepts =
+                IntStream.range(0, CONCEPTS).mapToObj(i -> iri("c" + i)).toList();
+        List<Iri> terms = Stream.concat(
+                        concepts.stream(),
+                        Stream.of("s0", "s1", "s2").map(PlainNames::serviceTerm).map(Iri::new))
+                .toList();
+        for (int round = 0; round < 60; round++) {
+            Closure before = randomTaxonomy(random);
+            Closure after = randomTaxonomy(random);
+            ConceptHistory recorded = new ConceptHistory();
+            assertThat(recorded.record(before, after, 10)).isTrue();
+            ConceptHistory copy = new ConceptHistory();
+            copy.merge(recorded.toBytes());
+            for (Iri concept : concepts) {
+                for (Iri term :
+                        terms.stream().filter(term -> !term.equals(concept)).toList()) {
+                    boolean lost = before.isUnder(term, concept) && !after.isUnder(term, concept);
+                    boolean removed = !after.knows(concept) || (concepts.contains(term) && !after.knows(term));
+                    assertThat(List.of(copy.wasUnder(term, concept, 9, after), copy.wasUnder(term, concept, 10, after)))
+                            .as("seed %d, round %d: %s under %s", SEED, round, term, concept)
+                            .containsExactly(lost, lost && removed);
+                }
+            }
+        }
+    }
+
+    @Test
+    void lastMeaningOmitsWhatLeftTheConceptEarlier() {
+        Closure first = closure(HEAD + "  a:\n  b: {is-a: a}\n  c: {is-a: a, services: x}");
+        Closure second = closure(HEAD + "  a:\n  b:\n  c: {is-a: a, services: x}");
+        Closure third = closure(HEAD + "  b:\n  c: {services: x}");
+        history.record(first, second, 1);
+        history.record(second, third, 2);
+
+        for (String text : List.of("a", "A", "shop:a", NS + "a", "<" + NS + "a>")) {
+            ConceptHistory.LastMeaning last = history.lastMeaning(text, third).orElseThrow();
+            assertThat(last.patterns()).map(TagPattern::spelling).containsExactlyInAnyOrder(NS + "a", NS + "c");
+            assertThat(last.plainNames()).containsExactly(new Iri(PlainNames.serviceTerm("x")));
+        }
+        assertThat(history.lastMeaning("* * a", third).orElseThrow().patterns())
+                .map(TagPattern::spelling)
+                .containsExactly("* * <" + NS + "a>");
+        assertThat(history.wasUnder(iri("b"), iri("a"), Long.MAX_VALUE, third)).isFalse();
+        assertThat(history.lastMeaning("b", third)).isEmpty();
+        assertThat(history.lastMeaning("a", first)).isEmpty();
+    }
+
+    @Test
+    void oldestFactsMakeRoomForAChangeThatIsTooLarge() throws IOException {
+        Closure small = closure(HEAD + "  small:");
+        StringBuilder chain = new StringBuilder(HEAD + "  c0:\n");
+        IntStream.range(1, 400).forEach(i -> chain.append("  c%d: {is-a: c%d}\n".formatted(i, i - 1)));
+        Closure none = Closure.empty();
+        history.record(small, none, 1);
+        assertThat(history.lastMeaning("small", none)).isPresent();
+
+        assertThat(history.record(closure(chain.toString()), none, 2)).isFalse();
+
+        assertThat(history.lastMeaning("small", none)).isEmpty();
+        assertThat(history.wasUnder(iri("c1"), iri("c0"), 1, none)).isTrue();
+        assertThat(Gzip.decompress(history.toBytes(), ConceptHistory.CHARS_MAX, MemoryBudget.UNLIMITED))
+                .isPresent();
+    }
+
+    @Test
+    void damagedHistoryIsRejectedOrUsable() throws IOException {
+        history.record(closure("concept-tags: true\n" + HEAD + "  a:\n  b: {is-a: a}"), Closure.empty(), 1);
+        byte[] text = Gzip.decompress(history.toBytes(), 10_000, MemoryBudget.UNLIMITED)
+                .orElseThrow();
+        Random random = new Random(SEED);
+        Closure none = Closure.empty();
+        int rejected = 0;
+        for (int round = 0; round < 500; round++) {
+            byte[] damaged = text.clone();
+            damaged[random.nextInt(damaged.length)] = (byte) random.nextInt(256);
+            ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+            try (OutputStream out = new GZIPOutputStream(bytes)) {
+                out.write(damaged);
+            }
+            ConceptHistory read = new ConceptHistory();
+            try {
+                read.merge(bytes.toByteArray());
+            } catch (IOException e) {
+                rejected++;
+            }
+            assertThat(read.lastMeaning("a", none)
+                            .map(last -> last.patterns().size())
+                            .orElse(1))
+                    .as("seed %d, round %d", SEED, round)
+                    .isPositive();
+        }
+        assertThat(rejected).isPositive();
+        assertThatThrownBy(() -> history.merge(text)).isInstanceOf(IOException.class);
+    }
+}

@@ -1,0 +1,26 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.server.inference;
+
+import io.tagbahn.semantics.Closure;
+import io.tagbahn.semantics.ConceptHistory.LastMeaning;
+import java.util.Optional;
+
+/**
+ * Selects the ontology changes that a query outlives. A term that became unknown or ambiguous through a later version
+ * keeps its last meaning.
+ */
+public record MeaningSince(long version) {
+
+    /** For a lookup, whose terms mean what they mean now. */
+    public static final MeaningSince NOW = new MeaningSince(Long.MAX_VALUE);
+
+    /** For a watch, which keeps every last meaning that the node remembers. */
+    public static final MeaningSince EVER = new MeaningSince(0);
+
+    /** Returns the last meaning of a term, if the query keeps it. */
+    public Optional<LastMeaning> kept(String term, Closure closure) {
+        return equals(NOW)
+                ? Optional.empty()
+                : closure.history().lastMeaning(term, closure).filter(last -> last.until() > version);
+    }
+}
