@@ -191,6 +191,8 @@ final class TaxonomyChangeTest {
         assertThat(shop.succeed("ontology get https://post.example/ns --format yaml")
                         .out())
                 .contains("was: mail");
+        assertThat(shop.get("http://127.0.0.1:" + shop.node().httpPort() + "/v1/concepts?search=mail"))
+                .contains("\"total\":1", "#mail\",\"services\":[\"franking\",\"stamps\"]");
     }
 
     @Test

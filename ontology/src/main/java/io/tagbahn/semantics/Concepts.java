@@ -552,6 +552,18 @@ public final class Concepts {
         closure.plainNames().terms(tag, service).forEach(iri -> terms.add(iri.value()));
     }
 
+    /** Returns the former names among the {@linkplain #advertisedTerms terms} of an instance. */
+    public List<Iri> formerNamesAmong(Set<String> advertisedTerms) {
+        return renamed.isEmpty()
+                ? List.of()
+                : advertisedTerms.stream()
+                        .flatMap(term -> PlainNames.isTerm(term)
+                                ? namedByTag(PlainNames.name(term)).stream()
+                                : iri(term).stream())
+                        .filter(renamed::containsKey)
+                        .toList();
+    }
+
     /** Returns the concepts whose queries find an instance with these {@linkplain #advertisedTerms terms}. */
     public Set<Iri> offeredThrough(Set<String> advertisedTerms) {
         Set<Iri> offered = new HashSet<>();

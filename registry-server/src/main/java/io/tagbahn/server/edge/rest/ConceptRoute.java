@@ -64,6 +64,16 @@ final class ConceptRoute {
         if (concept.instances().isPresent()) {
             json.writeNumberField("instances", concept.instances().getAsInt());
         }
+        if (!concept.was().isEmpty()) {
+            JsonViews.list(json, "was", concept.was(), ConceptRoute::formerName);
+        }
+        json.writeEndObject();
+    }
+
+    private static void formerName(JsonGenerator json, ConceptInfo.FormerName former) throws IOException {
+        json.writeStartObject();
+        json.writeStringField("iri", former.iri().value());
+        JsonViews.texts(json, "services", former.services());
         json.writeEndObject();
     }
 }

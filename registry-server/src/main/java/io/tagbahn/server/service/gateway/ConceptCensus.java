@@ -4,6 +4,7 @@ package io.tagbahn.server.service.gateway;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import com.github.benmanes.caffeine.cache.LoadingCache;
 import io.tagbahn.concurrent.Futures;
+import io.tagbahn.model.ConceptInfo;
 import io.tagbahn.model.DegradedReason;
 import io.tagbahn.model.InstanceSelector;
 import io.tagbahn.model.InstanceStatus;
@@ -15,6 +16,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -42,12 +44,14 @@ final class ConceptCensus {
 
     /**
      * @param byConcept omits the concepts without instances
+     * @param servicesByFormerName the first services that are registered under each former name, whatever their status
      * @param scanned the number of registrations, whatever they offer
      * @param dueNanos when cached counts should be refreshed
      */
     record Counts(
             Concepts concepts,
             Map<Iri, Integer> byConcept,
+            Map<Iri, TreeSet<String>> servicesByFormerName,
             DegradedReason degradedReason,
             int scanned,
             long dueNanos) {}
@@ -121,6 +125,7 @@ final class ConceptCensus {
         private final CompletableFuture<Counts> done = new CompletableFuture<>();
         private final long startedNanos = ticker.getAsLong();
         private final Map<Set<String>, Integer> byTerms = new HashMap<>();
+        private final Map<Iri, TreeSet<String>> servicesByFormerName = new HashMap<>();
         private int scanned;
 
         Scan(Concepts concepts, Executor executor) {
@@ -144,9 +149,16 @@ final class ConceptCensus {
 
         private void add(RegistrationView registration) {
             scanned++;
+            String service = registration.instance().serviceName().value();
+            Set<String> terms = concepts.advertisedTerms(service, registration.tags());
             if (registration.status() == InstanceStatus.UP) {
-                String service = registration.instance().serviceName().value();
-                byTerms.merge(concepts.advertisedTerms(service, registration.tags()), 1, Integer::sum);
+                byTerms.merge(terms, 1, Integer::sum);
+            }
+            for (Iri former : concepts.formerNamesAmong(terms)) {
+                TreeSet<String> services = servicesByFormerName.computeIfAbsent(former, first -> new TreeSet<>());
+                if (services.add(service) && services.size() > ConceptInfo.RELATIVES_MAX) {
+                    services.pollLast();
+                }
             }
         }
 
@@ -161,7 +173,12 @@ final class ConceptCensus {
             long nowNanos = ticker.getAsLong();
             long freshNanos = reason == DegradedReason.INCOMPLETE ? 0 : IDLE_PER_SCAN * (nowNanos - startedNanos);
             return new Counts(
-                    concepts, byConcept, reason, scanned, nowNanos + Math.max(FRESH_MIN.toNanos(), freshNanos));
+                    concepts,
+                    byConcept,
+                    servicesByFormerName,
+                    reason,
+                    scanned,
+                    nowNanos + Math.max(FRESH_MIN.toNanos(), freshNanos));
         }
     }
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.service.gateway;
 
+import io.tagbahn.model.ConceptInfo;
 import io.tagbahn.model.DegradedReason;
 import io.tagbahn.model.ImportMetadata;
 import io.tagbahn.model.InstanceId;
@@ -38,11 +39,20 @@ public final class Records {
     /** The default timeout for reading all pages. */
     public static final Duration ALL_PAGES_TIMEOUT = RegistrationReader.ALL_PAGES_TIMEOUT;
 
-    /** @param instances returns the available instances of a concept, or empty if the caller may not see all of them */
-    public record ConceptCounts(Function<Iri, OptionalInt> instances, DegradedReason degradedReason) {
+    /**
+     * @param instances returns the available instances of a concept, or empty if the caller may not see all of them
+     * @param users returns the users of a former name that the caller may see
+     */
+    public record ConceptCounts(
+            Function<Iri, OptionalInt> instances,
+            Function<Iri, ConceptInfo.FormerName> users,
+            DegradedReason degradedReason) {
 
         /** Has no count for any concept. */
-        public static final ConceptCounts NONE = new ConceptCounts(concept -> OptionalInt.empty(), DegradedReason.NONE);
+        public static final ConceptCounts NONE = new ConceptCounts(
+                concept -> OptionalInt.empty(),
+                name -> new ConceptInfo.FormerName(name, List.of()),
+                DegradedReason.NONE);
     }
 
     private final RequestGuard guard;
@@ -98,7 +108,17 @@ public final class Records {
                         concept -> Permissions.mayCount(caller, concept, closure)
                                 ? OptionalInt.of(counts.byConcept().getOrDefault(concept, 0))
                                 : OptionalInt.empty(),
+                        name -> users(name, counts, closure),
                         counts.degradedReason()));
+    }
+
+    private ConceptInfo.FormerName users(Iri formerName, ConceptCensus.Counts counts, Closure closure) {
+        List<String> services = Optional.ofNullable(
+                        counts.servicesByFormerName().get(formerName))
+                .filter(all -> Permissions.mayCount(caller, formerName, closure))
+                .map(List::copyOf)
+                .orElse(List.of());
+        return new ConceptInfo.FormerName(formerName, services);
     }
 
     /** Returns those of the instances that were recently deregistered or whose status is not {@code UP}. */

@@ -75,7 +75,9 @@ final class ConceptBrowser {
                         () -> {
                             List<Hit> hits = hits(concepts, among, query, counts.instances());
                             return new ConceptPage(
-                                    described(concepts, hits, query.limit()), hits.size(), counts.degradedReason());
+                                    described(concepts, hits, counts, query.limit()),
+                                    hits.size(),
+                                    counts.degradedReason());
                         },
                         executor))
                 .whenComplete((page, error) -> requests.release());
@@ -138,7 +140,7 @@ final class ConceptBrowser {
                 : Relevance.NONE;
     }
 
-    private List<ConceptInfo> described(Concepts concepts, List<Hit> hits, int limit) {
+    private List<ConceptInfo> described(Concepts concepts, List<Hit> hits, Records.ConceptCounts counts, int limit) {
         List<ConceptInfo> page = new ArrayList<>();
         long bytes = 0;
         for (Hit hit : hits.subList(0, Math.min(limit, hits.size()))) {
@@ -151,7 +153,10 @@ final class ConceptBrowser {
                     first(concepts.parents(hit.iri())),
                     first(children),
                     children.size(),
-                    hit.instances());
+                    hit.instances(),
+                    first(concepts.formerNames(hit.iri())).stream()
+                            .map(counts.users())
+                            .toList());
             bytes += bytes(info);
             if (bytes > limits.answerBytesMax()) {
                 break;
@@ -170,7 +175,8 @@ final class ConceptBrowser {
                         List.of(info.iri(), info.name(), info.label()),
                         info.synonyms(),
                         info.parents(),
-                        info.children())
+                        info.children(),
+                        info.was())
                 .flatMap(List::stream)
                 .mapToLong(text -> (long) Utf8.length(text.toString()) + OVERHEAD_BYTES)
                 .sum();
