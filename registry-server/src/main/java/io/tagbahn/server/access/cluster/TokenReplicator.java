@@ -77,18 +77,22 @@ public final class TokenReplicator implements TokenPeer, TokenSync {
         return sync.pullFromMajority();
     }
 
-    /** Fails with {@link NotReady} unless every member confirms that it supports tokens with rules. */
+    /**
+     * Fails with {@link NotReady} unless every member supports tokens with rules. Once such a token exists, all members have
+     * confirmed that before. A node that is down then no longer blocks new ones.
+     */
     public CompletionStage<Void> requireRuleSupport(long deadlineNanos) {
         ClusterView view = context.view();
         long untilNanos = context.readDeadline(deadlineNanos);
         Set<String> members = new TreeSet<>(context.quorum().members());
         members.addAll(view.reachable().keySet());
+        boolean inUse = tokens.current().all().stream().anyMatch(token -> !token.info().rules().isEmpty());
         return FeatureSupport.ask(
                         context.replicas(view),
                         node -> peers.withLocal(this)
                                 .call(node.id(), view, peer -> peer.confirmTokenRules(untilNanos))
                                 .thenApply(done -> true))
-                .thenAccept(support -> support.requireAll("tokens with rules", members));
+                .thenAccept(support -> support.requireAll("tokens with rules", inUse ? Set.of() : members));
     }
 
     @Override

@@ -80,9 +80,6 @@ public final class Voters {
     /** Members that left while they ran a release that does not resign. */
     private final Set<String> leftUnresigned = new HashSet<>();
 
-    /** The members that have exchanged voters with this node, and have not run an earlier release since. */
-    private final Set<String> upgraded = new HashSet<>();
-
     private final List<BooleanSupplier> requirements = new ArrayList<>();
 
     private PeerLookup<Replica> peers = (node, view) -> Optional.empty();
@@ -132,17 +129,6 @@ public final class Voters {
         requirements.add(caughtUp);
     }
 
-    /**
-     * Returns the members that may run a release without voters, namespaces and tokens with rules, which were introduced
-     * together. A member that is down is remembered as it last ran.
-     */
-    public synchronized Set<String> possiblyOutdated() {
-        Set<String> members = new TreeSet<>(quorum.members());
-        members.addAll(view.reachable().keySet());
-        members.removeAll(upgraded);
-        return members;
-    }
-
     /** Returns true once this node's voters are on disk. */
     public synchronized boolean isSaved() {
         return saved.isDone();
@@ -158,7 +144,6 @@ public final class Voters {
         view = next;
         contacts.keySet().retainAll(view.reachable().keySet());
         leftUnresigned.removeAll(view.reachable().keySet());
-        upgraded.removeIf(node -> !view.knows(node) && !voters.voters().contains(node));
         update();
     }
 
@@ -171,7 +156,7 @@ public final class Voters {
         if (!view.reachable().containsKey(sender) || sender.equals(self)) {
             throw new NotReady("node " + sender + " is not a member yet", Optional.empty());
         }
-        noteRelease(sender, contact(sender), Release.CURRENT);
+        contact(sender).release = Release.CURRENT;
         adopt(offered.voters());
         // To have caught up with the voters of another cluster means nothing here.
         contact(sender).candidate = offered.candidate()
@@ -386,15 +371,6 @@ public final class Voters {
         return contacts.computeIfAbsent(node, id -> new Contact());
     }
 
-    private void noteRelease(String node, Contact contact, Release release) {
-        contact.release = release;
-        if (release == Release.CURRENT) {
-            upgraded.add(node);
-        } else {
-            upgraded.remove(node);
-        }
-    }
-
     private void exchangeIfDue(ClusterMember member) {
         Contact contact = contact(member.id());
         VoterOffer offered = new VoterOffer(voters, isCandidate(self));
@@ -409,7 +385,7 @@ public final class Voters {
             synchronized (this) {
                 contact.exchanging = false;
                 if (error == null) {
-                    noteRelease(member.id(), contact, theirs.isPresent() ? Release.CURRENT : Release.EARLIER);
+                    contact.release = theirs.isPresent() ? Release.CURRENT : Release.EARLIER;
                     contact.candidate &= theirs.isPresent();
                     contact.incarnation = member.incarnation();
                     VoterSet known = theirs.orElse(offered.voters());
