@@ -112,6 +112,32 @@ final class AdministrationTest {
     }
 
     @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+            read name=card*                              | did you mean name-prefix=card?
+            read name-prefix=card*                       | did you mean name-prefix=card?
+            read tag=v*                                  | did you mean tag-prefix=v?
+            read name=*                                  | leave the limit out
+            read concept=shop:paymnet                    | did you mean 'payment'?
+            read concept=https://shop.example/ns#shiping | did you mean 'shipping'?
+            read concept=shpo:payment                    | did you mean 'payment'?
+            read concept=https://other.example/ns#later  | no ontology knows
+            """)
+    void aLimitThatMatchesNothingGetsAWarning(String rule, String warning) {
+        assertThat(succeed(root, "token create", rule).err()).containsOnlyOnce("warning").contains(warning);
+    }
+
+    @Test
+    void otherWaysToCreateATokenWarnTooAndRightLimitsDoNot() {
+        assertThat(succeed(root, "token create --scope read --name card*").err()).contains("name-prefix=card");
+        assertThat(succeed(root, "token bootstrap --data-dir " + folder.resolve("other"), "read name=card*")
+                        .err())
+                .contains("name-prefix=card");
+        assertThat(succeed(root, "token create", "read name-prefix=card concept=shop:payment concept=shipping")
+                        .err())
+                .isEmpty();
+    }
+
+    @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             name=cards concept=payment | --tag v2 --tag eu  | tag=v2 tag=eu
             name=cards                 | --tag cards:v1     | tag=cards:v1

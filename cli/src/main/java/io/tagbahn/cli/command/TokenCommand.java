@@ -19,6 +19,7 @@ import io.tagbahn.model.TokenInfo;
 import io.tagbahn.model.TokenLimits;
 import io.tagbahn.model.TokenRequest;
 import io.tagbahn.model.TokenRule;
+import io.tagbahn.server.access.RuleWarnings;
 import io.tagbahn.server.access.Token;
 import io.tagbahn.server.access.TokenText;
 import io.tagbahn.server.node.NodeConfig;
@@ -143,13 +144,14 @@ public final class TokenCommand implements Callable<Integer> {
         }
 
         /** Prints a token that the user supplied, without its secret. */
-        void printInfo(TokenInfo info, Environment environment) {
+        void printInfo(TokenInfo info, List<String> warnings, Environment environment) {
             if (json.isEnabled()) {
                 JsonObject document = json(info);
-                document.add("warnings", new JsonArray());
+                document.add("warnings", JsonOutput.strings(warnings));
                 environment.out().json(document);
             } else {
                 environment.out().line(info.id());
+                warnings.forEach(environment::printWarning);
             }
         }
 
@@ -250,10 +252,13 @@ public final class TokenCommand implements Callable<Integer> {
                         "cannot write the token to data directory " + node.dataDirectory() + ": " + Causes.reason(e),
                         e);
             }
+            List<String> warnings = made.token().info().effectiveRules().stream()
+                    .flatMap(rule -> RuleWarnings.ofWildcards(rule.limits()).stream())
+                    .toList();
             if (source == null) {
-                destination.print(made.toNewToken(List.of()), environment);
+                destination.print(made.toNewToken(warnings), environment);
             } else {
-                destination.printInfo(made.token().info(), environment);
+                destination.printInfo(made.token().info(), warnings, environment);
             }
             if (isNewDirectory) {
                 environment.printStatus(
@@ -479,8 +484,8 @@ public final class TokenCommand implements Callable<Integer> {
         private static String limits(TokenLimits limits) {
             List<String> parts = new ArrayList<>();
             limits.names().forEach(name -> parts.add("name=" + name));
-            limits.namePrefixes().forEach(prefix -> parts.add("name=" + prefix + "*"));
-            limits.tagPrefixes().forEach(prefix -> parts.add("tag=" + prefix + "*"));
+            limits.namePrefixes().forEach(prefix -> parts.add("name-prefix=" + prefix));
+            limits.tagPrefixes().forEach(prefix -> parts.add("tag-prefix=" + prefix));
             limits.concepts().forEach(concept -> parts.add("concept=" + concept.value()));
             return parts.isEmpty() ? "everything" : String.join(" ", parts);
         }

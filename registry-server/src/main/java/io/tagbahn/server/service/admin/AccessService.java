@@ -20,6 +20,7 @@ import io.tagbahn.model.Unauthorized;
 import io.tagbahn.server.access.Grants;
 import io.tagbahn.server.access.Permissions;
 import io.tagbahn.server.access.Principal;
+import io.tagbahn.server.access.RuleWarnings;
 import io.tagbahn.server.access.Token;
 import io.tagbahn.server.access.TokenLine;
 import io.tagbahn.server.access.cluster.TokenReplicator;
@@ -182,6 +183,8 @@ public final class AccessService {
                     warnings.add("the token's tags are not limited: it can register instances under any concept");
                 }
             }
+            warnings.addAll(RuleWarnings.ofWildcards(ruleLimits));
+            warnings.addAll(RuleWarnings.ofConcepts(ruleLimits, guard.closure()));
             for (String name : rule.namespaces()) {
                 if (!name.equals(TokenRule.ALL_NAMESPACES)) {
                     missingNamespace(new Namespace(name)).ifPresent(warnings::add);
