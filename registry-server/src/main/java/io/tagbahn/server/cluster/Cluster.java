@@ -297,24 +297,24 @@ public final class Cluster implements AutoCloseable {
     }
 
     /**
-     * Returns a page of the persistent registrations and their tombstones. Each page has every write that was
+     * Returns a page of a namespace's persistent registrations and their tombstones. Each page has every write that was
      * acknowledged before it, so a listing may continue on another node.
      *
      * @return fails with {@link io.tagbahn.model.NotReady} without a majority
      */
-    public CompletionStage<PersistentPage> persistentRegistrations(Optional<InstanceId> after, long deadlineNanos) {
+    public CompletionStage<PersistentPage> persistentRegistrations(Namespace namespace, Optional<InstanceId> after, long deadlineNanos) {
         return persistent
                 .sync()
                 .pullFromMajority()
-                .thenCompose(done -> self().persistent().page(Buckets.ALL, after, deadlineNanos));
+                .thenCompose(done -> NamespacePages.persistent(context, namespace, after, deadlineNanos));
     }
 
     /** Like {@link #persistentRegistrations}, for the status overrides, including cleared ones. */
-    public CompletionStage<OverridePage> statusOverrides(Optional<InstanceId> after, long deadlineNanos) {
+    public CompletionStage<OverridePage> statusOverrides(Namespace namespace, Optional<InstanceId> after, long deadlineNanos) {
         return overrides
                 .sync()
                 .pullFromMajority()
-                .thenCompose(done -> self().overrides(OptionalLong.empty(), after, deadlineNanos));
+                .thenCompose(done -> NamespacePages.overrides(context, namespace, after, deadlineNanos));
     }
 
     /** Returns those of the instances that were deregistered or are not {@code UP}. See {@link WithdrawnInstances}. */

@@ -5,6 +5,7 @@ import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.LeaseRef;
+import io.tagbahn.model.Namespace;
 import io.tagbahn.server.protocol.ApplyOutcome;
 import io.tagbahn.server.protocol.Change;
 import io.tagbahn.server.protocol.DigestScope;
@@ -363,6 +364,17 @@ public final class PersistentRegistrations {
                 if (!visitor.test(copy)) {
                     return;
                 }
+            }
+        }
+    }
+
+    /** Like {@link #visit(List, Optional, Predicate)}, for one namespace. It reads nothing of the others. */
+    public void visit(Namespace namespace, Optional<InstanceId> after, Predicate<PersistentCopy> visitor) {
+        IdRange range = new IdRange(namespace);
+        int first = after.map(Buckets::of).orElse(0);
+        for (int bucket = first; bucket < Buckets.COUNT; bucket++) {
+            if (!range.visit(table.bucket(bucket), bucket == first ? after : Optional.empty(), visitor)) {
+                return;
             }
         }
     }

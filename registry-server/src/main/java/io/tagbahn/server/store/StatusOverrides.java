@@ -219,6 +219,15 @@ public final class StatusOverrides {
         }
     }
 
+    /** Like {@link #visit(Optional, Now, Predicate)}, for one namespace. It reads nothing of the others. */
+    public void visit(Namespace namespace, Optional<InstanceId> after, Now now, Predicate<OverrideCopy> visitor) {
+        new IdRange(namespace)
+                .visit(
+                        entries,
+                        after,
+                        entry -> visitor.test(new OverrideCopy(entry.id(), entry.override(), absentMillis(entry, now))));
+    }
+
     /** Returns the overrides whose instances have been absent for longer than this. */
     public List<OverrideCopy> absentFor(Duration time, Now now) {
         List<OverrideCopy> absent = new ArrayList<>();

@@ -8,6 +8,7 @@ import io.tagbahn.model.HostPort;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.LeaseRef;
+import io.tagbahn.model.Namespace;
 import io.tagbahn.model.RegisterMode;
 import io.tagbahn.model.RegisterRequest;
 import io.tagbahn.model.RegistryFault;
@@ -251,7 +252,7 @@ class PersistentSimulationTest {
         assertThat(cluster.node("n0").store.persistent().all()).hasSizeLessThan(all.size() - 1);
         Supplier<CompletableFuture<PersistentPage>> rest = () -> cluster.node("n0")
                 .cluster
-                .persistentRegistrations(Optional.of(all.get(0).id()), cluster.deadline())
+                .persistentRegistrations(Namespace.DEFAULT, Optional.of(all.get(0).id()), cluster.deadline())
                 .toCompletableFuture();
 
         CompletableFuture<PersistentPage> page = rest.get();
@@ -272,7 +273,7 @@ class PersistentSimulationTest {
         cluster.start(2);
         cluster.runUntil(() -> cluster.nodes.containsKey("n2"), Duration.ofSeconds(10));
         Cluster wiped = cluster.node("n2").cluster;
-        assertThatThrownBy(finished(wiped.persistentRegistrations(Optional.empty(), cluster.deadline()))::join)
+        assertThatThrownBy(finished(wiped.persistentRegistrations(Namespace.DEFAULT, Optional.empty(), cluster.deadline()))::join)
                 .hasMessageContaining("still joining");
     }
 

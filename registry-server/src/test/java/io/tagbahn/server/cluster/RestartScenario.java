@@ -3,6 +3,7 @@ package io.tagbahn.server.cluster;
 
 import io.tagbahn.history.History;
 import io.tagbahn.history.Report;
+import io.tagbahn.model.Namespace;
 import io.tagbahn.server.cluster.SimulatedCluster.SimulatedNode;
 import io.tagbahn.server.health.probe.Prober;
 import io.tagbahn.server.sim.SwimCluster;
@@ -151,7 +152,7 @@ final class RestartScenario {
         CompletableFuture<?> export = cluster.running()
                 .get(0)
                 .cluster
-                .persistentRegistrations(Optional.empty(), cluster.deadline())
+                .persistentRegistrations(Namespace.DEFAULT, Optional.empty(), cluster.deadline())
                 .toCompletableFuture();
         await(export::isDone, "answer an export");
         if (up.size() == size && export.isCompletedExceptionally()) {

@@ -18,13 +18,12 @@ import io.tagbahn.server.cluster.table.MajorityWrite;
 import io.tagbahn.server.cluster.table.ReplicatedTable;
 import io.tagbahn.server.protocol.OverrideCopy;
 import io.tagbahn.server.protocol.OverridePage;
+import io.tagbahn.server.protocol.PersistentCopy;
 import io.tagbahn.server.protocol.PersistentPage;
 import io.tagbahn.server.protocol.ScanCursor;
-import io.tagbahn.server.store.Buckets;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -64,7 +63,7 @@ final class NamespaceContents {
         Visitor removal = found -> whileDoomed(namespace, found, lease -> remove(lease, deadlineNanos), deadlineNanos);
         return visitAll(namespace, removal, deadlineNanos)
                 .thenCompose(doomed -> doomed
-                        ? cluster.statusOverrides(Optional.empty(), deadlineNanos)
+                        ? cluster.statusOverrides(namespace, Optional.empty(), deadlineNanos)
                                 .thenCompose(page -> clearOverrides(namespace, page, deadlineNanos))
                         : completedFuture(false));
     }
@@ -127,7 +126,7 @@ final class NamespaceContents {
 
     /** Reads the persistent registrations from a majority first, because a home may have missed one. */
     private CompletionStage<Boolean> visitAll(Namespace namespace, Visitor visitor, long deadlineNanos) {
-        return cluster.persistentRegistrations(Optional.empty(), deadlineNanos)
+        return cluster.persistentRegistrations(namespace, Optional.empty(), deadlineNanos)
                 .thenCompose(page -> visitPersistent(namespace, page, visitor, deadlineNanos))
                 .thenCompose(more -> more
                         ? visitRecords(namespace, ScanCursor.START, visitor, deadlineNanos)
@@ -137,15 +136,12 @@ final class NamespaceContents {
     private CompletionStage<Boolean> visitPersistent(
             Namespace namespace, PersistentPage page, Visitor visitor, long deadlineNanos) {
         List<LeaseRef> found = page.copies().stream()
-                .filter(copy ->
-                        copy.isLive() && StoreKeys.isIn(namespace, copy.id().value()))
+                .filter(PersistentCopy::isLive)
                 .map(copy -> new LeaseRef(copy.id(), copy.generation()))
                 .toList();
         return visitor.visit(found)
                 .thenCompose(more -> more && page.next().isPresent()
-                        ? cluster.self()
-                                .persistent()
-                                .page(Buckets.ALL, page.next(), deadlineNanos)
+                        ? cluster.persistentRegistrations(namespace, page.next(), deadlineNanos)
                                 .thenCompose(next -> visitPersistent(namespace, next, visitor, deadlineNanos))
                         : completedFuture(more));
     }
@@ -172,13 +168,11 @@ final class NamespaceContents {
         List<InstanceId> found = page.copies().stream()
                 .filter(copy -> copy.override().status() != InstanceStatus.UP)
                 .map(OverrideCopy::id)
-                .filter(key -> StoreKeys.isIn(namespace, key.value()))
                 .toList();
         return whileDoomed(namespace, found, key -> clearOverride(key, deadlineNanos), deadlineNanos)
                 .thenCompose(doomed -> doomed && page.more()
-                        ? cluster.self()
-                                .overrides(
-                                        OptionalLong.empty(),
+                        ? cluster.statusOverrides(
+                                        namespace,
                                         Optional.of(page.copies()
                                                 .get(page.copies().size() - 1)
                                                 .id()),

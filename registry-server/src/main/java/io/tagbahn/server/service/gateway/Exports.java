@@ -17,7 +17,6 @@ import io.tagbahn.server.cluster.Cluster;
 import io.tagbahn.server.protocol.Change;
 import io.tagbahn.server.protocol.OverridePage;
 import io.tagbahn.server.protocol.PersistentPage;
-import io.tagbahn.server.store.Buckets;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -38,8 +37,12 @@ public final class Exports {
     /** Returns a page of the persistent registrations, as the requests that created them. It needs a majority. */
     public CompletionStage<Page<List<RegisterRequest>>> registrations(Optional<String> cursor, long deadlineNanos) {
         guard.check(caller, Permissions.EXPORT);
+        return registrationsAfter(cursor.map(this::key), deadlineNanos);
+    }
+
+    private CompletionStage<Page<List<RegisterRequest>>> registrationsAfter(Optional<InstanceId> after, long deadlineNanos) {
         return cluster()
-                .persistentRegistrations(cursor.map(this::key), deadlineNanos)
+                .persistentRegistrations(caller.namespace(), after, deadlineNanos)
                 .thenCompose(page -> registrations(page, deadlineNanos));
     }
 
@@ -47,17 +50,12 @@ public final class Exports {
     private CompletionStage<Page<List<RegisterRequest>>> registrations(PersistentPage page, long deadlineNanos) {
         List<RegisterRequest> requests = page.copies().stream()
                 .flatMap(copy -> copy.record().stream())
-                .filter(record -> StoreKeys.isIn(caller.namespace(), record.id().value()))
                 .map(Change.RecordCopy::plain)
                 .filter(record -> Permissions.mayExport(caller, record.instance(), record.entries(), guard::closure))
                 .map(Exports::request)
                 .toList();
         if (requests.isEmpty() && page.next().isPresent()) {
-            return cluster()
-                    .self()
-                    .persistent()
-                    .page(Buckets.ALL, page.next(), deadlineNanos)
-                    .thenCompose(next -> registrations(next, deadlineNanos));
+            return registrationsAfter(page.next(), deadlineNanos);
         }
         return CompletableFuture.completedFuture(new Page<>(
                 requests,
@@ -86,8 +84,12 @@ public final class Exports {
     public CompletionStage<Page<List<AdminState.OverriddenStatus>>> overrides(
             Optional<String> cursor, long deadlineNanos) {
         guard.check(caller, Permissions.ADMINISTER);
+        return overridesAfter(cursor.map(this::key), deadlineNanos);
+    }
+
+    private CompletionStage<Page<List<AdminState.OverriddenStatus>>> overridesAfter(Optional<InstanceId> after, long deadlineNanos) {
         return cluster()
-                .statusOverrides(cursor.map(this::key), deadlineNanos)
+                .statusOverrides(caller.namespace(), after, deadlineNanos)
                 .thenCompose(stored -> overrides(stored, deadlineNanos));
     }
 
@@ -95,7 +97,6 @@ public final class Exports {
             OverridePage stored, long deadlineNanos) {
         List<AdminState.OverriddenStatus> active = stored.copies().stream()
                 .filter(copy -> copy.override().status() != InstanceStatus.UP)
-                .filter(copy -> StoreKeys.isIn(caller.namespace(), copy.id().value()))
                 .map(copy -> new AdminState.OverriddenStatus(
                         StoreKeys.plain(copy.id()),
                         copy.override().status(),
@@ -103,10 +104,7 @@ public final class Exports {
                 .toList();
         if (active.isEmpty() && stored.more()) {
             InstanceId last = stored.copies().get(stored.copies().size() - 1).id();
-            return cluster()
-                    .self()
-                    .overrides(OptionalLong.empty(), Optional.of(last), deadlineNanos)
-                    .thenCompose(next -> overrides(next, deadlineNanos));
+            return overridesAfter(Optional.of(last), deadlineNanos);
         }
         List<AdminState.OverriddenStatus> page = active.subList(0, Math.min(active.size(), AdminState.PART_SIZE_MAX));
         boolean more = stored.more() || page.size() < active.size();
