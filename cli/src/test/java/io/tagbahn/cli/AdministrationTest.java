@@ -80,6 +80,23 @@ final class AdministrationTest {
     }
 
     @Test
+    void addingAFallbackNeedsUnlimitedReadOnIt() {
+        succeed(root, "namespace create shared");
+        succeed(root, "namespace create pr-1");
+        String previews = token(
+                "operate namespace=*", "read namespace=pr-1 namespace=shared", "read namespace=prod name=docs");
+
+        assertRefused(previews, "namespace set pr-1 --fallback shared,prod", "'read namespace=prod'");
+        assertRefused(previews, "namespace create pr-2 --fallback prod", "'read namespace=prod'");
+        assertRefused(previews, "namespace set pr-1 --fallback default", "'read namespace=default'");
+        succeed(previews, "namespace set pr-1 --fallback shared");
+
+        succeed(root, "namespace set pr-1 --fallback prod");
+        succeed(previews, "namespace set pr-1 --max-instances 3");
+        succeed(previews, "namespace set pr-1 --no-fallback");
+    }
+
+    @Test
     void aTokenCannotRevokeOneThatReachesFurther() {
         String full = succeed(root, "token create --scope read,register,operate,ontology")
                 .out()

@@ -17,6 +17,9 @@ public record NamespaceInfo(Namespace name, List<Namespace> fallback, OptionalIn
     /** Maximum length of a fallback list. */
     public static final int FALLBACK_MAX = 8;
 
+    /** Maximum number of definitions in one request. */
+    public static final int BATCH_MAX = 100;
+
     /** @throws InvalidArgument if the fallback list is too long, repeats a namespace or names this one, or if the limit is negative */
     public NamespaceInfo {
         if (fallback.size() > FALLBACK_MAX) {

@@ -50,6 +50,14 @@ public final class Grants {
         }
     }
 
+    /** @throws Unauthorized unless the caller may read all of a namespace, which a fallback shows to the readers of another */
+    public static void checkUsableAsFallback(Principal caller, Namespace fallback) {
+        if (!caller.in(fallback).isUnlimited(Scope.READ)) {
+            throw caller.denial("may not add the fallback '" + fallback + "': that needs the rule 'read namespace="
+                    + fallback + "', without limits");
+        }
+    }
+
     private static boolean reaches(Principal caller, List<TokenRule> rules) {
         return hasEverywhere(caller, Scope.OPERATE)
                 || rules.stream().flatMap(rule -> namespaces(rule).stream()).allMatch(Namespace.DEFAULT.name()::equals);

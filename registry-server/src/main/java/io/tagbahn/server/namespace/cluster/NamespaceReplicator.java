@@ -19,6 +19,7 @@ import io.tagbahn.server.namespace.Namespaces;
 import io.tagbahn.server.namespace.cluster.NamespaceRow.Phase;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -26,6 +27,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -116,16 +118,26 @@ public final class NamespaceReplicator {
 
     // ------------------------------------------------------------ creating and changing
 
-    /** Creates a namespace or replaces its definition. */
-    public CompletionStage<Void> put(NamespaceInfo definition, long deadlineNanos) {
-        Namespace name = definition.name();
-        return table.support(cluster.context().readDeadline(deadlineNanos))
-                .thenCompose(support -> {
+    /**
+     * Creates namespaces or replaces their definitions, in one write.
+     *
+     * @param checkAdded gets each fallback that a definition does not have yet, and throws to refuse the write
+     */
+    public CompletionStage<Void> put(List<NamespaceInfo> definitions, Consumer<Namespace> checkAdded, long deadlineNanos) {
+        CompletionStage<Boolean> purged = table.support(cluster.context().readDeadline(deadlineNanos))
+                .thenApply(support -> {
                     checkSupported(support);
-                    NamespaceRow row = table.local().get(name.name());
-                    return row == null || row.exists() ? completedFuture(true) : contents.purge(name, deadlineNanos);
-                })
-                .thenCompose(purged -> write(name, rows -> defined(definition, rows), deadlineNanos));
+                    return true;
+                });
+        for (NamespaceInfo definition : definitions) {
+            purged = purged.thenCompose(done -> purgeIfDeleted(definition.name(), deadlineNanos));
+        }
+        return purged.thenCompose(done -> table.write(rows -> defined(definitions, checkAdded, rows), deadlineNanos));
+    }
+
+    private CompletionStage<Boolean> purgeIfDeleted(Namespace name, long deadlineNanos) {
+        NamespaceRow row = table.local().get(name.name());
+        return row == null || row.exists() ? completedFuture(true) : contents.purge(name, deadlineNanos);
     }
 
     /** Once the table has a row, all members have responded before. A node that is down then no longer blocks changes. */
@@ -133,6 +145,27 @@ public final class NamespaceReplicator {
         support.requireAll(
                 "namespaces",
                 table.local().isEmpty() ? cluster.context().quorum().members() : Set.of());
+    }
+
+    private Map<String, Optional<NamespaceRow>> defined(
+            List<NamespaceInfo> definitions, Consumer<Namespace> checkAdded, Map<String, NamespaceRow> rows) {
+        Map<String, Optional<NamespaceRow>> changes = new LinkedHashMap<>();
+        long count = count(rows);
+        for (NamespaceInfo definition : definitions) {
+            Namespace name = definition.name();
+            Optional<NamespaceInfo> current = Optional.ofNullable(rows.get(name.name()))
+                    .filter(NamespaceRow::exists)
+                    .map(NamespaceRow::definition);
+            List<Namespace> kept = current.map(NamespaceInfo::fallback).orElse(List.of());
+            definition.fallback().stream().filter(each -> !kept.contains(each)).forEach(checkAdded);
+            if (changes.put(name.name(), Optional.of(defined(definition, rows))) != null) {
+                throw new InvalidArgument("definitions", "has the namespace '" + name + "' twice");
+            }
+            if (!name.isDefault() && current.isEmpty() && ++count > COUNT_MAX) {
+                throw new InvalidArgument("name", "the limit of " + COUNT_MAX + " namespaces is reached; delete some");
+            }
+        }
+        return changes;
     }
 
     private NamespaceRow defined(NamespaceInfo definition, Map<String, NamespaceRow> rows) {
@@ -144,9 +177,6 @@ public final class NamespaceReplicator {
                     Optional.of(MajorityWrite.RETRY_AFTER));
         }
         definition.fallback().forEach(fallback -> checkFallback(fallback, rows));
-        if (!name.isDefault() && (row == null || !row.exists()) && count(rows) >= COUNT_MAX) {
-            throw new InvalidArgument("name", "the limit of " + COUNT_MAX + " namespaces is reached; delete some");
-        }
         return row == null ? NamespaceRow.created(definition, nowMillis()) : row.activeAs(definition, nowMillis());
     }
 

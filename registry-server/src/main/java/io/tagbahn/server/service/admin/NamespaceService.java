@@ -2,11 +2,13 @@
 package io.tagbahn.server.service.admin;
 
 import io.tagbahn.model.CallContext;
+import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Namespace;
 import io.tagbahn.model.NamespaceInfo;
 import io.tagbahn.model.NamespaceStatus;
 import io.tagbahn.model.NotReady;
 import io.tagbahn.model.Scope;
+import io.tagbahn.server.access.Grants;
 import io.tagbahn.server.access.Permissions;
 import io.tagbahn.server.access.Principal;
 import io.tagbahn.server.namespace.cluster.NamespaceReplicator;
@@ -69,16 +71,36 @@ public final class NamespaceService {
 
     /** Creates a namespace or replaces its definition. */
     public CompletionStage<Void> put(NamespaceInfo definition, CallContext context) {
+        return putAll(List.of(definition), context);
+    }
+
+    /** Creates or replaces several namespaces in one write. The caller must be able to read each fallback that it adds. */
+    public CompletionStage<Void> putAll(List<NamespaceInfo> definitions, CallContext context) {
+        if (definitions.isEmpty() || definitions.size() > NamespaceInfo.BATCH_MAX) {
+            throw new InvalidArgument(
+                    "definitions", "must have 1 to " + NamespaceInfo.BATCH_MAX + " entries, got " + definitions.size());
+        }
+        CompletionStage<Void> done = manage(
+                context,
+                (deadlineNanos, gateway) -> replicator
+                        .get()
+                        .put(
+                                definitions,
+                                added -> Grants.checkUsableAsFallback(gateway.caller(), added),
+                                deadlineNanos));
+        for (NamespaceInfo definition : definitions) {
+            done = guard.audited("putNamespace", auditDetails(definition), context, done);
+        }
+        return done;
+    }
+
+    private static Map<String, String> auditDetails(NamespaceInfo definition) {
         Map<String, String> details = new LinkedHashMap<>();
         details.put("namespace", definition.name().name());
         details.put(
                 "fallback", definition.fallback().stream().map(Namespace::name).collect(Collectors.joining(",")));
         definition.instancesMax().ifPresent(limit -> details.put("instancesMax", String.valueOf(limit)));
-        return manage(
-                "putNamespace",
-                details,
-                context,
-                deadlineNanos -> replicator.get().put(definition, deadlineNanos));
+        return details;
     }
 
     /** @param force whether to delete its instances too; otherwise it must have none */
@@ -86,22 +108,19 @@ public final class NamespaceService {
         Map<String, String> details = new LinkedHashMap<>();
         details.put("namespace", name.name());
         details.put("force", String.valueOf(force));
-        return manage(
-                "deleteNamespace",
-                details,
+        CompletionStage<Void> done = manage(
                 context,
-                deadlineNanos -> force
+                (deadlineNanos, gateway) -> force
                         ? replicator.get().deleteWithInstances(name, deadlineNanos)
                         : replicator.get().deleteIfEmpty(name, deadlineNanos));
+        return guard.audited("deleteNamespace", details, context, done);
     }
 
-    private CompletionStage<Void> manage(
-            String operation, Map<String, String> details, CallContext context, RequestGuard.Call<Void> change) {
-        CompletionStage<Void> done = guard.admitted(
+    private CompletionStage<Void> manage(CallContext context, RequestGuard.GatewayCall<Void> change) {
+        return guard.admitted(
                 context.withNamespace(Namespace.DEFAULT),
                 Permissions.MANAGE_NAMESPACES,
                 RequestGuard.WRITE_DEADLINE_DEFAULT,
                 change);
-        return guard.audited(operation, details, context, done);
     }
 }
