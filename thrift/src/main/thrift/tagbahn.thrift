@@ -1001,6 +1001,10 @@ service Discovery {
   void putNamespace(1: required NamespaceDefinition definition, 2: CallContext context)
     throws (2: InvalidArgument invalidArgument, 3: NotReady notReady, 4: Overloaded overloaded, 5: Unauthorized unauthorized)
 
+  /** Like putNamespace, for up to 100 namespaces in one write. Their fallbacks must exist already. */
+  void putNamespaces(1: required list<NamespaceDefinition> definitions, 2: CallContext context)
+    throws (2: InvalidArgument invalidArgument, 3: NotReady notReady, 4: Overloaded overloaded, 5: Unauthorized unauthorized)
+
   /** Deletes a namespace that is no other's fallback. Requires OPERATE on all namespaces. */
   void deleteNamespace(1: required DeleteNamespaceQuery query)
     throws (1: NotFound notFound, 2: InvalidArgument invalidArgument, 3: NotReady notReady, 4: Overloaded overloaded,

@@ -11,8 +11,11 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Queue;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
 import org.junit.jupiter.api.AfterEach;
@@ -25,6 +28,8 @@ final class SnapshotCommandsTest {
 
     /** Each command runs once, just before the first request through the relay that contains its key. */
     private final Map<String, List<String>> interruptions = new ConcurrentHashMap<>();
+
+    private final Queue<String> requests = new ConcurrentLinkedQueue<>();
 
     @TempDir
     private Path folder;
@@ -39,6 +44,7 @@ final class SnapshotCommandsTest {
         relay = new TestingRelay();
         node = TestingNode.start(folder.resolve("node"));
         relay.start(node.port(), request -> {
+            requests.add(request);
             for (String key : List.copyOf(interruptions.keySet())) {
                 if (request.contains(key)) {
                     Objects.requireNonNull(interruptions.remove(key)).forEach(this::succeed);
@@ -177,6 +183,31 @@ final class SnapshotCommandsTest {
                         "left out the ontology https://shop.example/payment",
                         "saved 2 namespaces, 0 ontologies, 0 tokens, 0 status overrides and 1 persistent registration");
         assertThat(snapshot("restore").exitCode()).isZero();
+    }
+
+    /** Each request that defines namespaces copies and saves the whole table of namespaces. */
+    @Test
+    void aRestoreDefinesNamespacesInBatches() throws IOException {
+        List<String> names = IntStream.range(0, 120).mapToObj(i -> "team-" + i).toList();
+        try (ZipOutputStream zip = new ZipOutputStream(Files.newOutputStream(file))) {
+            String listed = names.stream()
+                    .map(name -> ",{'name':'" + name + "','fallback':['default'],'overrides':[]}")
+                    .collect(Collectors.joining());
+            String manifest = "{'version':2,'tokens':[],'overrides':[],'ontologies':[],"
+                    + "'namespaces':[{'name':'default','fallback':[]}" + listed + "]}";
+            put(zip, "manifest.json", manifest.replace('\'', '"'));
+            put(zip, "instances.yaml", instances());
+            for (String name : names) {
+                put(zip, "namespaces/" + name + "/instances.yaml", instances());
+            }
+        }
+
+        assertThat(snapshot("restore").err()).contains("restored 121 namespaces");
+
+        assertThat(requests.stream().filter(request -> request.contains("putNamespace")).count())
+                .isEqualTo(4);
+        assertThat(succeed("namespace list").out().lines().filter(line -> line.matches("team-.* default")))
+                .hasSameSizeAs(names);
     }
 
     private static String instances(String... ids) {

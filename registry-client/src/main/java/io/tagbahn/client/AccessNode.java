@@ -25,5 +25,7 @@ interface AccessNode {
 
     CompletionStage<Void> putNamespace(NamespaceInfo definition, CallContext context);
 
+    CompletionStage<Void> putNamespaces(List<NamespaceInfo> definitions, CallContext context);
+
     CompletionStage<Void> deleteNamespace(Namespace name, boolean force, CallContext context);
 }

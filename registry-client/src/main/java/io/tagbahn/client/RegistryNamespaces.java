@@ -4,6 +4,7 @@ package io.tagbahn.client;
 import io.tagbahn.model.Namespace;
 import io.tagbahn.model.NamespaceInfo;
 import io.tagbahn.model.NamespaceStatus;
+import io.tagbahn.model.RegistryFault;
 import java.util.List;
 
 /**
@@ -39,6 +40,25 @@ public final class RegistryNamespaces {
      */
     public void put(NamespaceInfo definition) {
         call((node, context) -> node.access().putNamespace(definition, context).thenApply(done -> true));
+    }
+
+    /**
+     * Like {@link #put} for each definition, but with one call for every {@link NamespaceInfo#BATCH_MAX} of them. Their
+     * fallbacks must exist already. After a failure, some of the definitions may have been written.
+     */
+    public void putAll(List<NamespaceInfo> definitions) {
+        for (int from = 0; from < definitions.size(); from += NamespaceInfo.BATCH_MAX) {
+            List<NamespaceInfo> batch =
+                    definitions.subList(from, Math.min(definitions.size(), from + NamespaceInfo.BATCH_MAX));
+            try {
+                call((node, context) -> node.access().putNamespaces(batch, context).thenApply(done -> true));
+            } catch (RegistryFault e) {
+                if (!e.isUnknownMethod()) {
+                    throw e;
+                }
+                batch.forEach(this::put);
+            }
+        }
     }
 
     /**

@@ -86,6 +86,18 @@ final class ThriftAccess implements AccessNode {
     }
 
     @Override
+    public CompletionStage<Void> putNamespaces(List<NamespaceInfo> definitions, CallContext context) {
+        return node.call(
+                        "putNamespaces",
+                        new Discovery.putNamespaces_args(
+                                definitions.stream().map(WireNamespace::toWire).toList(), WireContext.toWire(context)),
+                        Discovery.putNamespaces_result::new,
+                        context,
+                        result -> true)
+                .thenAccept(done -> {});
+    }
+
+    @Override
     public CompletionStage<Void> deleteNamespace(Namespace name, boolean force, CallContext context) {
         DeleteNamespaceQuery query =
                 new DeleteNamespaceQuery(name.name()).setForce(force).setContext(WireContext.toWire(context));

@@ -194,7 +194,7 @@ final class SnapshotRestore {
                 .toList();
         writeAll(
                         changed,
-                        batch -> batch.forEach(client.namespaces()::put),
+                        client.namespaces()::putAll,
                         definition -> "define " + describe(definition.name()))
                 .forEach(definition -> current.put(definition.name(), definition));
     }

@@ -27,6 +27,7 @@ public enum Operation {
     LIST_TOKENS("listTokens", Criticality.NORMAL, false),
     LIST_NAMESPACES("listNamespaces", Criticality.CRITICAL, false),
     PUT_NAMESPACE("putNamespace", Criticality.NORMAL, false),
+    PUT_NAMESPACES("putNamespaces", Criticality.NORMAL, false),
     DELETE_NAMESPACE("deleteNamespace", Criticality.NORMAL, false),
     LIST_PERSISTENT("listPersistent", Criticality.NORMAL, false),
     EXPORT_ADMIN_STATE("exportAdminState", Criticality.NORMAL, false),

@@ -88,6 +88,7 @@ final class AccessCaller implements AutoCloseable {
         all.put("listTokens", AccessCaller::list);
         all.put("listNamespaces", AccessCaller::listNamespaces);
         all.put("putNamespace", caller -> caller.putNamespace("scratch"));
+        all.put("putNamespaces", AccessCaller::putNamespaces);
         all.put("deleteNamespace", caller -> caller.deleteNamespace("unknown"));
         all.put("listPersistent", AccessCaller::listPersistent);
         all.put("exportAdminState", AccessCaller::exportAdminState);
@@ -145,6 +146,14 @@ final class AccessCaller implements AutoCloseable {
                 new Discovery.putNamespace_args(
                         new NamespaceDefinition(name).setFallback(List.of(fallback)), context()),
                 Discovery.putNamespace_result::new,
+                result -> "done");
+    }
+
+    void putNamespaces() {
+        calls.call(
+                "putNamespaces",
+                new Discovery.putNamespaces_args(List.of(new NamespaceDefinition("scratch")), context()),
+                Discovery.putNamespaces_result::new,
                 result -> "done");
     }
 

@@ -158,6 +158,7 @@ final class AccessReads {
                     "createToken",
                     "revokeToken",
                     "putNamespace",
+                    "putNamespaces",
                     "deleteNamespace",
                     "importAdminState",
                     "putOntology",

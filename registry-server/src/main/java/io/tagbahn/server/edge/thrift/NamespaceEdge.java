@@ -33,6 +33,15 @@ final class NamespaceEdge {
                                 WireNamespace.fromWire(arguments.getDefinition()),
                                 admission.admittedWithAddress(arguments.getContext(), call)))
                 .method(
+                        "putNamespaces",
+                        Discovery.putNamespaces_args::new,
+                        Discovery.putNamespaces_result::new,
+                        (arguments, call) -> namespaces.putAll(
+                                arguments.getDefinitions().stream()
+                                        .map(WireNamespace::fromWire)
+                                        .toList(),
+                                admission.admittedWithAddress(arguments.getContext(), call)))
+                .method(
                         "deleteNamespace",
                         Discovery.deleteNamespace_args::new,
                         Discovery.deleteNamespace_result::new,
