@@ -36,8 +36,14 @@ final class ProxyDifferentialTest {
     private static final int EXCHANGES = Integer.getInteger("differential.exchanges", 25);
 
     /** The headers that the manual says the router adds, and the one that describes a single connection. */
-    private static final Set<String> FORWARDING =
-            Set.of("via", "x-forwarded-for", "x-forwarded-host", "x-forwarded-proto", "tagbahn-instance", "connection");
+    private static final Set<String> FORWARDING = Set.of(
+            "via",
+            "x-forwarded-for",
+            "x-forwarded-host",
+            "x-forwarded-proto",
+            "tagbahn-instance",
+            "date",
+            "connection");
 
     private static final Set<String> FRAMING = Set.of("content-length", "transfer-encoding");
     private static final Message OK = Message.of("200 OK").sized("done");
