@@ -101,7 +101,9 @@ final class RegistryFeedTest {
     void callThatComesBeforeTheHostWaitsForIt() {
         try (Caller books = Caller.of(registry, CallTarget.named("books"), PATIENT)) {
             registry.register("books", "10.0.0.5:8080");
+            // The watch may have reported that the service has no instances yet.
             await().atMost(PATIENCE)
+                    .ignoreException(NoHosts.class)
                     .untilAsserted(() -> assertThat(address(books)).isEqualTo("10.0.0.5:8080"));
         }
     }

@@ -112,7 +112,7 @@ final class ConsulApiTest {
                 .json();
         assertThat(instance.path("persistent").asBoolean()).isTrue();
         assertThat(instance.path("weight").asInt()).isEqualTo(300);
-        assertThat(own("GET", "services/z/instances", "").json().findValuesAsText("id"))
+        assertThat(own("GET", "lookups?tag=z", "").json().findValuesAsText("id"))
                 .containsExactly("a/1@10-0-0-1");
 
         consul.put("agent/service/deregister/a/1", "");

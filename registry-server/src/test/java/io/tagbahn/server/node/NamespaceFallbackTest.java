@@ -90,7 +90,7 @@ class NamespaceFallbackTest {
     }
 
     private static boolean isListing(AccessReads.Read read) {
-        return read.name().matches("Thrift listInstances|HTTP instances\\?.*|HTTP sd.*|SPARQL");
+        return read.name().matches("Thrift listInstances|HTTP instances\\?.*|HTTP sd.*|HTTP sparql");
     }
 
     private static void expect(AccessReads.Read read, String namespace, String name, String port) {

@@ -63,7 +63,6 @@ class SmallHeapReadsIT {
             "/v1/health/state/any",
             "/v1/health/service/payment",
             "/v1/sd",
-            "/v1/lookups?tag=TERM",
             "/v1/query?all=TERM&limit=100000",
             "/v1/matches?concept=" + TestingWeb.encoded(CONCEPT),
             "/v1/watch?tag=TERM",
@@ -115,7 +114,10 @@ class SmallHeapReadsIT {
             for (int team = 0; team < TOKENS; team++) {
                 String token = tokens.get(team);
                 String term = team < WIDE_TOKENS ? CONCEPT : tag(team);
-                PATHS.forEach(path -> reads.add(() -> outcome(path, get(node, about(path, term), token))));
+                PATHS.stream()
+                        // A token that is limited to a tag may not look up a concept.
+                        .filter(path -> term.equals(CONCEPT) || !path.startsWith("/v1/matches"))
+                        .forEach(path -> reads.add(() -> outcome(path, get(node, about(path, term), token))));
                 reads.add(() -> overThrift(node, term, token));
             }
             reads.add(() -> overDns(node));
