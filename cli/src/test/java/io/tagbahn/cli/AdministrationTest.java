@@ -83,8 +83,8 @@ final class AdministrationTest {
     void addingAFallbackNeedsUnlimitedReadOnIt() {
         succeed(root, "namespace create shared");
         succeed(root, "namespace create pr-1");
-        String previews = token(
-                "operate namespace=*", "read namespace=pr-1 namespace=shared", "read namespace=prod name=docs");
+        String previews =
+                token("operate namespace=*", "read namespace=pr-1 namespace=shared", "read namespace=prod name=docs");
 
         assertRefused(previews, "namespace set pr-1 --fallback shared,prod", "'read namespace=prod'");
         assertRefused(previews, "namespace create pr-2 --fallback prod", "'read namespace=prod'");
@@ -140,12 +140,15 @@ final class AdministrationTest {
             read concept=https://other.example/ns#later  | no ontology knows
             """)
     void aLimitThatMatchesNothingGetsAWarning(String rule, String warning) {
-        assertThat(succeed(root, "token create", rule).err()).containsOnlyOnce("warning").contains(warning);
+        assertThat(succeed(root, "token create", rule).err())
+                .containsOnlyOnce("warning")
+                .contains(warning);
     }
 
     @Test
     void otherWaysToCreateATokenWarnTooAndRightLimitsDoNot() {
-        assertThat(succeed(root, "token create --scope read --name card*").err()).contains("name-prefix=card");
+        assertThat(succeed(root, "token create --scope read --name card*").err())
+                .contains("name-prefix=card");
         assertThat(succeed(root, "token bootstrap --data-dir " + folder.resolve("other"), "read name=card*")
                         .err())
                 .contains("name-prefix=card");

@@ -204,7 +204,9 @@ final class SnapshotCommandsTest {
 
         assertThat(snapshot("restore").err()).contains("restored 121 namespaces");
 
-        assertThat(requests.stream().filter(request -> request.contains("putNamespace")).count())
+        assertThat(requests.stream()
+                        .filter(request -> request.contains("putNamespace"))
+                        .count())
                 .isEqualTo(4);
         assertThat(succeed("namespace list").out().lines().filter(line -> line.matches("team-.* default")))
                 .hasSameSizeAs(names);

@@ -51,7 +51,8 @@ public final class RegistryNamespaces {
             List<NamespaceInfo> batch =
                     definitions.subList(from, Math.min(definitions.size(), from + NamespaceInfo.BATCH_MAX));
             try {
-                call((node, context) -> node.access().putNamespaces(batch, context).thenApply(done -> true));
+                call((node, context) ->
+                        node.access().putNamespaces(batch, context).thenApply(done -> true));
             } catch (RegistryFault e) {
                 if (!e.isUnknownMethod()) {
                     throw e;

@@ -192,10 +192,7 @@ final class SnapshotRestore {
         List<NamespaceInfo> changed = definitions.stream()
                 .filter(definition -> !definition.equals(current.get(definition.name())))
                 .toList();
-        writeAll(
-                        changed,
-                        client.namespaces()::putAll,
-                        definition -> "define " + describe(definition.name()))
+        writeAll(changed, client.namespaces()::putAll, definition -> "define " + describe(definition.name()))
                 .forEach(definition -> current.put(definition.name(), definition));
     }
 

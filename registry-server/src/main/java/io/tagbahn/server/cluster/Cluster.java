@@ -45,7 +45,6 @@ import io.tagbahn.server.protocol.OverridePage;
 import io.tagbahn.server.protocol.PersistentPage;
 import io.tagbahn.server.protocol.ScanCursor;
 import io.tagbahn.server.replication.Hints;
-import io.tagbahn.server.store.Buckets;
 import io.tagbahn.server.store.Now;
 import java.time.Duration;
 import java.time.Instant;
@@ -54,7 +53,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -302,7 +300,8 @@ public final class Cluster implements AutoCloseable {
      *
      * @return fails with {@link io.tagbahn.model.NotReady} without a majority
      */
-    public CompletionStage<PersistentPage> persistentRegistrations(Namespace namespace, Optional<InstanceId> after, long deadlineNanos) {
+    public CompletionStage<PersistentPage> persistentRegistrations(
+            Namespace namespace, Optional<InstanceId> after, long deadlineNanos) {
         return persistent
                 .sync()
                 .pullFromMajority()
@@ -310,7 +309,8 @@ public final class Cluster implements AutoCloseable {
     }
 
     /** Like {@link #persistentRegistrations}, for the status overrides, including cleared ones. */
-    public CompletionStage<OverridePage> statusOverrides(Namespace namespace, Optional<InstanceId> after, long deadlineNanos) {
+    public CompletionStage<OverridePage> statusOverrides(
+            Namespace namespace, Optional<InstanceId> after, long deadlineNanos) {
         return overrides
                 .sync()
                 .pullFromMajority()

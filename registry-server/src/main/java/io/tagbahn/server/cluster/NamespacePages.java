@@ -40,7 +40,8 @@ final class NamespacePages {
             store.overrides().visit(namespace, after, now, copy -> next.add(copy) && next.size() <= COPIES_MAX);
             List<OverrideCopy> page =
                     BatchLimits.first(next, COPIES_MAX, context.config().copyBytesMax(), BatchLimits::bytesOf);
-            ClockReading clock = new ClockReading(now.epochMillis(), store.clock().millis(now));
+            ClockReading clock =
+                    new ClockReading(now.epochMillis(), store.clock().millis(now));
             return new OverridePage(page, page.size() < next.size(), clock);
         });
     }

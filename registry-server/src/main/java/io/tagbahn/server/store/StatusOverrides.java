@@ -225,7 +225,8 @@ public final class StatusOverrides {
                 .visit(
                         entries,
                         after,
-                        entry -> visitor.test(new OverrideCopy(entry.id(), entry.override(), absentMillis(entry, now))));
+                        entry ->
+                                visitor.test(new OverrideCopy(entry.id(), entry.override(), absentMillis(entry, now))));
     }
 
     /** Returns the overrides whose instances have been absent for longer than this. */

@@ -236,7 +236,9 @@ final class DurableWorkload {
 
     private void export(SimulatedNode node) {
         Read read = history.read(node.id);
-        cluster.call(node, deadline -> node.cluster.persistentRegistrations(Namespace.DEFAULT, Optional.empty(), deadline))
+        cluster.call(
+                        node,
+                        deadline -> node.cluster.persistentRegistrations(Namespace.DEFAULT, Optional.empty(), deadline))
                 .whenComplete((page, error) -> {
                     if (error != null || page.more()) {
                         read.incomplete();

@@ -252,7 +252,8 @@ class PersistentSimulationTest {
         assertThat(cluster.node("n0").store.persistent().all()).hasSizeLessThan(all.size() - 1);
         Supplier<CompletableFuture<PersistentPage>> rest = () -> cluster.node("n0")
                 .cluster
-                .persistentRegistrations(Namespace.DEFAULT, Optional.of(all.get(0).id()), cluster.deadline())
+                .persistentRegistrations(
+                        Namespace.DEFAULT, Optional.of(all.get(0).id()), cluster.deadline())
                 .toCompletableFuture();
 
         CompletableFuture<PersistentPage> page = rest.get();
@@ -273,7 +274,8 @@ class PersistentSimulationTest {
         cluster.start(2);
         cluster.runUntil(() -> cluster.nodes.containsKey("n2"), Duration.ofSeconds(10));
         Cluster wiped = cluster.node("n2").cluster;
-        assertThatThrownBy(finished(wiped.persistentRegistrations(Namespace.DEFAULT, Optional.empty(), cluster.deadline()))::join)
+        assertThatThrownBy(finished(
+                        wiped.persistentRegistrations(Namespace.DEFAULT, Optional.empty(), cluster.deadline()))::join)
                 .hasMessageContaining("still joining");
     }
 

@@ -6,12 +6,12 @@ import static io.tagbahn.server.cluster.NamespaceWorkload.request;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.tagbahn.model.AdminState;
 import io.tagbahn.model.CallContext;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InstanceStatus;
 import io.tagbahn.model.Namespace;
 import io.tagbahn.model.NamespaceInfo;
-import io.tagbahn.model.AdminState;
 import io.tagbahn.model.StoreKeys;
 import java.time.Duration;
 import java.util.List;

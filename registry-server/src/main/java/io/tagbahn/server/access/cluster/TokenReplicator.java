@@ -86,7 +86,8 @@ public final class TokenReplicator implements TokenPeer, TokenSync {
         long untilNanos = context.readDeadline(deadlineNanos);
         Set<String> members = new TreeSet<>(context.quorum().members());
         members.addAll(view.reachable().keySet());
-        boolean inUse = tokens.current().all().stream().anyMatch(token -> !token.info().rules().isEmpty());
+        boolean inUse = tokens.current().all().stream()
+                .anyMatch(token -> !token.info().rules().isEmpty());
         return FeatureSupport.ask(
                         context.replicas(view),
                         node -> peers.withLocal(this)

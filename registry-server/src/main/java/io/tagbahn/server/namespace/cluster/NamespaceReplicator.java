@@ -123,7 +123,8 @@ public final class NamespaceReplicator {
      *
      * @param checkAdded gets each fallback that a definition does not have yet, and throws to refuse the write
      */
-    public CompletionStage<Void> put(List<NamespaceInfo> definitions, Consumer<Namespace> checkAdded, long deadlineNanos) {
+    public CompletionStage<Void> put(
+            List<NamespaceInfo> definitions, Consumer<Namespace> checkAdded, long deadlineNanos) {
         CompletionStage<Boolean> purged = table.support(cluster.context().readDeadline(deadlineNanos))
                 .thenApply(support -> {
                     checkSupported(support);

@@ -40,7 +40,8 @@ public final class Exports {
         return registrationsAfter(cursor.map(this::key), deadlineNanos);
     }
 
-    private CompletionStage<Page<List<RegisterRequest>>> registrationsAfter(Optional<InstanceId> after, long deadlineNanos) {
+    private CompletionStage<Page<List<RegisterRequest>>> registrationsAfter(
+            Optional<InstanceId> after, long deadlineNanos) {
         return cluster()
                 .persistentRegistrations(caller.namespace(), after, deadlineNanos)
                 .thenCompose(page -> registrations(page, deadlineNanos));
@@ -87,7 +88,8 @@ public final class Exports {
         return overridesAfter(cursor.map(this::key), deadlineNanos);
     }
 
-    private CompletionStage<Page<List<AdminState.OverriddenStatus>>> overridesAfter(Optional<InstanceId> after, long deadlineNanos) {
+    private CompletionStage<Page<List<AdminState.OverriddenStatus>>> overridesAfter(
+            Optional<InstanceId> after, long deadlineNanos) {
         return cluster()
                 .statusOverrides(caller.namespace(), after, deadlineNanos)
                 .thenCompose(stored -> overrides(stored, deadlineNanos));
