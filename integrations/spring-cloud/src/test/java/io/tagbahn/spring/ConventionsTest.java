@@ -46,6 +46,7 @@ import org.springframework.context.event.EventListener;
 import org.springframework.http.MediaType;
 import org.springframework.web.client.RestClient;
 import org.springframework.web.client.RestClientResponseException;
+import org.springframework.web.reactive.function.client.WebClient;
 
 /**
  * Spring Cloud's conventions, in a gateway that starts before its registry. Runs on Spring Boot 3 here, and on Spring
@@ -80,6 +81,12 @@ class ConventionsTest {
         @LoadBalanced
         RestClient.Builder balanced() {
             return RestClient.builder();
+        }
+
+        /** The balancer's health checks need this bean, which Spring Boot 4 provides only in a separate module. */
+        @Bean
+        WebClient.Builder healthChecks() {
+            return WebClient.builder();
         }
 
         /** Injects the registry by its full type. */
