@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -359,7 +360,8 @@ final class ConsulApiTest {
                     .isEqualTo(403);
         }
         assertThat(limited.ids("theirs")).as("what anyone may read").hasSize(1);
-        await().until(() -> Files.readString(folder.resolve("denied.log")).contains("theirs@10-0-0-1"));
+        await().ignoreException(NoSuchFileException.class)
+                .until(() -> Files.readString(folder.resolve("denied.log")).contains("theirs@10-0-0-1"));
     }
 
     @Test

@@ -17,6 +17,7 @@ import java.io.InputStream;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Instant;
@@ -156,7 +157,8 @@ final class EurekaApiTest {
         assertThat(eureka.values("apps/OPS", "status")).containsExactly("DOWN");
         assertThat(eureka.values("apps/OPS", "overriddenStatus")).containsExactly("DOWN");
         assertThat(nativeIds("ops")).isEmpty();
-        await().until(() -> Files.readString(folder.resolve("audit.log")).contains("ops/o"));
+        await().ignoreException(NoSuchFileException.class)
+                .until(() -> Files.readString(folder.resolve("audit.log")).contains("ops/o"));
 
         assertThat(eureka.status("DELETE", "apps/OPS/o/status")).isEqualTo(200);
         assertThat(eureka.values("apps/OPS", "status")).containsExactly("UNKNOWN");
