@@ -148,8 +148,8 @@ final class FreshnessSimulationTest {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {0, 2_000, 3_500})
-    void stallOfTwoSecondsFailsNoReadEvenIfTheOthersStallToo(int othersMillis) {
+    @ValueSource(ints = {0, 3_500})
+    void stallOfTwoSecondsFailsNoReadEvenIfTheOthersStallLonger(int othersMillis) {
         SimulatedShop shop = new SimulatedShop(1, 3);
         Optional<NewToken> token = Optional.of(shop.readerToken());
         shop.cluster.run(Duration.ofSeconds(6));
@@ -160,6 +160,35 @@ final class FreshnessSimulationTest {
         assertThat(shop.cluster.runUntil(() -> !isReady(shop, "n2"), Duration.ofSeconds(10)))
                 .isFalse();
         assertThat(reads).allSatisfy(read -> assertThat(read).isCompleted());
+    }
+
+    /** Every node repeats its state transfer, so for a moment none can confirm that a result is complete. */
+    @Test
+    void whenAllNodesResumeAtOnceAReadIsRightOrMarkedOrRetryable() {
+        SimulatedShop shop = new SimulatedShop(1, 3);
+        Optional<NewToken> token = Optional.of(shop.readerToken());
+        shop.cluster.run(Duration.ofSeconds(6));
+        List.of("n0", "n1", "n2").forEach(id -> shop.cluster.node(id).process.pause(Duration.ofSeconds(2)));
+        List<CompletableFuture<Answer>> reads = read(shop, "n2", ALL, token);
+
+        assertThat(shop.cluster.runUntil(() -> !isReady(shop, "n2"), Duration.ofSeconds(10)))
+                .isFalse();
+        assertThat(reads).allMatch(CompletableFuture::isDone).allSatisfy(read -> {
+            if (read.isCompletedExceptionally()) {
+                assertThatThrownBy(read::join)
+                        .cause()
+                        .isInstanceOf(NotReady.class)
+                        .hasMessageContaining("only part of");
+            } else {
+                assertThat(read.join().hosts()).isIn(Optional.empty(), Optional.of(Set.of("blue-0")));
+            }
+        });
+        for (ReadPath path : ALL) {
+            Answer answer = shop.await(shop.read("n2", path, token, Optional.empty()));
+            if (path != ReadPath.CATALOG) { // the catalog lists tags, not hosts
+                assertThat(answer.hosts()).as("%s", path).contains(Set.of("blue-0"));
+            }
+        }
     }
 
     @Test
