@@ -9,6 +9,7 @@ import io.tagbahn.model.NotReady;
 import io.tagbahn.server.changes.ChangeLogs;
 import io.tagbahn.server.cluster.ownership.ClusterContext;
 import io.tagbahn.server.cluster.ownership.Decommission;
+import io.tagbahn.server.cluster.ownership.Freshness;
 import io.tagbahn.server.cluster.ownership.Ownership;
 import io.tagbahn.server.cluster.ownership.StateTransfer;
 import io.tagbahn.server.cluster.ownership.VoterStore;
@@ -207,6 +208,26 @@ public final class Cluster implements AutoCloseable {
 
     public ClusterContext context() {
         return context;
+    }
+
+    /** See {@link Freshness#epoch}. */
+    public long epoch() {
+        return context().freshness().epoch();
+    }
+
+    /** See {@link Freshness#isCurrent}. */
+    public boolean isCurrent(long copiedIn) {
+        return context().freshness().isCurrent(copiedIn);
+    }
+
+    /** See {@link Freshness#isHolding}. */
+    public boolean isHolding() {
+        return context().freshness().isHolding();
+    }
+
+    /** See {@link Freshness#hold}. */
+    public CompletionStage<Void> hold(Optional<Duration> patience) {
+        return context().freshness().hold(patience);
     }
 
     public HotKeys hotKeys() {

@@ -3,7 +3,7 @@ package io.tagbahn.server.watch;
 
 import io.tagbahn.concurrent.Scheduler;
 import io.tagbahn.concurrent.Throttle;
-import io.tagbahn.server.cluster.ownership.Freshness;
+import io.tagbahn.server.cluster.Cluster;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.Optional;
@@ -23,7 +23,7 @@ final class Subscription {
 
     boolean running;
 
-    /** The {@linkplain Freshness#epoch epoch} in which the last query started. */
+    /** The {@linkplain Cluster#epoch epoch} in which the last query started. */
     long epoch;
     /** Whether something changed after the query started. */
     boolean rerun;

@@ -11,7 +11,6 @@ import io.tagbahn.model.Overloaded;
 import io.tagbahn.model.Signal;
 import io.tagbahn.server.changes.ChangeLogs;
 import io.tagbahn.server.cluster.Cluster;
-import io.tagbahn.server.cluster.ownership.Freshness;
 import io.tagbahn.server.cluster.read.ChangeFeed;
 import io.tagbahn.server.cluster.read.LogFollower;
 import io.tagbahn.server.cluster.read.ReadGap;
@@ -73,7 +72,7 @@ public final class WatchHub implements AutoCloseable {
     private static final int RUNNING_MAX = 8;
 
     private final WatchQueries queries;
-    private final Freshness freshness;
+    private final Cluster cluster;
     private final ClusterInference inference;
     private final WatchTerms config;
     private final LongSupplier ticker;
@@ -129,7 +128,7 @@ public final class WatchHub implements AutoCloseable {
             Scheduler timer,
             Runnable endTimer) {
         this.queries = new WatchQueries(cluster, inference);
-        this.freshness = cluster.context().freshness();
+        this.cluster = cluster;
         this.inference = inference;
         this.config = config;
         this.targets = new SharedLimit(config.targetsMax());
@@ -273,7 +272,7 @@ public final class WatchHub implements AutoCloseable {
                 && !subscription.stale
                 && !subscription.deferred
                 && !due.contains(subscription)
-                && freshness.isCurrent(subscription.epoch)
+                && cluster.isCurrent(subscription.epoch)
                 && feed.isComplete();
         if (result != null && isKnown && reader.token.isPresent()) {
             deliver(subscription, reader, result);
@@ -450,7 +449,7 @@ public final class WatchHub implements AutoCloseable {
     private void runQuery(Subscription subscription) {
         runningQueries++;
         subscription.running = true;
-        subscription.epoch = freshness.epoch();
+        subscription.epoch = cluster.epoch();
         subscription.rerun = false;
         long nowNanos = ticker.getAsLong();
         subscription.throttle.record(

@@ -4,6 +4,7 @@ package io.tagbahn.server.cluster.ownership;
 import io.tagbahn.concurrent.Scheduler;
 import io.tagbahn.model.NotReady;
 import io.tagbahn.server.cluster.view.ClusterView;
+import io.tagbahn.server.cluster.view.TableCopy;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.List;
@@ -157,7 +158,7 @@ public final class Freshness {
     }
 
     /** The freshness of one replicated table on this node. */
-    public final class Copy {
+    public final class Copy implements TableCopy {
         private final String subject;
         private final Runnable catchUp;
 
@@ -192,12 +193,12 @@ public final class Freshness {
             return metMajorityAt == ownership.voters().mergers();
         }
 
-        /** Returns true if the copy may lack changes that were made during a pause. */
+        @Override
         public boolean isCatchingUp() {
             return !Freshness.this.isCurrent(caughtUpIn);
         }
 
-        /** Returns true if requests may be answered from the copy. */
+        @Override
         public boolean isCurrent() {
             return hasMetMajority() && !isCatchingUp();
         }
@@ -207,7 +208,7 @@ public final class Freshness {
             return hasMetMajority() && (isHolding() || !isCatchingUp());
         }
 
-        /** @throws NotReady unless the copy is current */
+        @Override
         public void checkCurrent() {
             if (!isCurrent()) {
                 throw new NotReady(whyOutdated(), Optional.of(RETRY_AFTER));

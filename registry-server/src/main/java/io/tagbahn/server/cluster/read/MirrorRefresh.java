@@ -4,6 +4,7 @@ package io.tagbahn.server.cluster.read;
 import io.tagbahn.concurrent.Scheduler;
 import io.tagbahn.server.cluster.ClusterConfig;
 import io.tagbahn.server.cluster.ownership.ClusterContext;
+import io.tagbahn.server.protocol.Staleness;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;

@@ -14,6 +14,7 @@ import io.tagbahn.server.protocol.Change;
 import io.tagbahn.server.protocol.LoggedChange;
 import io.tagbahn.server.protocol.ReplicaStatus;
 import io.tagbahn.server.protocol.ScanCursor;
+import io.tagbahn.server.protocol.Staleness;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;

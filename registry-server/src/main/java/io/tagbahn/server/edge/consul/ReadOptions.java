@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.edge.consul;
 
-import io.tagbahn.server.cluster.read.Staleness;
 import io.tagbahn.server.edge.http.HttpCall;
+import io.tagbahn.server.protocol.Staleness;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;

@@ -21,7 +21,7 @@ import io.tagbahn.server.access.AccessMode;
 import io.tagbahn.server.access.Permission;
 import io.tagbahn.server.access.Permissions;
 import io.tagbahn.server.access.Principal;
-import io.tagbahn.server.cluster.ownership.Freshness;
+import io.tagbahn.server.cluster.Cluster;
 import io.tagbahn.server.inference.Fallback;
 import io.tagbahn.server.inference.Visibility;
 import io.tagbahn.server.namespace.Namespaces;
@@ -207,15 +207,15 @@ public final class RequestGuard {
         });
     }
 
-    /** See {@link Freshness#isHolding}. Without tokens and namespaces, requests have nothing to wait for. */
+    /** See {@link Cluster#isHolding}. Without tokens and namespaces, requests have nothing to wait for. */
     boolean isHolding() {
         return isReady()
                 && (access.mode() != AccessMode.OPEN || namespaces.areInUse())
-                && data.cluster().context().freshness().isHolding();
+                && data.cluster().isHolding();
     }
 
     /**
-     * Runs a step at once, or after a {@link Freshness#hold} if this node has just been paused. The hold takes at most
+     * Runs a step at once, or after a {@link Cluster#hold} if this node has just been paused. The hold takes at most
      * half of the request's deadline, so that the caller has time to try another node.
      */
     public <T> CompletionStage<T> afterHold(CallContext context, Supplier<CompletionStage<T>> step) {
@@ -223,7 +223,7 @@ public final class RequestGuard {
             return step.get();
         }
         Optional<Duration> patience = context.deadline().map(deadline -> deadline.dividedBy(2));
-        return Span.carried(data.cluster().context().freshness().hold(patience)).thenCompose(released -> step.get());
+        return Span.carried(data.cluster().hold(patience)).thenCompose(released -> step.get());
     }
 
     private <T> CompletionStage<T> start(
