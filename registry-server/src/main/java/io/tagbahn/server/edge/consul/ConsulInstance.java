@@ -309,7 +309,8 @@ final class ConsulInstance {
                 "Registration",
                 of,
                 "",
-                "Registered as " + instance().status(),
+                // Traefik does not decode the port of a check, so only this text tells it that the instance has moved.
+                "Registered as " + instance().status() + " at " + instance().host() + ":" + port(),
                 "");
     }
 
