@@ -145,7 +145,7 @@ class WatchSimulationTest {
 
     /** Starts a catalog poll, once the feed has reported that it began. */
     private static CompletableFuture<Boolean> awaitEntries(SimulatedCluster cluster, WatchHub hub) {
-        hub.awaitEntries(Namespace.DEFAULT, hub.entriesVersion(), LONG);
+        var unused = hub.awaitEntries(Namespace.DEFAULT, hub.entriesVersion(), LONG);
         cluster.run(Duration.ofSeconds(1));
         CompletableFuture<Boolean> woken =
                 hub.awaitEntries(Namespace.DEFAULT, hub.entriesVersion(), LONG).toCompletableFuture();
