@@ -681,6 +681,13 @@ struct ConceptSearch {
   10: optional CallContext context
 }
 
+/** A name that a concept had before it was renamed. */
+struct FormerName {
+  1: required string iri
+  /** At most 100 services of the namespace that are registered under it, if the token may see them. */
+  2: required list<string> services
+}
+
 struct ConceptSummary {
   1: required string iri
   /** The shortest text that identifies the concept in a query. */
@@ -693,6 +700,8 @@ struct ConceptSummary {
   7: optional string label
   /** Available instances under the concept. Absent if not counted, or if the token may not see all of them. */
   8: optional i32 instances
+  /** At most 100. Absent if the concept has none. */
+  9: optional list<FormerName> was
 }
 
 struct ConceptList {
@@ -881,6 +890,8 @@ struct NodeStatus {
   8: required i64 uptimeMillis
   /** Absent until the cluster holds data and its nodes have agreed on an id, and for callers without READ. */
   9: optional string clusterId
+  /** Ids of the nodes of which a durable change needs a majority, even if they are down. Absent without a valid token. */
+  10: optional list<string> voters
 }
 
 /**

@@ -21,6 +21,7 @@ final class MisplacedArguments {
     /** The option that a bare word most likely belongs to, once the command's required options are given. */
     private static final Map<String, String> MAIN_OPTIONS = Map.of(
             "instances", "--service",
+            "set-status", "--id",
             "names", "--prefix-filter",
             "serve", "--config",
             "cluster", "--nodes",

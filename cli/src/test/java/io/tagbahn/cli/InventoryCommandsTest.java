@@ -54,6 +54,21 @@ final class InventoryCommandsTest {
             assertThat(instance.get("id").getAsString()).isEqualTo("p1");
             assertThat(TestingRun.at(node, "instances", "--service=prod").exitCode())
                     .isEqualTo(1);
+            assertThat(TestingRun.at(node, "set-status", "--service=pay", "draining")
+                            .err())
+                    .isEqualTo("tagbahn: p1 is draining\ntagbahn: p2 is draining\n");
+            assertThat(TestingRun.at(node, "instances", "--status=up").exitCode())
+                    .isEqualTo(1);
+            TestingRun.at(node, "set-status", "--service=pay", "up");
+            assertThat(TestingRun.at(node, "instances", "--status=up").out())
+                    .contains("p1")
+                    .doesNotContain("c1");
+            assertThat(TestingRun.at(node, "set-status", "--service=prod", "up").exitCode())
+                    .as("a tag is not a service")
+                    .isEqualTo(1);
+            assertThat(TestingRun.at(node, "set-status", "--service=pay", "--id=c1", "up")
+                            .exitCode())
+                    .isEqualTo(2);
             assertThat(TestingRun.at(node, "instances", "--where=metadata.version=a=2")
                             .out())
                     .contains("p1")

@@ -91,7 +91,8 @@ final class QueryCommandsTest {
                 .get(0)
                 .getAsJsonObject();
         assertThat(member.keySet())
-                .containsExactly("id", "address", "state", "incarnation", "zone", "ringShare", "commit");
+                .containsExactly("id", "address", "state", "incarnation", "zone", "ringShare", "commit", "voter");
+        assertThat(member.get("voter").getAsBoolean()).isTrue();
         assertThat(member.get("commit"))
                 .isEqualTo(new Gson().toJsonTree(Build.commit().orElse(null)));
         assertThat(TestingRun.of("--version").out()).contains(Build.commit().orElse("tagbahn"));
@@ -99,7 +100,7 @@ final class QueryCommandsTest {
         assertThat(member.get("state").getAsString()).isEqualTo("ALIVE");
         assertThat(member.get("zone").isJsonNull()).isTrue();
         assertThat(member.get("ringShare").getAsInt()).isEqualTo(1);
-        assertThat(TestingRun.at(node, "members").out()).contains(node.id()).contains("100.0 %");
+        assertThat(TestingRun.at(node, "members").out()).contains(node.id(), "100.0 %", "VOTER", " yes");
     }
 
     @Test

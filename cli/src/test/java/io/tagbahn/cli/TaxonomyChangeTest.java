@@ -188,9 +188,12 @@ final class TaxonomyChangeTest {
             assertThat(found.err()).containsOnlyOnce(deprecated);
         }
         assertThat(shop.succeed("discover --concept letter-mail").err()).doesNotContain("deprecated");
-        assertThat(shop.succeed("ontology get https://post.example/ns --format yaml")
-                        .out())
-                .contains("was: mail");
+        for (String ontology : List.of("https://post.example/ns", "post", "post:")) {
+            assertThat(shop.succeed("ontology get --format yaml", ontology).out()).contains("was: mail");
+        }
+        assertThat(TestingShop.run(shop.node(), shop.root(), "ontology get pots").exitCode()).isEqualTo(1);
+        assertThat(shop.succeed("concepts").out()).containsPattern("\nmail +letter-mail +franking, stamps\n");
+        assertThat(shop.succeed("concepts mail --json").out()).contains("\"services\":[\"franking\",\"stamps\"]");
         assertThat(shop.get("http://127.0.0.1:" + shop.node().httpPort() + "/v1/concepts?search=mail"))
                 .contains("\"total\":1", "#mail\",\"services\":[\"franking\",\"stamps\"]");
     }

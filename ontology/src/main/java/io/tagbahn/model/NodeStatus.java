@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.model;
 
+import java.util.List;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -13,6 +14,8 @@ import java.util.Optional;
  * @param ontologyVersion identifies the set of loaded ontologies
  * @param clusterId the persistent id of the node's cluster; empty until the cluster holds data and its nodes have agreed
  *     on an id, and for callers without the read scope
+ * @param voters the sorted ids of the nodes of which a durable change needs a majority, even if they are down; empty if
+ *     the node does not report them
  */
 public record NodeStatus(
         String id,
@@ -23,7 +26,26 @@ public record NodeStatus(
         long instances,
         String ontologyVersion,
         Duration uptime,
-        Optional<String> clusterId) {
+        Optional<String> clusterId,
+        List<String> voters) {
+
+    public NodeStatus {
+        voters = List.copyOf(voters);
+    }
+
+    /** Creates a status without voters. */
+    public NodeStatus(
+            String id,
+            String version,
+            boolean ready,
+            int replicas,
+            long tags,
+            long instances,
+            String ontologyVersion,
+            Duration uptime,
+            Optional<String> clusterId) {
+        this(id, version, ready, replicas, tags, instances, ontologyVersion, uptime, clusterId, List.of());
+    }
 
     /** Creates a status without a cluster id. */
     public NodeStatus(

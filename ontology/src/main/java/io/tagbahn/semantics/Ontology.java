@@ -209,6 +209,13 @@ public final class Ontology {
         return informalNamespaces.contains(Vocabulary.namespace(term));
     }
 
+    /** Returns whether the document declares a prefix for the namespace of its own IRI. */
+    public boolean hasPrefix(String prefix) {
+        String namespace = notes.prefixes().get(prefix);
+        return namespace != null
+                && Stream.of("", "#", "/").anyMatch(separator -> namespace.equals(iri.value() + separator));
+    }
+
     /** Returns whether a term is in the namespace of the document's IRI. */
     boolean owns(String term) {
         if (ownsAllTerms) {

@@ -75,6 +75,7 @@ public final class RegistryOntologies {
     /**
      * Returns a document as it is stored. {@link io.tagbahn.semantics.TaxonomySource#require} gives a taxonomy's YAML.
      *
+     * @param iri the ontology's IRI, or its prefix with a colon, such as {@code shop:}
      * @throws RegistryException {@code NotFound} if no document has this IRI
      */
     public OntologyDocument get(Iri iri) {

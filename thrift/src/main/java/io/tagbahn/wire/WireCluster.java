@@ -10,6 +10,7 @@ import io.tagbahn.model.NodeStatus;
 import io.tagbahn.model.RegistryFault;
 import io.tagbahn.thrift.MemberInfo;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalDouble;
 
@@ -56,6 +57,9 @@ public final class WireCluster {
                 status.ontologyVersion(),
                 status.uptime().toMillis());
         status.clusterId().ifPresent(wire::setClusterId);
+        if (!status.voters().isEmpty()) {
+            wire.setVoters(status.voters());
+        }
         return wire;
     }
 
@@ -69,7 +73,8 @@ public final class WireCluster {
                 wire.getInstances(),
                 wire.getOntologyVersion(),
                 Duration.ofMillis(wire.getUptimeMillis()),
-                Optional.ofNullable(wire.getClusterId()));
+                Optional.ofNullable(wire.getClusterId()),
+                wire.isSetVoters() ? wire.getVoters() : List.of());
     }
 
     private static io.tagbahn.thrift.MemberState toWire(MemberState state) {

@@ -8,6 +8,8 @@ import io.tagbahn.model.Iri;
 import io.tagbahn.thrift.ConceptList;
 import io.tagbahn.thrift.ConceptSearch;
 import io.tagbahn.thrift.ConceptSummary;
+import io.tagbahn.thrift.FormerName;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 
@@ -63,6 +65,8 @@ public final class WireConcepts {
                 concept.childCount());
         concept.label().ifPresent(wire::setLabel);
         concept.instances().ifPresent(wire::setInstances);
+        concept.was()
+                .forEach(former -> wire.addToWas(new FormerName(former.iri().value(), former.services())));
         return wire;
     }
 
@@ -75,6 +79,13 @@ public final class WireConcepts {
                 wire.getParents().stream().map(Iri::new).toList(),
                 wire.getChildren().stream().map(Iri::new).toList(),
                 wire.getChildCount(),
-                wire.isSetInstances() ? OptionalInt.of(wire.getInstances()) : OptionalInt.empty());
+                wire.isSetInstances() ? OptionalInt.of(wire.getInstances()) : OptionalInt.empty(),
+                wire.isSetWas()
+                        ? wire.getWas().stream().map(WireConcepts::fromWire).toList()
+                        : List.of());
+    }
+
+    private static ConceptInfo.FormerName fromWire(FormerName wire) {
+        return new ConceptInfo.FormerName(new Iri(wire.getIri()), wire.getServices());
     }
 }

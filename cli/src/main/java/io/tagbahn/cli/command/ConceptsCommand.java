@@ -37,7 +37,8 @@ import picocli.CommandLine.Parameters;
         description = {
             "Search concepts by name, label or synonym.",
             "",
-            "Without TEXT, print the tree of the concepts that have instances."
+            "Without TEXT, print the tree of the concepts that have instances. The former names of renamed concepts "
+                    + "follow, with the services of the namespace that are still registered under them."
         },
         footer = {
             "",
@@ -102,6 +103,7 @@ public final class ConceptsCommand implements Callable<Integer> {
                     text.isBlank() && !all ? "no concept has instances; --all lists the others" : "nothing found");
         } else {
             Table.print(environment.out(), text.isBlank() ? tree(page.concepts()) : table(page.concepts()));
+            printFormerNames(page.concepts());
         }
         if (page.total() > page.concepts().size()) {
             environment.printStatus(
@@ -133,6 +135,27 @@ public final class ConceptsCommand implements Callable<Integer> {
                     label(concept)));
         }
         return rows;
+    }
+
+    private void printFormerNames(List<ConceptInfo> concepts) {
+        List<List<String>> rows = new ArrayList<>();
+        for (ConceptInfo concept : concepts) {
+            for (ConceptInfo.FormerName former : concept.was()) {
+                String none = concept.instances().isPresent() ? "no service" : "-";
+                rows.add(List.of(
+                        Concepts.shortName(former.iri()),
+                        concept.name(),
+                        former.services().isEmpty() ? none : String.join(", ", former.services())));
+            }
+        }
+        if (!rows.isEmpty()) {
+            rows.add(0, List.of("FORMER NAME", "CONCEPT", "STILL USED BY"));
+            environment.out().line("");
+            Table.print(environment.out(), rows);
+            environment.printStatus(
+                    "to find the tokens, routes and other namespaces that use a former name, drop it from"
+                            + " the taxonomy and run 'tagbahn ontology put FILE --dry-run'");
+        }
     }
 
     private static String names(List<Iri> relatives, int count) {
@@ -189,6 +212,13 @@ public final class ConceptsCommand implements Callable<Integer> {
         return rows;
     }
 
+    private static JsonObject json(ConceptInfo.FormerName former) {
+        JsonObject document = new JsonObject();
+        document.addProperty("iri", former.iri().value());
+        document.add("services", JsonOutput.strings(former.services()));
+        return document;
+    }
+
     private static JsonObject json(ConceptPage page) {
         JsonArray concepts = new JsonArray();
         for (ConceptInfo concept : page.concepts()) {
@@ -207,6 +237,11 @@ public final class ConceptsCommand implements Callable<Integer> {
                             concept.children().stream().map(Iri::value).toList()));
             each.addProperty("childCount", concept.childCount());
             concept.instances().ifPresent(count -> each.addProperty("instances", count));
+            if (!concept.was().isEmpty()) {
+                JsonArray was = new JsonArray();
+                concept.was().forEach(former -> was.add(json(former)));
+                each.add("was", was);
+            }
             concepts.add(each);
         }
         JsonObject document = new JsonObject();

@@ -2,6 +2,7 @@
 package io.tagbahn.cli.command;
 
 import com.google.gson.JsonArray;
+import com.google.gson.JsonObject;
 import io.tagbahn.cli.console.Environment;
 import io.tagbahn.cli.console.ExitCode;
 import io.tagbahn.cli.console.JsonOption;
@@ -18,7 +19,11 @@ import picocli.CommandLine.Mixin;
 /** {@code tagbahn members}. */
 @Command(
         name = "members",
-        description = "List the cluster's members, as one node sees them.",
+        description = {
+            "List the cluster's members, as one node sees them.",
+            "",
+            "Durable changes need a majority of the voters, which include nodes that are down."
+        },
         footer = {"", "Example:", "  tagbahn members --json"})
 public final class MembersCommand implements Callable<Integer> {
 
@@ -37,23 +42,35 @@ public final class MembersCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         List<Member> members;
+        List<String> voters;
         try (RegistryClient client = registry.connect(environment)) {
             members = client.members();
+            voters = client.status().voters();
         }
         if (json.isEnabled()) {
             JsonArray document = new JsonArray();
-            members.forEach(member -> document.add(JsonOutput.of(member)));
+            for (Member member : members) {
+                JsonObject each = JsonOutput.of(member);
+                each.addProperty("voter", voters.isEmpty() ? null : voters.contains(member.id()));
+                document.add(each);
+            }
             environment.out().json(document);
         } else {
             List<List<String>> rows = new ArrayList<>();
-            rows.add(List.of("ID", "ADDRESS", "STATE", "INCARNATION", "ZONE", "RING", "COMMIT"));
-            members.forEach(member -> rows.add(row(member)));
+            rows.add(List.of("ID", "ADDRESS", "STATE", "INCARNATION", "ZONE", "RING", "COMMIT", "VOTER"));
+            members.forEach(member -> rows.add(row(member, voters)));
             Table.print(environment.out(), rows);
+        }
+        List<String> unlisted = new ArrayList<>(voters);
+        members.forEach(member -> unlisted.remove(member.id()));
+        if (!unlisted.isEmpty()) {
+            environment.printStatus("these voters are not in the member list: " + String.join(", ", unlisted));
         }
         return members.isEmpty() ? ExitCode.NOTHING_FOUND : ExitCode.DONE;
     }
 
-    private static List<String> row(Member member) {
+    private static List<String> row(Member member, List<String> voters) {
+        String votes = voters.contains(member.id()) ? "yes" : "no";
         String share = member.ringShare().isPresent()
                 ? String.format(Locale.ROOT, "%.1f %%", 100 * member.ringShare().getAsDouble())
                 : "-";
@@ -64,6 +81,7 @@ public final class MembersCommand implements Callable<Integer> {
                 Long.toString(member.incarnation()),
                 member.locality().zone().orElse("-"),
                 share,
-                member.commit().orElse("-"));
+                member.commit().orElse("-"),
+                voters.isEmpty() ? "-" : votes);
     }
 }

@@ -228,10 +228,10 @@ public final class OntologyCommand implements Callable<Integer> {
     @Command(
             name = "get",
             description = "Print an ontology as it is stored, or a taxonomy as it was uploaded.",
-            footer = {"", "Example:", "  tagbahn ontology get https://shop.example/ns --format yaml"})
+            footer = {"", "Example:", "  tagbahn ontology get shop --format yaml"})
     public static final class Get extends Subcommand {
 
-        @Parameters(paramLabel = "IRI", description = "Print the ontology with this IRI.")
+        @Parameters(paramLabel = "IRI", description = "Print the ontology with this IRI, or with this prefix.")
         private String iri = "";
 
         @Option(
@@ -249,7 +249,7 @@ public final class OntologyCommand implements Callable<Integer> {
             if (format != null && !format.equalsIgnoreCase("yaml")) {
                 throw new InvalidArgument("--format", "must be yaml, or omitted for the stored document");
             }
-            OntologyDocument stored = ontologies.get(iri(iri));
+            OntologyDocument stored = ontologies.get(iri(iri.contains(":") ? iri : iri + ":"));
             OntologyDocument document = format == null ? stored : TaxonomySource.require(stored);
             if (wantsJson()) {
                 JsonObject json = new JsonObject();

@@ -176,7 +176,7 @@ public final class Principal {
     }
 
     /** Returns whether the caller may do nothing in any namespace. */
-    boolean isNobody() {
+    public boolean isNobody() {
         return rules().isEmpty() && identity.anonymous() == null;
     }
 

@@ -210,6 +210,11 @@ public final class Cluster implements AutoCloseable {
         return context;
     }
 
+    /** Returns the sorted ids of the nodes of which a durable change needs a majority. */
+    public List<String> voters() {
+        return ownership.quorum().voters().stream().sorted().toList();
+    }
+
     /** See {@link Freshness#epoch}. */
     public long epoch() {
         return context().freshness().epoch();

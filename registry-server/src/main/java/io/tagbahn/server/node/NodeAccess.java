@@ -105,7 +105,13 @@ final class NodeAccess implements AutoCloseable {
         files.start(bootstrapTokens -> addBootstrapTokens(bootstrapTokens, node, audit));
         if (access.mode() == AccessMode.OPEN) {
             log.info("access is open: anyone who can reach {} can read and change everything", config.listen());
-        } else if (tokens.current().size() == 0) {
+        } else {
+            replicator().whenComplete(this::adviseIfWithoutTokens);
+        }
+    }
+
+    private void adviseIfWithoutTokens() {
+        if (tokens.current().size() == 0) {
             log.warn(
                     "tokens are required but none exists yet; create the first with "
                             + "'tagbahn token bootstrap --data-dir {}'",

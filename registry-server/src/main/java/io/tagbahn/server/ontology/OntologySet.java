@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.ontology;
 
+import io.tagbahn.model.InvalidArgument;
+import io.tagbahn.model.Iri;
 import io.tagbahn.semantics.Closure;
 import io.tagbahn.semantics.Ontology;
 import io.tagbahn.server.protocol.OntologyHead;
@@ -70,6 +72,26 @@ public record OntologySet(
     /** Returns the head of an IRI, or empty if nothing was ever stored under it. */
     public Optional<OntologyHead> head(String iri) {
         return Optional.ofNullable(heads.get(iri));
+    }
+
+    /**
+     * Returns the IRI of the ontology that a prefix with a colon, such as {@code shop:}, stands for, or else the argument.
+     *
+     * @throws InvalidArgument if several ontologies have the prefix
+     */
+    public Iri named(Iri given) {
+        String text = given.value();
+        if (!text.endsWith(":") || ontologies.containsKey(text)) {
+            return given;
+        }
+        List<Iri> found = ontologies.values().stream()
+                .filter(ontology -> ontology.hasPrefix(text.substring(0, text.length() - 1)))
+                .map(Ontology::iri)
+                .toList();
+        if (found.size() > 1) {
+            throw new InvalidArgument("iri", "the prefix '" + text + "' is ambiguous; use one of " + found);
+        }
+        return found.isEmpty() ? given : found.get(0);
     }
 
     /** Returns whether this set contains the change or one that supersedes it. */

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.access.cluster;
 
+import java.time.Duration;
 import io.tagbahn.concurrent.Futures;
 import io.tagbahn.model.NotReady;
 import io.tagbahn.server.access.Token;
@@ -36,6 +37,8 @@ public final class TokenReplicator implements TokenPeer, TokenSync {
 
     private static final Logger log = LoggerFactory.getLogger(TokenReplicator.class);
 
+    private static final Duration COMPLETION_POLL = Duration.ofMillis(100);
+
     private final TokenTable tokens;
     private final ClusterContext context;
     private final PeerLookup<TokenPeer> peers;
@@ -55,6 +58,15 @@ public final class TokenReplicator implements TokenPeer, TokenSync {
     /** Returns true once this node has the tokens of all reachable nodes. */
     public boolean isReady() {
         return sync.isReady();
+    }
+
+    /** Runs a task once this node has the cluster's tokens, which a joining node must first copy. */
+    public void whenComplete(Runnable task) {
+        if (isReady() && knowsAllTokens()) {
+            task.run();
+        } else if (!context.isClosed()) {
+            context.timer().after(COMPLETION_POLL, () -> whenComplete(task));
+        }
     }
 
     @Override

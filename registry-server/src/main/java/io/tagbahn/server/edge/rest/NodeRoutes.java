@@ -65,6 +65,7 @@ final class NodeRoutes {
                 .thenApply(members -> HttpReply.json(json -> {
                     json.writeStartObject();
                     JsonViews.list(json, "members", members, JsonViews::member);
+                    JsonViews.texts(json, "voters", registry.status().voters());
                     json.writeEndObject();
                 }));
     }

@@ -74,6 +74,11 @@ public final class NodeData {
         return cluster().view().members();
     }
 
+    /** Returns the sorted ids of the nodes of which a durable change needs a majority. */
+    public List<String> voters() {
+        return cluster().voters();
+    }
+
     /** Returns the number of entries on this node. */
     public int entryCount() {
         return store.entryCount();

@@ -325,6 +325,7 @@ public final class OntologyService {
     /**
      * Returns an ontology's document as it is stored.
      *
+     * @param iri the ontology's IRI, or its prefix with a colon
      * @param gzip true if the caller accepts gzip
      * @return fails with {@link NotFound}, or with {@link Overloaded} if the document exceeds the response size limit
      */
@@ -340,7 +341,7 @@ public final class OntologyService {
     private CompletionStage<EncodedDocument> get(
             Iri iri, UnaryOperator<OntologyDocument> form, boolean gzip, CallContext context) {
         return guard.admitted(context, Permissions.READ_ONTOLOGIES, PUT_DEADLINE_DEFAULT, deadlineNanos -> {
-            OntologyHead head = head(iri);
+            OntologyHead head = head(repository().active().named(iri));
             OntologyInfo info = info(repository().active(), head);
             return repository().document(head).thenApply(stored -> {
                 OntologyDocument document = form.apply(new OntologyDocument(info, stored, head.mediaType()));

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.service.registration;
 
+import io.tagbahn.server.access.Principal;
 import io.tagbahn.model.CallContext;
 import io.tagbahn.model.HeartbeatResult;
 import io.tagbahn.model.InstanceId;
@@ -298,28 +299,33 @@ public final class RegistryService {
                 guard.data().instanceCount(),
                 up ? guard.closure().version() : "none",
                 Duration.ofNanos(guard.nanoTime() - node.startedNanos()),
-                node.clusterId().get());
+                node.clusterId().get(),
+                up ? guard.data().voters() : List.of());
     }
 
     /** Returns the node's status for a remote caller. Counts are -1 if the caller lacks the read scope. */
     public NodeStatus status(CallContext context) {
         NodeStatus status = status();
-        boolean reads;
+        List<String> voters;
         try {
-            reads = guard.caller(context).in(Namespace.DEFAULT).has(Scope.READ); // the counts cover all namespaces
+            Principal caller = guard.caller(context);
+            if (caller.in(Namespace.DEFAULT).has(Scope.READ)) {
+                return status; // the counts cover all namespaces
+            }
+            voters = caller.isNobody() ? List.of() : status.voters();
         } catch (Unauthorized | NotReady e) {
-            reads = false; // readiness is reported to every caller, in every phase
+            voters = List.of(); // readiness is reported to every caller, in every phase
         }
-        return reads
-                ? status
-                : new NodeStatus(
-                        status.id(),
-                        status.version(),
-                        status.ready(),
-                        status.replicas(),
-                        WITHHELD,
-                        WITHHELD,
-                        "",
-                        status.uptime());
+        return new NodeStatus(
+                status.id(),
+                status.version(),
+                status.ready(),
+                status.replicas(),
+                WITHHELD,
+                WITHHELD,
+                "",
+                status.uptime(),
+                Optional.empty(),
+                voters);
     }
 }
