@@ -97,26 +97,17 @@ final class OutdatedCopiesTest {
                 web.client().send(stream, HttpResponse.BodyHandlers.ofLines()).body()) {
             Iterator<String> lines = body.iterator();
             assertThat(lines.hasNext()).isTrue();
-            await().atMost(PATIENCE).until(() -> readers(web) == 1);
+            await().atMost(PATIENCE).until(() -> get(web, "/metrics").waitingPolls() == 1);
 
             String revocation = "/v1/tokens/" + reader.split("_", -1)[1];
             assertThat(web.send(request(web, revocation, operator).DELETE()).status())
                     .isEqualTo(200);
 
-            assertThat(readers(web)).as("polls that are still waiting").isZero();
+            assertThat(get(web, "/metrics").waitingPolls())
+                    .as("polls that are still waiting")
+                    .isZero();
             assertThat(lines).toIterable().contains("event: problem").anyMatch(line -> line.contains("revoked"));
         }
-    }
-
-    private double readers(TestingWeb web) {
-        String name = "tagbahn_watch_readers ";
-        return get(web, "/metrics")
-                .response()
-                .body()
-                .lines()
-                .filter(line -> line.startsWith(name))
-                .mapToDouble(line -> Double.parseDouble(line.substring(name.length())))
-                .sum();
     }
 
     @Test

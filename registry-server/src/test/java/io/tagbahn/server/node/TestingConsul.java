@@ -72,12 +72,6 @@ record TestingConsul(TestingWeb web, String address, String token) {
 
     /** Returns the number of requests that the node has parked. */
     int waiting() {
-        return web.send(web.request("/metrics").header("tagbahn-token", token))
-                .response()
-                .body()
-                .lines()
-                .filter(line -> line.startsWith("tagbahn_watch_readers "))
-                .mapToInt(line -> (int) Double.parseDouble(line.substring(line.indexOf(' '))))
-                .sum();
+        return web.send(web.request("/metrics").header("tagbahn-token", token)).waitingPolls();
     }
 }

@@ -48,6 +48,15 @@ final class TestingWeb {
             }
         }
 
+        /** The number of long polls that a response from {@code /metrics} reports. */
+        int waitingPolls() {
+            return response.body()
+                    .lines()
+                    .filter(line -> line.startsWith("tagbahn_watch_readers "))
+                    .mapToInt(line -> (int) Double.parseDouble(line.substring(line.indexOf(' '))))
+                    .sum();
+        }
+
         /** The last part of the problem type. */
         String problem() {
             String type = json().path("type").asText();

@@ -316,24 +316,24 @@ class WatchTest {
 
     @Test
     void subscriptionsAndWatchersAboveTheLimitAreRejected() throws Exception {
-        start(1, 1, Map.of("watch.targets", "2", "watch.readers", "3"));
+        start(1, 1, Map.of("watch.targets", "2", "watch.readers", "3", "http.listen", "127.0.0.1:0"));
         String token = watchTags("n1", null, 0, "a").getToken();
         watchTags("n1", null, 0, "b");
         assertThatThrownBy(() -> watchOnce(null, "c")).isInstanceOf(Overloaded.class);
         List<CompletableFuture<WatchResult>> waiting = new ArrayList<>();
+        CatalogQuery catalog = waitingCatalog();
         for (int i = 0; i < 3; i++) {
-            waiting.add(CompletableFuture.supplyAsync(() -> watchTags("n1", token, LONG_MILLIS, "a")));
+            waiting.add(CompletableFuture.supplyAsync(
+                    () -> watchTags("n1", token, 3 * LONG_MILLIS, "a"), task -> new Thread(task).start()));
         }
+        // A poll that probed the limit would compete with the three for their places.
+        TestingWeb web = new TestingWeb(cluster.node("n1").httpAddress().orElseThrow());
         eventually(() -> {
-            try {
-                watchOnce(token, "b");
-                return false;
-            } catch (Overloaded e) {
-                return true;
-            }
+            assertThat(waiting).noneMatch(CompletableFuture::isDone);
+            return web.get("/metrics").waitingPolls() == 3;
         });
-        assertThatThrownBy(() -> cluster.at("n1").asksOnce().catalog(waitingCatalog()))
-                .isInstanceOf(Overloaded.class);
+        assertThatThrownBy(() -> watchOnce(token, "b")).isInstanceOf(Overloaded.class);
+        assertThatThrownBy(() -> cluster.at("n1").asksOnce().catalog(catalog)).isInstanceOf(Overloaded.class);
         cluster.at("n1").register(instance("i", "a", "10.0.0.1", 80));
         for (CompletableFuture<WatchResult> each : waiting) {
             assertThat(each.get(2 * LONG_MILLIS, TimeUnit.MILLISECONDS).isChanged())
