@@ -97,6 +97,8 @@
     <!-- JUnit tag expressions that select tests; the profiles "slow" and "all-tests" change them. -->
     <test.groups/>
     <test.excludedGroups>slow</test.excludedGroups>
+    <!-- The seeds that a test with @Seeds runs: first, others or all. -->
+    <test.seeds>first</test.seeds>
     <!-- Failsafe does not read -DskipTests by itself. -->
     <skipTests>false</skipTests>
     <skipITs>${skipTests}</skipITs>
@@ -109,7 +111,7 @@
       Tests end before the C2 compiler would pay off. Every buffer is checked for leaks, but only its allocation is recorded;
       remove targetRecords to see where a leaked buffer was used.
     -->
-    <test.jvmArgs>-Xmx${test.heap} -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+UseSerialGC -Dio.netty.leakDetection.level=paranoid -Dio.netty.leakDetection.targetRecords=0 -XX:+EnableDynamicAgentLoading</test.jvmArgs>
+    <test.jvmArgs>-Xmx${test.heap} -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+UseSerialGC -Dio.netty.leakDetection.level=paranoid -Dio.netty.leakDetection.targetRecords=0 -XX:+EnableDynamicAgentLoading -Dtest.seeds=${test.seeds}</test.jvmArgs>
   </properties>
 
   <dependencyManagement>
@@ -638,11 +640,12 @@
         <module>bench/micro</module>
       </modules>
     </profile>
-    <!-- Runs only the tests with @Tag("slow"), which the default build leaves out. -->
+    <!-- Runs only the tests with @Tag("slow") and the further seeds of simulations, which the default build leaves out. -->
     <profile>
       <id>slow</id>
       <properties>
-        <test.groups>slow</test.groups>
+        <test.groups>slow | seeded</test.groups>
+        <test.seeds>others</test.seeds>
         <test.forks>2</test.forks>
         <test.excludedGroups/>
       </properties>
@@ -656,6 +659,7 @@
         </property>
       </activation>
       <properties>
+        <test.seeds>all</test.seeds>
         <test.excludedGroups/>
       </properties>
     </profile>

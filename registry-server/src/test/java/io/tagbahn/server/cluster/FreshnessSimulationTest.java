@@ -17,6 +17,7 @@ import io.tagbahn.model.Unauthorized;
 import io.tagbahn.server.cluster.ReadPath.Answer;
 import io.tagbahn.server.cluster.ownership.Freshness;
 import io.tagbahn.server.edge.http.WebResponse;
+import io.tagbahn.server.sim.Seeds;
 import io.tagbahn.server.sim.SwimCluster;
 import java.time.Duration;
 import java.util.Arrays;
@@ -24,16 +25,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * What every read path answers after pauses, restarts and revocations, and during partitions. {@code -Dcluster.seeds=N}
- * checks N random scenarios, starting after {@code -Dcluster.seed=S}.
+ * What every read path answers after pauses, restarts and revocations, and during partitions.
  */
 final class FreshnessSimulationTest {
     private static final List<ReadPath> ALL = List.of(ReadPath.values());
@@ -44,13 +42,7 @@ final class FreshnessSimulationTest {
     private static final Duration UNTIL_DEAD = Duration.ofSeconds(8);
     private static final Duration MOMENT = Duration.ofMillis(50);
 
-    static LongStream seeds() {
-        long first = Long.getLong("cluster.seed", 0);
-        return LongStream.rangeClosed(first + 1, first + Long.getLong("cluster.seeds", 5));
-    }
-
-    @ParameterizedTest(name = "seed {0}")
-    @MethodSource("seeds")
+    @Seeds(count = 5)
     void pausesAndPartitionsCauseNoViolation(long seed) {
         FreshnessScenario scenario = FreshnessScenario.run(seed);
 

@@ -21,6 +21,7 @@ import io.tagbahn.model.NotFound;
 import io.tagbahn.model.NotReady;
 import io.tagbahn.server.cluster.table.TableRow;
 import io.tagbahn.server.namespace.cluster.NamespaceReplicator;
+import io.tagbahn.server.sim.Seeds;
 import io.tagbahn.server.sim.SwimCluster;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -33,14 +34,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
-import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Namespaces in a simulated cluster, through the service layer. {@code -Dcluster.seeds=N} checks the histories of N seeds,
- * starting after {@code -Dcluster.seed=S}.
+ * Namespaces in a simulated cluster, through the service layer.
  */
 final class NamespaceSimulationTest {
 
@@ -97,13 +94,7 @@ final class NamespaceSimulationTest {
         return cluster.running().stream().allMatch(node -> node.store.instanceCount() == 0);
     }
 
-    static LongStream seeds() {
-        long first = Long.getLong("cluster.seed", 0);
-        return LongStream.rangeClosed(first + 1, first + Long.getLong("cluster.seeds", 3));
-    }
-
-    @ParameterizedTest(name = "seed {0}")
-    @MethodSource("seeds")
+    @Seeds(count = 3)
     void deletionsThatRaceWithRegistrationsCauseNoViolation(long seed) {
         cluster = new SimulatedCluster(seed, 3);
         cluster.writerDelayNanosMax = SimulatedCluster.MILLI / 4;

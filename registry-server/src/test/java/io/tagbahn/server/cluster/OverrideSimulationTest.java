@@ -21,6 +21,7 @@ import io.tagbahn.server.cluster.SimulatedCluster.SimulatedNode;
 import io.tagbahn.server.cluster.write.WriteCoordinator;
 import io.tagbahn.server.cluster.write.WriteResult;
 import io.tagbahn.server.protocol.RegisterCommand;
+import io.tagbahn.server.sim.Seeds;
 import io.tagbahn.server.sim.SwimCluster;
 import io.tagbahn.server.store.LeaseTerms;
 import io.tagbahn.server.store.OperatorStatus;
@@ -35,10 +36,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
 /** The last acknowledged write holds, whatever happens to instances, nodes, disks and clocks. */
 class OverrideSimulationTest {
@@ -55,12 +53,7 @@ class OverrideSimulationTest {
     /** The last acknowledged status of each instance, and those of later calls that failed. */
     private final Map<InstanceId, Set<InstanceStatus>> allowed = new HashMap<>();
 
-    static LongStream seeds() {
-        return LongStream.range(0, Long.getLong("overrides.seeds", 3));
-    }
-
-    @ParameterizedTest
-    @MethodSource("seeds")
+    @Seeds(first = 0, count = 3)
     void lastAcknowledgedOverrideHoldsInEveryOrder(long seed) {
         start(seed, 4, Duration.ofDays(7));
         IDS.forEach(id -> allowed.put(id, EnumSet.of(UP)));

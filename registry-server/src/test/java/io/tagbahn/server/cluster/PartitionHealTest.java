@@ -12,14 +12,13 @@ import io.tagbahn.model.ServiceName;
 import io.tagbahn.model.Tag;
 import io.tagbahn.server.cluster.view.ClusterView;
 import io.tagbahn.server.protocol.RegisterCommand;
+import io.tagbahn.server.sim.Seeds;
 import io.tagbahn.server.sim.SwimCluster;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** After a one-minute partition heals, every node soon finds the writes of both halves. */
 class PartitionHealTest {
@@ -34,8 +33,7 @@ class PartitionHealTest {
 
     private static final Duration AIM = Duration.ofSeconds(15);
 
-    @ParameterizedTest
-    @ValueSource(longs = {1, 2, 3, 4})
+    @Seeds(count = 4)
     void writesOfBothHalvesAreFoundEverywhereAfterTheHeal(long seed) {
         SimulatedCluster cluster = new SimulatedCluster(seed, 3);
         cluster.repairInterval = SELDOM;

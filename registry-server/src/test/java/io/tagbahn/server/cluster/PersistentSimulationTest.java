@@ -20,6 +20,7 @@ import io.tagbahn.server.protocol.DigestScope;
 import io.tagbahn.server.protocol.PersistentCopy;
 import io.tagbahn.server.protocol.PersistentPage;
 import io.tagbahn.server.protocol.RegisterCommand;
+import io.tagbahn.server.sim.Seeds;
 import io.tagbahn.server.sim.SwimCluster;
 import io.tagbahn.server.store.LeaseTerms;
 import io.tagbahn.server.store.PersistentRegistrations;
@@ -39,11 +40,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
-import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
 /** Lookups show the last acknowledged write of a persistent instance, whatever happens to nodes and disks. */
 class PersistentSimulationTest {
@@ -66,12 +64,7 @@ class PersistentSimulationTest {
     /** The oracle: the result of each instance's last acknowledged write, and those of later writes that failed. */
     private final Map<InstanceId, Set<Integer>> allowed = new HashMap<>();
 
-    static LongStream seeds() {
-        return LongStream.range(0, Long.getLong("persistent.seeds", 3));
-    }
-
-    @ParameterizedTest
-    @MethodSource("seeds")
+    @Seeds(first = 0, count = 3)
     void lastAcknowledgedWriteHoldsInEveryOrder(long seed) {
         start(seed, 3 + (int) (seed % 3));
         IDS.forEach(id -> finished(persist(any(), id)).join());

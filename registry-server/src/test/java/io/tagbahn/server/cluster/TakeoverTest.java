@@ -11,6 +11,7 @@ import io.tagbahn.model.RegisterRequest;
 import io.tagbahn.model.ServiceName;
 import io.tagbahn.model.Tag;
 import io.tagbahn.server.protocol.RegisterCommand;
+import io.tagbahn.server.sim.Seeds;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,8 +19,6 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Responses of the surviving nodes while they take over from failed nodes. */
 class TakeoverTest {
@@ -29,8 +28,7 @@ class TakeoverTest {
     private static final int INSTANCES = 30;
     private static final int TAGS = 6;
 
-    @ParameterizedTest
-    @ValueSource(longs = {1, 2, 3, 4})
+    @Seeds(count = 4)
     void resultsMarkedCompleteAreComplete(long seed) {
         SimulatedCluster cluster = new SimulatedCluster(seed, REPLICAS);
         for (int i = 0; i < NODES; i++) {

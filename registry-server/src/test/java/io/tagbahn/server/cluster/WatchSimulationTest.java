@@ -23,6 +23,7 @@ import io.tagbahn.server.cluster.view.ClusterView;
 import io.tagbahn.server.cluster.write.WriteCoordinator;
 import io.tagbahn.server.node.NodeConfig;
 import io.tagbahn.server.protocol.RegisterCommand;
+import io.tagbahn.server.sim.Seeds;
 import io.tagbahn.server.watch.WatchAnswer;
 import io.tagbahn.server.watch.WatchHub;
 import io.tagbahn.server.watch.WatchTarget;
@@ -421,8 +422,7 @@ class WatchSimulationTest {
         }
     }
 
-    @ParameterizedTest(name = "seed {0}")
-    @ValueSource(longs = {1, 2, 3, 4})
+    @Seeds(count = 4)
     void watchersConverge(long seed) {
         SimulatedCluster cluster = new SimulatedCluster(seed, 2);
         cluster.startAll(4);

@@ -9,6 +9,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.tagbahn.model.InstanceQuery;
 import io.tagbahn.model.QueryResult;
 import io.tagbahn.model.RankedInstance;
+import io.tagbahn.server.sim.Seeds;
 import io.tagbahn.thrift.PutOntologyQuery;
 import java.net.http.HttpRequest;
 import java.nio.ByteBuffer;
@@ -26,7 +27,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Queries over several terms, and filters, on three nodes that each own a third of the tags. */
 final class QueryTest {
@@ -92,8 +92,7 @@ final class QueryTest {
         return json(path, body).findValuesAsText("id");
     }
 
-    @ParameterizedTest(name = "seed {0}")
-    @ValueSource(longs = {1, 2, 3, 4})
+    @Seeds(count = 4)
     void resultsAgreeWithASlowOracle(long seed) {
         QueryOracle oracle = new QueryOracle(seed);
         cluster.at("n1").putOntology(QueryOracle.ONTOLOGY, oracle.turtle());

@@ -19,6 +19,7 @@ import io.tagbahn.server.protocol.Change;
 import io.tagbahn.server.protocol.InstanceDigest;
 import io.tagbahn.server.protocol.RegisterCommand;
 import io.tagbahn.server.protocol.StatusOverride;
+import io.tagbahn.server.sim.Seeds;
 import io.tagbahn.server.store.Buckets;
 import io.tagbahn.server.store.InstanceSnapshot;
 import io.tagbahn.server.store.Now;
@@ -32,8 +33,6 @@ import java.util.Random;
 import java.util.stream.IntStream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Compares incrementally maintained digests with digests computed from the whole store. */
 class DigestsTest {
@@ -71,8 +70,7 @@ class DigestsTest {
         return new Now(millis * 1_000_000, 1_700_000_000_000L + millis);
     }
 
-    @ParameterizedTest
-    @ValueSource(longs = {1, 2, 3, 4})
+    @Seeds(count = 4)
     void digestsStayCurrentAfterEveryWrite(long seed) {
         Random random = new Random(seed);
         Instance instance = instance((int) seed).withCheck(HealthCheck.of(new HealthProbe.Tcp()));

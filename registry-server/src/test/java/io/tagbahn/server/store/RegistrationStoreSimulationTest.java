@@ -18,6 +18,7 @@ import io.tagbahn.model.StaleGeneration;
 import io.tagbahn.model.Tag;
 import io.tagbahn.server.node.NodeConfig;
 import io.tagbahn.server.protocol.RegisterCommand;
+import io.tagbahn.server.sim.Seeds;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -27,8 +28,6 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.Supplier;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs random operations and compares every result and all readable state with {@link StoreModel}. */
 class RegistrationStoreSimulationTest {
@@ -64,8 +63,7 @@ class RegistrationStoreSimulationTest {
     private long nanos = Long.MAX_VALUE - 1_000_000_000; // the ticker overflows during the test
     private long elapsedNanos;
 
-    @ParameterizedTest(name = "seed {0}")
-    @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12})
+    @Seeds(count = 12)
     void everyResultMatchesTheModel(long seed) {
         random = new SplittableRandom(seed);
         RegistrationStore store =

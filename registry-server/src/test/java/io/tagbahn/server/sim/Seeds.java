@@ -1,0 +1,51 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.server.sim;
+
+import java.lang.annotation.ElementType;
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
+import java.lang.annotation.Target;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.extension.ExtensionContext;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.ArgumentsProvider;
+import org.junit.jupiter.params.provider.ArgumentsSource;
+import org.junit.jupiter.params.support.ParameterDeclarations;
+
+/**
+ * Runs a test for consecutive seeds. The default build runs the first seed, and the slow suite runs the others.
+ * {@code -Dcluster.seeds=N} runs N seeds instead, starting after {@code -Dcluster.seed=S}.
+ */
+@Target(ElementType.METHOD)
+@Retention(RetentionPolicy.RUNTIME)
+@Tag("seeded")
+@ParameterizedTest(name = "seed {0}")
+@ArgumentsSource(Seeds.Provider.class)
+public @interface Seeds {
+
+    int first() default 1;
+
+    /** At least two, so that each suite has a seed. */
+    int count();
+
+    /** Selects the seeds of the suite that the build names in {@code test.seeds}. */
+    final class Provider implements ArgumentsProvider {
+        @Override
+        public Stream<Arguments> provideArguments(ParameterDeclarations parameters, ExtensionContext context) {
+            Seeds seeds = context.getRequiredTestMethod().getAnnotation(Seeds.class);
+            long first = Long.getLong("cluster.seed", seeds.first() - 1L) + 1;
+            LongStream all = LongStream.range(first, first + Long.getLong("cluster.seeds", seeds.count()));
+            String suite =
+                    System.getProperty("cluster.seeds") == null ? System.getProperty("test.seeds", "all") : "all";
+            LongStream selected = switch (suite) {
+                case "first" -> all.limit(1);
+                case "others" -> all.skip(1);
+                default -> all;
+            };
+            return selected.mapToObj(Arguments::of);
+        }
+    }
+}
