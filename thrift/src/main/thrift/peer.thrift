@@ -301,6 +301,8 @@ struct OntologyHeads {
   2: required string digest
   /** Empty if the caller sent the same digest. */
   3: required list<OntologyHead> heads
+  /** What changed concepts last meant, as in the file concept-history.gz. Sent with the heads, but not by earlier releases. */
+  4: optional binary history
 }
 
 struct LogPosition {

@@ -45,7 +45,7 @@ final class TaxonomyChangeTest {
 
     @BeforeAll
     static void start() {
-        shop = new TestingShop(folder, Map.of());
+        shop = new TestingShop(folder, Map.of("compat.eureka", "true"));
         admin = shop.client(shop.root(), LEASE);
     }
 
@@ -116,6 +116,51 @@ final class TaxonomyChangeTest {
     }
 
     @Test
+    void nodeThatJoinsAfterAChangeHonoursTheEarlierMeaning(@TempDir Path own) throws Exception {
+        try (TestingShop first = new TestingShop(own, Map.of("cluster.plain", "true"))) {
+            String refund = "https://shop.example/ns#refund";
+            first.put("shop", "payment:\nrefund: {is-a: payment}");
+            String token = first.token("register concept=payment");
+            first.put("shop", "payment:");
+
+            Map<String, String> joining = Map.of(
+                    "access.mode",
+                    "tokens",
+                    "cluster.plain",
+                    "true",
+                    "cluster.seeds",
+                    first.node().address());
+            try (TestingNode second = TestingNode.start(own.resolve("second"), joining)) {
+                String again = "register --once --name refunds --address 127.0.0.1:2 --tag " + refund;
+                await().atMost(PATIENCE).untilAsserted(() -> {
+                    Outcome registered = TestingShop.run(second, token, again);
+                    assertThat(registered.exitCode()).as("%s", registered).isZero();
+                });
+            }
+        }
+    }
+
+    @Test
+    void generationGivesATokenOnlyWhatItOnceHad() throws Exception {
+        shop.put("bank", "credit:\nsaving:\nloan: {is-a: credit}");
+        String earlier = shop.token("register concept=credit");
+        shop.put("bank", "credit:\nsaving:\nloan: {is-a: saving}");
+        String later = shop.token("register concept=credit");
+        String repeated = """
+                {"service": "loans", "host": "127.0.0.1", "port": 1, "generation": 1, "tags": ["https://bank.example/ns#loan"]}
+                """;
+        String eureka = """
+                {"instance": {"app": "LOANS", "hostName": "h", "ipAddr": "127.0.0.1", "port": {"$": 2}, "status": "UP",
+                 "dataCenterInfo": {"name": "MyOwn"}, "vipAddress": "loan"}}
+                """;
+
+        assertThat(shop.post("/v1/instances", later, repeated)).startsWith("403");
+        assertThat(shop.post("/eureka/apps/LOANS", later, eureka)).startsWith("403");
+        assertThat(shop.post("/v1/instances", earlier, repeated)).startsWith("20");
+        assertThat(shop.post("/eureka/apps/LOANS", earlier, eureka)).startsWith("20");
+    }
+
+    @Test
     void watchKeepsExcludingARemovedConcept() throws Exception {
         String ns = "https://pay.example/ns#";
         shop.put("pay", "payment: {services: [cards, vouchers, gifts]}\nvoucher: {is-a: payment, services: vouchers}");
@@ -157,6 +202,10 @@ final class TaxonomyChangeTest {
 
             awaitServices(byConcept, "catalog", "catalog");
             awaitServices(byQuery, "catalog", "catalog");
+            await().atMost(PATIENCE)
+                    .untilAsserted(() -> assertThat(
+                                    shop.get("http://127.0.0.1:" + shop.node().httpPort() + "/metrics"))
+                            .containsPattern("\ntagbahn_watch_outdated_queries [2-9]"));
             assertThatThrownBy(() -> shop.client(shop.root(), LEASE).query(query))
                     .isInstanceOf(InvalidArgument.class)
                     .hasMessageContaining("ambiguous");
@@ -168,6 +217,7 @@ final class TaxonomyChangeTest {
         shop.put("post", "letter-mail: {was: mail}");
         String deprecated = "the term 'mail' is deprecated: the concept is now named 'letter-mail'";
         Outcome created = shop.succeed("token create --allow", "read,register concept=mail");
+        assertThat(created.err()).contains(deprecated);
         String token = created.out().strip();
         RegistryClient team = shop.client(token, LEASE);
 
@@ -189,9 +239,12 @@ final class TaxonomyChangeTest {
         }
         assertThat(shop.succeed("discover --concept letter-mail").err()).doesNotContain("deprecated");
         for (String ontology : List.of("https://post.example/ns", "post", "post:")) {
-            assertThat(shop.succeed("ontology get --format yaml", ontology).out()).contains("was: mail");
+            assertThat(shop.succeed("ontology get --format yaml", ontology).out())
+                    .contains("was: mail");
         }
-        assertThat(TestingShop.run(shop.node(), shop.root(), "ontology get pots").exitCode()).isEqualTo(1);
+        assertThat(TestingShop.run(shop.node(), shop.root(), "ontology get pots")
+                        .exitCode())
+                .isEqualTo(1);
         assertThat(shop.succeed("concepts").out()).containsPattern("\nmail +letter-mail +franking, stamps\n");
         assertThat(shop.succeed("concepts mail --json").out()).contains("\"services\":[\"franking\",\"stamps\"]");
         assertThat(shop.get("http://127.0.0.1:" + shop.node().httpPort() + "/v1/concepts?search=mail"))

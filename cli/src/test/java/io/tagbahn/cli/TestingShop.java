@@ -136,9 +136,21 @@ final class TestingShop implements AutoCloseable {
 
     /** Returns the status and the body. */
     String get(String url) throws IOException, InterruptedException {
+        return send(HttpRequest.newBuilder(URI.create(url)), root);
+    }
+
+    /** Sends JSON to the node, and returns the status and the body. */
+    String post(String path, String token, String json) throws IOException, InterruptedException {
+        return send(
+                HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + node.httpPort() + path))
+                        .header("Content-Type", "application/json")
+                        .POST(HttpRequest.BodyPublishers.ofString(json)),
+                token);
+    }
+
+    private String send(HttpRequest.Builder request, String token) throws IOException, InterruptedException {
         HttpResponse<String> response = http.send(
-                HttpRequest.newBuilder(URI.create(url))
-                        .header("Authorization", "Bearer " + root)
+                request.header("Authorization", "Bearer " + token)
                         .timeout(PATIENCE)
                         .build(),
                 HttpResponse.BodyHandlers.ofString());

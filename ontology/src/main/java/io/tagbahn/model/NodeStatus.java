@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.model;
 
-import java.util.List;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 
 /**

@@ -36,6 +36,9 @@ public final class ConceptHistory {
     /** The key for the properties that did not yet match with subject and object exchanged. */
     static final String ONE_WAY = "one-way";
 
+    private static final Comparator<Fact> NEWEST_FIRST =
+            Comparator.comparingLong(Fact::until).reversed();
+
     record Fact(String key, String term, long until) {
 
         /** An upper bound on the length of its line. */
@@ -110,14 +113,24 @@ public final class ConceptHistory {
         add(read);
     }
 
-    /** Returns the facts as lines of text in gzip, or no bytes if there are no facts. */
-    public byte[] toBytes() {
+    /** Returns the newest facts that fit, as lines of text in gzip, or no bytes if there are no facts. */
+    public byte[] toBytes(int bytesMax) {
+        List<Fact> newest = all().sorted(NEWEST_FIRST).toList();
+        byte[] bytes = compress(newest);
+        while (bytes.length > bytesMax) {
+            newest = newest.subList(0, newest.size() / 2);
+            bytes = compress(newest);
+        }
+        return bytes;
+    }
+
+    private static byte[] compress(List<Fact> facts) {
         if (facts.isEmpty()) {
             return new byte[0];
         }
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         try (OutputStream out = new GZIPOutputStream(bytes)) {
-            for (Fact fact : all().toList()) {
+            for (Fact fact : facts) {
                 out.write((fact.until() + "\t" + fact.term() + "\t" + fact.key() + "\n")
                         .getBytes(StandardCharsets.UTF_8));
             }
@@ -135,9 +148,8 @@ public final class ConceptHistory {
 
     private synchronized void add(List<Fact> added) {
         Map<String, Map<String, Long>> next = new HashMap<>();
-        List<Fact> newestFirst = Stream.concat(all(), added.stream())
-                .sorted(Comparator.comparingLong(Fact::until).reversed())
-                .toList();
+        List<Fact> newestFirst =
+                Stream.concat(all(), added.stream()).sorted(NEWEST_FIRST).toList();
         long chars = 0;
         for (Fact fact : newestFirst) {
             if (chars + fact.chars() > CHARS_MAX) {

@@ -71,7 +71,7 @@ final class ConceptHistoryTest {
             ConceptHistory recorded = new ConceptHistory();
             assertThat(recorded.record(before, after, 10)).isTrue();
             ConceptHistory copy = new ConceptHistory();
-            copy.merge(recorded.toBytes());
+            copy.merge(recorded.toBytes(Integer.MAX_VALUE));
             for (Iri concept : concepts) {
                 for (Iri term :
                         terms.stream().filter(term -> !term.equals(concept)).toList()) {
@@ -119,14 +119,15 @@ final class ConceptHistoryTest {
 
         assertThat(history.lastMeaning("small", none)).isEmpty();
         assertThat(history.wasUnder(iri("c1"), iri("c0"), 1, none)).isTrue();
-        assertThat(Gzip.decompress(history.toBytes(), ConceptHistory.CHARS_MAX, MemoryBudget.UNLIMITED))
+        assertThat(Gzip.decompress(
+                        history.toBytes(Integer.MAX_VALUE), ConceptHistory.CHARS_MAX, MemoryBudget.UNLIMITED))
                 .isPresent();
     }
 
     @Test
     void damagedHistoryIsRejectedOrUsable() throws IOException {
         history.record(closure("concept-tags: true\n" + HEAD + "  a:\n  b: {is-a: a}"), Closure.empty(), 1);
-        byte[] text = Gzip.decompress(history.toBytes(), 10_000, MemoryBudget.UNLIMITED)
+        byte[] text = Gzip.decompress(history.toBytes(Integer.MAX_VALUE), 10_000, MemoryBudget.UNLIMITED)
                 .orElseThrow();
         Random random = new Random(SEED);
         Closure none = Closure.empty();

@@ -40,7 +40,8 @@ import java.util.stream.Stream;
  * other services. The plain tags that the limits list are allowed in addition.
  *
  * <p>A registration is judged by the ontologies of now, or by those of the time that its generation states, so that a
- * change to them ends no lease. A caller can claim any generation: only revoking a token takes away what it once had.
+ * change to them ends no lease. A caller can claim any generation since its token was created: only revoking a token
+ * takes away what it once had.
  *
  * <p>Ontologies, tokens, namespaces and members belong to the whole cluster. The permissions for them do not depend on
  * the namespace of the request.
@@ -223,11 +224,6 @@ public final class Permissions {
         });
     }
 
-    /** Permits registering a new instance with its complete list of tags. */
-    public static Permission register(Instance instance, List<Tag> tags) {
-        return register(instance, tags, NEW_REGISTRATION);
-    }
-
     /** Permits registering an instance with its complete list of tags. */
     public static Permission register(Instance instance, List<Tag> tags, long generation) {
         return register(instance, tags, generation, true);
@@ -239,12 +235,13 @@ public final class Permissions {
     }
 
     private static Permission register(Instance instance, List<Tag> tags, long generation, boolean areAll) {
-        Permission permission = limited(
-                REGISTERING,
-                (limits, closure) -> foreignId(limits, instance.id())
-                        .or(() -> outside(limits, instance, tags, generation, areAll, closure)
-                                .map(what -> "may not register " + what)));
         return (caller, closure) -> {
+            long since = Math.max(generation, caller.createdMillis());
+            Permission permission = limited(
+                    REGISTERING,
+                    (limits, current) -> foreignId(limits, instance.id())
+                            .or(() -> outside(limits, instance, tags, since, areAll, current)
+                                    .map(what -> "may not register " + what)));
             try {
                 return permission.check(caller, closure);
             } catch (Unauthorized e) {
@@ -299,11 +296,6 @@ public final class Permissions {
                 "may not register this service, or an id that has the form of another service's default id, name/host:port");
     }
 
-    /** Permits modifying or removing a stored registration that is within the limits now. */
-    public static Permission modify(Instance stored, List<String> entries) {
-        return modify(stored, entries, NEW_REGISTRATION);
-    }
-
     /** Permits modifying or removing a stored registration. */
     public static Permission modify(Instance stored, List<String> entries, long generation) {
         return limited(
@@ -318,12 +310,12 @@ public final class Permissions {
 
     /** Returns whether a stored registration is within the limits of a rule that lets the caller write. */
     public static boolean mayModify(
-            Principal caller, Instance stored, List<String> entries, Supplier<Closure> closure) {
+            Principal caller, Instance stored, List<String> entries, long generation, Supplier<Closure> closure) {
         // A caller that cannot write at all is denied when it tries, so its choice follows what it may read.
         List<Scope> scopes = WRITING.stream().anyMatch(caller::has) ? WRITING : READING;
         return scopes.stream()
                 .flatMap(scope -> caller.limits(scope).stream())
-                .anyMatch(limits -> isWithin(limits, stored, entries, NEW_REGISTRATION, closure));
+                .anyMatch(limits -> isWithin(limits, stored, entries, generation, closure));
     }
 
     /**

@@ -206,6 +206,12 @@ public final class Principal {
         return token != null && !token.info().rules().isEmpty();
     }
 
+    /** Returns when the caller's token was created, or 0 without a token. */
+    long createdMillis() {
+        Token token = token();
+        return token == null ? 0 : token.info().created().toEpochMilli();
+    }
+
     /** Returns the caller's own rules, for all namespaces. */
     List<TokenRule> rules() {
         return identity.rules();

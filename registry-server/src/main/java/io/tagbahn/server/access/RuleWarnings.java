@@ -41,10 +41,14 @@ public final class RuleWarnings {
         }
     }
 
-    /** Warns of each concept that no ontology knows. That is no error, because its ontology may be loaded later. */
+    /**
+     * Warns of each former name, and of each concept that no ontology knows. That is no error, because its ontology may be
+     * loaded later.
+     */
     public static List<String> ofConcepts(TokenLimits limits, Closure closure) {
         List<String> warnings = new ArrayList<>();
         for (Iri concept : limits.concepts()) {
+            closure.concepts().deprecation(concept).ifPresent(warnings::add);
             // The limits hold prefix:name beside its expansion, and only the expansion has to be known.
             boolean isExpanded =
                     closure.concepts().resolve(new TagPattern.Concept(concept)).size() > 1;

@@ -382,6 +382,10 @@ final class NodeMetrics {
                 () -> watches.readers() + parts.blockingQueries().getAsInt());
         metrics.gauge(
                 "tagbahn_watch_bytes", "Memory used by watched queries and their results.", () -> watches.bytes());
+        metrics.gauge(
+                "tagbahn_watch_outdated_queries",
+                "Watched queries that keep the last meaning of a term, because its concept was removed or its name became ambiguous.",
+                () -> watches.outdated());
     }
 
     private void addCalls() {

@@ -59,6 +59,10 @@ public final class OntologyRepository {
     private final OntologyParser parser;
     private final ConceptHistory history = new ConceptHistory();
     private volatile byte[] savedHistory = new byte[0];
+
+    /** The changes that another node has recorded in the history. Confined to the executor. */
+    private Set<OntologyHead> recordedElsewhere = Set.of();
+
     private volatile OntologySet active;
     private volatile Consumer<Closure> listener = closure -> {};
     private volatile boolean loaded;
@@ -269,7 +273,7 @@ public final class OntologyRepository {
                 case REJECT -> write(head, document);
                 case USE_FROM_MEMORY -> files.writeOrRetry(head, document);
             }
-            if (next.closure() != active.closure()) {
+            if (next.closure() != active.closure() && !recordedElsewhere.contains(head)) {
                 if (!history.record(active.closure(), next.closure(), head.version())) {
                     log.warn("the change to {} is too large for all leases and watches to outlive it", head.iri());
                 }
@@ -280,8 +284,33 @@ public final class OntologyRepository {
         });
     }
 
+    /** Returns the {@link ConceptHistory} for another node, without its oldest facts if it is too large. */
+    public CompletionStage<byte[]> history(int bytesMax) {
+        byte[] whole = savedHistory;
+        return whole.length <= bytesMax
+                ? CompletableFuture.completedFuture(whole)
+                : submit(() -> history.toBytes(bytesMax));
+    }
+
+    /**
+     * Adds the history of a node before its documents are applied. They arrive in any order and without their earlier
+     * versions, so this node cannot tell what each change took away.
+     */
+    public CompletionStage<Void> mergeHistory(byte[] bytes, List<OntologyHead> heads) {
+        return submit(() -> {
+            try {
+                history.merge(bytes);
+                recordedElsewhere = Set.copyOf(heads);
+                saveHistory();
+            } catch (IOException e) {
+                log.warn("ignoring another node's history of concepts: {}", Causes.describe(e));
+            }
+            return null;
+        });
+    }
+
     private void saveHistory() {
-        byte[] bytes = history.toBytes();
+        byte[] bytes = history.toBytes(Integer.MAX_VALUE);
         if (!Arrays.equals(bytes, savedHistory)) {
             savedHistory = bytes;
             files.writeHistory(bytes);

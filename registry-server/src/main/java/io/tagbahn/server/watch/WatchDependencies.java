@@ -37,7 +37,15 @@ final class WatchDependencies {
 
     private final Map<Namespace, Lookups> byNamespace = new HashMap<>();
     private final Map<WatchTarget, Set<WatchTarget>> partsOf = new HashMap<>();
+
+    /** The queries with a term that keeps its last meaning. */
+    private final Set<WatchTarget> outdated = new HashSet<>();
+
     private Closure closure = Closure.empty();
+
+    int outdated() {
+        return outdated.size();
+    }
 
     /** Sets a new closure, and returns the queries whose results may change with it. */
     List<WatchTarget> closure(Closure now) {
@@ -45,7 +53,7 @@ final class WatchDependencies {
                 .filter(target -> !(target instanceof WatchTarget.Entries entries)
                         || entries.visibility().isLimited())
                 .toList();
-        inferred.forEach(this::remove);
+        inferred.forEach(this::removeParts);
         closure = now;
         byNamespace.values().forEach(lookups -> lookups.index().closure(now));
         inferred.forEach(this::add);
@@ -54,8 +62,11 @@ final class WatchDependencies {
 
     void add(WatchTarget target) {
         List<LastMeaning> kept = target.kept(closure);
-        for (LastMeaning last : kept) {
-            log.warn("in a watch of namespace {}, {}", target.visibility().namespace(), last.warning());
+        if (kept.isEmpty()) {
+            outdated.remove(target);
+        } else if (outdated.add(target)) {
+            kept.forEach(last -> log.warn(
+                    "in a watch of namespace {}, {}", target.visibility().namespace(), last.warning()));
         }
         Set<WatchTarget> parts = target instanceof WatchTarget.Semantic semantic && !kept.isEmpty()
                 ? keptParts(semantic, kept.get(0))
@@ -87,6 +98,11 @@ final class WatchDependencies {
     }
 
     void remove(WatchTarget target) {
+        outdated.remove(target);
+        removeParts(target);
+    }
+
+    private void removeParts(WatchTarget target) {
         Set<WatchTarget> parts = Objects.requireNonNullElse(partsOf.remove(target), Set.of());
         for (Namespace namespace : namespaces(target)) {
             byNamespace.computeIfPresent(namespace, (same, lookups) -> {

@@ -204,7 +204,8 @@ public final class WatchHub implements AutoCloseable {
 
     public CompletionStage<WatchStats> stats() {
         CompletableFuture<WatchStats> stats = new CompletableFuture<>();
-        thread.submit(stats, () -> stats.complete(new WatchStats(subscriptions.size(), readers, bytes())));
+        thread.submit(
+                stats, () -> stats.complete(new WatchStats(subscriptions.size(), readers, bytes(), index.outdated())));
         return stats;
     }
 

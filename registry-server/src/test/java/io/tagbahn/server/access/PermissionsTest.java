@@ -73,7 +73,7 @@ class PermissionsTest {
     private static void register(Principal caller, String name, String... tags) {
         Instance instance = Instance.of(new ServiceName(name), HostPort.parse("10.0.0.1:80"));
         List<Tag> read = Stream.of(tags).map(Tag::parse).toList();
-        Permissions.register(instance, read).check(caller, () -> CLOSURE);
+        Permissions.register(instance, read, Permissions.NEW_REGISTRATION).check(caller, () -> CLOSURE);
     }
 
     @ParameterizedTest
@@ -152,9 +152,11 @@ class PermissionsTest {
     void defaultIdOfAnotherServiceCannotBeTaken() {
         Instance till = Instance.of(new ServiceName("till"), HostPort.parse("10.0.0.1:80"));
         for (String id : List.of("shop-1/10.0.0.1:80", "payments/1", "10.0.0.1:80", "http://10.0.0.1:80")) {
-            Permissions.register(till.withId(new InstanceId(id)), List.of()).check(SHOP, () -> CLOSURE);
+            Permissions.register(till.withId(new InstanceId(id)), List.of(), Permissions.NEW_REGISTRATION)
+                    .check(SHOP, () -> CLOSURE);
         }
-        Permission foreign = Permissions.register(till.withId(new InstanceId("payments/10.0.0.1:80")), List.of());
+        Permission foreign = Permissions.register(
+                till.withId(new InstanceId("payments/10.0.0.1:80")), List.of(), Permissions.NEW_REGISTRATION);
         assertThatThrownBy(() -> foreign.check(SHOP, () -> CLOSURE)).isInstanceOf(Unauthorized.class);
     }
 
@@ -209,13 +211,16 @@ class PermissionsTest {
     @Test
     void registrationOfAnotherServiceCannotBeChanged() {
         Instance stored = Instance.of(new ServiceName("payments"), HostPort.parse("10.0.0.1:80"));
-        assertThatThrownBy(() -> Permissions.modify(stored, List.of("payments")).check(SHOP, () -> CLOSURE))
+        assertThatThrownBy(() -> Permissions.modify(stored, List.of("payments"), Permissions.NEW_REGISTRATION)
+                        .check(SHOP, () -> CLOSURE))
                 .isInstanceOf(Unauthorized.class)
                 .hasMessageNotContaining("payments");
-        assertThatThrownBy(() -> Permissions.modify(stored, List.of(NS + "Payment", "payments"))
+        assertThatThrownBy(() -> Permissions.modify(
+                                stored, List.of(NS + "Payment", "payments"), Permissions.NEW_REGISTRATION)
                         .check(BOOKS, () -> CLOSURE))
                 .isInstanceOf(Unauthorized.class);
-        Permissions.modify(stored, List.of(NS + "Novel", "payments")).check(BOOKS, () -> CLOSURE);
+        Permissions.modify(stored, List.of(NS + "Novel", "payments"), Permissions.NEW_REGISTRATION)
+                .check(BOOKS, () -> CLOSURE);
     }
 
     @Test
@@ -242,7 +247,9 @@ class PermissionsTest {
 
     private static Permission registration(String name, String tag) {
         return Permissions.register(
-                Instance.of(new ServiceName(name), HostPort.parse("10.0.0.1:80")), List.of(Tag.parse(tag)));
+                Instance.of(new ServiceName(name), HostPort.parse("10.0.0.1:80")),
+                List.of(Tag.parse(tag)),
+                Permissions.NEW_REGISTRATION);
     }
 
     @Test

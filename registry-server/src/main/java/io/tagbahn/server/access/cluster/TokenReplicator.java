@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.access.cluster;
 
-import java.time.Duration;
 import io.tagbahn.concurrent.Futures;
 import io.tagbahn.model.NotReady;
 import io.tagbahn.server.access.Token;
@@ -16,6 +15,7 @@ import io.tagbahn.server.cluster.table.TableSync;
 import io.tagbahn.server.cluster.view.ClusterView;
 import io.tagbahn.server.cluster.view.Quorum;
 import io.tagbahn.server.protocol.TokenPage;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;

@@ -6,6 +6,7 @@ import io.tagbahn.server.protocol.OntologyHead;
 import io.tagbahn.server.protocol.OntologyHeads;
 import io.tagbahn.wire.WireOntology;
 import java.util.List;
+import java.util.Optional;
 
 /** Maps the ontology versions that nodes exchange to and from their Thrift types. */
 final class WireOntologyHead {
@@ -30,12 +31,14 @@ final class WireOntologyHead {
     static io.tagbahn.thrift.peer.OntologyHeads toWire(OntologyHeads heads) {
         List<io.tagbahn.thrift.peer.OntologyHead> wire =
                 heads.heads().stream().map(WireOntologyHead::toWire).toList();
-        return new io.tagbahn.thrift.peer.OntologyHeads(WirePeer.toWire(heads.node()), heads.digest(), wire);
+        return new io.tagbahn.thrift.peer.OntologyHeads(WirePeer.toWire(heads.node()), heads.digest(), wire)
+                .setHistory(heads.history().orElse(null));
     }
 
     static OntologyHeads fromWire(io.tagbahn.thrift.peer.OntologyHeads wire) {
         List<OntologyHead> heads =
                 wire.getHeads().stream().map(WireOntologyHead::fromWire).toList();
-        return new OntologyHeads(WirePeer.fromWire(wire.getNode()), wire.getDigest(), heads);
+        return new OntologyHeads(
+                WirePeer.fromWire(wire.getNode()), wire.getDigest(), heads, Optional.ofNullable(wire.getHistory()));
     }
 }

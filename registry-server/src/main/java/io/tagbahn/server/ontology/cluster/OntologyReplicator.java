@@ -21,6 +21,7 @@ import io.tagbahn.server.ontology.OntologyRepository.IfUnwritable;
 import io.tagbahn.server.ontology.OntologySet;
 import io.tagbahn.server.protocol.OntologyHead;
 import io.tagbahn.server.protocol.OntologyHeads;
+import io.tagbahn.server.protocol.ReplicaStatus;
 import io.tagbahn.text.Causes;
 import java.time.Duration;
 import java.util.Arrays;
@@ -287,7 +288,10 @@ public final class OntologyReplicator implements OntologyPeer {
     private CompletionStage<Void> fetchNewer(String node, OntologySet set, OntologyHeads heads) {
         missed.retain(node, heads.heads(), context.nowNanos());
         AtomicReference<@Nullable Throwable> lost = new AtomicReference<>();
-        CompletionStage<Void> all = CompletableFuture.completedFuture(null);
+        CompletionStage<Void> all = heads.history()
+                .filter(history -> !heads.heads().stream().allMatch(set::has))
+                .map(history -> repository.mergeHistory(history, heads.heads()))
+                .orElseGet(() -> CompletableFuture.completedFuture(null));
         for (OntologyHead head : heads.heads()) {
             if (!set.has(head)) {
                 missed.add(head, node, context.nowNanos());
@@ -321,11 +325,14 @@ public final class OntologyReplicator implements OntologyPeer {
             return stillLoading();
         }
         OntologySet set = repository.active();
-        List<OntologyHead> heads = set.digest().equals(digest)
-                ? List.of()
-                : List.copyOf(set.heads().values());
-        return CompletableFuture.completedFuture(
-                new OntologyHeads(context.ownership().status(), set.digest(), heads));
+        ReplicaStatus status = context.ownership().status();
+        if (set.digest().equals(digest)) {
+            return CompletableFuture.completedFuture(new OntologyHeads(status, digest, List.of(), Optional.empty()));
+        }
+        List<OntologyHead> heads = List.copyOf(set.heads().values());
+        return repository
+                .history(context.config().copyBytesMax())
+                .thenApply(history -> new OntologyHeads(status, set.digest(), heads, Optional.of(history)));
     }
 
     @Override

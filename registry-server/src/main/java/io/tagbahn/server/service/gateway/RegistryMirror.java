@@ -165,7 +165,9 @@ public final class RegistryMirror implements AutoCloseable {
         return caller.isUnlimited()
                 ? Optional.empty()
                 : Optional.of(new WriteLimits(
-                        caller.id(), view -> Permissions.mayModify(caller, view.instance(), view.tags(), closures)));
+                        caller.id(),
+                        view -> Permissions.mayModify(
+                                caller, view.instance(), view.tags(), view.generation(), closures)));
     }
 
     /** @param token the id of the token that has these limits */

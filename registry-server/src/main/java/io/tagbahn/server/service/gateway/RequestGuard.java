@@ -345,7 +345,7 @@ public final class RequestGuard {
      * @throws Unauthorized if the write would be denied
      */
     public void checkWrite(CallContext context, Write write, RegistrationView stored) {
-        caller(context, scopeOf(write).and(Permissions.modify(stored.instance(), stored.tags())));
+        caller(context, scopeOf(write).and(Permissions.modify(stored.instance(), stored.tags(), stored.generation())));
     }
 
     /** Like {@link #checkWrite(CallContext, Write, RegistrationView)}, for a service's instance that is not registered. */

@@ -161,7 +161,7 @@ public final class Writes {
      */
     public CompletionStage<Void> endOverrideOfPredecessor(
             RegisterRequest request, Predicate<String> endsWithLease, long deadlineNanos) {
-        guard.check(caller, Permissions.register(request.instance(), request.tags()));
+        guard.check(caller, Permissions.register(request.instance(), request.tags(), 0));
         InstanceId id = request.instance().id();
         return guard.data()
                 .store()
@@ -236,9 +236,11 @@ public final class Writes {
     }
 
     private static Permission writing(RegisterRequest request, ReservedKeys keys, Optional<Change.RecordCopy> known) {
-        // A client that registers again, as after a restart of the registry, repeats its generation.
+        // A client that registers again, as after a restart of the registry, repeats its generation. Eureka's clients
+        // have
+        // none, so each of their registrations may be a repeated one.
         long generation = Math.min(
-                request.generation().orElse(Permissions.NEW_REGISTRATION),
+                request.generation().orElse(keys == ReservedKeys.EUREKA ? 0 : Permissions.NEW_REGISTRATION),
                 known.map(Change.RecordCopy::generation).orElse(Permissions.NEW_REGISTRATION));
         Permission tags = request.mode() == RegisterMode.REPLACE
                 ? Permissions.register(request.instance(), request.tags(), generation)

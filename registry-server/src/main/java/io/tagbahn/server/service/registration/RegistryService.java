@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.service.registration;
 
-import io.tagbahn.server.access.Principal;
 import io.tagbahn.model.CallContext;
 import io.tagbahn.model.HeartbeatResult;
 import io.tagbahn.model.InstanceId;
@@ -23,6 +22,7 @@ import io.tagbahn.model.Unauthorized;
 import io.tagbahn.semantics.Closure;
 import io.tagbahn.server.access.Permission;
 import io.tagbahn.server.access.Permissions;
+import io.tagbahn.server.access.Principal;
 import io.tagbahn.server.access.ReservedKeys;
 import io.tagbahn.server.cluster.write.WriteResult;
 import io.tagbahn.server.service.gateway.AuditEntry;
@@ -247,7 +247,7 @@ public final class RegistryService {
     public CompletionStage<Void> endOverrideOfPredecessor(
             RegisterRequest request, Predicate<String> endsWithLease, CallContext context) {
         Permission permission = Permissions.registerAs(request.instance())
-                .and(Permissions.register(request.instance(), request.tags()));
+                .and(Permissions.register(request.instance(), request.tags(), 0));
         return guard.write(
                 context,
                 permission,
