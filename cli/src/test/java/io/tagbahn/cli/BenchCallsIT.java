@@ -51,7 +51,7 @@ final class BenchCallsIT {
     @Test
     void affinityPrintsARowForEachRouteAndCase() throws IOException {
         JsonArray rows = TestingBench.rows(
-                folder, "affinity", "--quick", "--rate", "20", "--overload-rate", "20", "--duration", "500ms");
+                folder, "affinity", "--quick", "--rate=20", "--overload-rate=20", "--duration=500ms", "--delay=50ms");
         assertThat(rows).hasSize(5).allSatisfy(each -> {
             JsonObject row = each.getAsJsonObject();
             assertThat(row.keySet()).contains("policy", "case", "meanMillis", "medianMillis", "p95Millis", "errors");

@@ -36,6 +36,9 @@ import picocli.CommandLine.Option;
         })
 final class BenchAffinityCommand implements Callable<Integer> {
 
+    /** A request may cross between the zones ten times, so its timeout grows with the delay. */
+    private static final int DELAYS_PER_TIMEOUT = 200;
+
     private final Environment environment;
 
     @Option(
@@ -55,7 +58,8 @@ final class BenchAffinityCommand implements Callable<Integer> {
     @Option(
             names = "--delay",
             paramLabel = "DURATION",
-            description = "Add this one-way delay between zones. Default: 5ms.")
+            description =
+                    "Add this one-way delay between zones. Requests time out after 200 such delays, and no sooner than 1s. Default: 5ms.")
     private Duration delay = Duration.ofMillis(5);
 
     @Option(names = "--duration", paramLabel = "DURATION", description = "Run each load for this long. Default: 10s.")
@@ -84,7 +88,7 @@ final class BenchAffinityCommand implements Callable<Integer> {
                 length == null ? Duration.ofSeconds(quick ? 4 : 10) : length,
                 Duration.ofMillis(5),
                 delay,
-                Duration.ofSeconds(1));
+                Duration.ofMillis(Math.max(1_000, delay.toMillis() * DELAYS_PER_TIMEOUT)));
         Path launcher = Launcher.own().script();
         List<AffinityRow> rows = ProcessBenchmark.execute(
                 environment,
