@@ -68,8 +68,4 @@ public record RouterConfig(
     public RouterConfig withTracing(Tracing newTracing) {
         return new RouterConfig(calls, rateLimit, accessLog, Optional.of(newTracing), drainTimeout);
     }
-
-    public RouterConfig withDrainTimeout(Duration newTimeout) {
-        return new RouterConfig(calls, rateLimit, accessLog, tracing, newTimeout);
-    }
 }

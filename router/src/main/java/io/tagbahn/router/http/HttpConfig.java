@@ -81,11 +81,6 @@ public record HttpConfig(
                 name, address, threads, routes, defaultTarget, anyTarget, trustForwarded, newTls, limits, allowedHosts);
     }
 
-    public HttpConfig withAllowedHosts(Set<String> names) {
-        return new HttpConfig(
-                name, address, threads, routes, defaultTarget, anyTarget, trustForwarded, tls, limits, names);
-    }
-
     public HttpConfig withLimits(ClientLimits newLimits) {
         return new HttpConfig(
                 name, address, threads, routes, defaultTarget, anyTarget, trustForwarded, tls, newLimits, allowedHosts);
