@@ -136,7 +136,8 @@ public final class RegisterCommand implements Callable<Integer> {
     @Option(
             names = "--ttl",
             paramLabel = "DURATION",
-            description = "Expire the registration this long after its last renewal, 1s to 24d. Default: 30s.")
+            description =
+                    "Expire the registration this long after its last renewal. By default, nodes grant at most 24h. Default: 30s.")
     private Duration ttl = Duration.ofSeconds(30);
 
     @HelpGroup(Section.INSTANCE)
