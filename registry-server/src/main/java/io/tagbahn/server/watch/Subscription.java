@@ -5,6 +5,7 @@ import io.tagbahn.concurrent.Scheduler;
 import io.tagbahn.concurrent.Throttle;
 import io.tagbahn.server.cluster.Cluster;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.LinkedHashSet;
 import java.util.Optional;
 import java.util.Set;
@@ -13,6 +14,8 @@ import org.jspecify.annotations.Nullable;
 
 /** A watched query with current or recent readers. Confined to the {@link WatchHub} thread. */
 final class Subscription {
+
+    private static final int RECENT_RESULTS = 16;
 
     final WatchTarget target;
     final Set<Reader> readers = new LinkedHashSet<>();
@@ -42,8 +45,30 @@ final class Subscription {
 
     long idleSinceNanos;
 
+    /** The hash codes of the latest tokens, as a ring. */
+    private final int[] recent = new int[RECENT_RESULTS];
+
+    private int latest;
+
     Subscription(WatchTarget target) {
         this.target = target;
+    }
+
+    void remember(WatchAnswer delivered) {
+        if (recent[latest] != delivered.token().hashCode()) {
+            latest = (latest + 1) % RECENT_RESULTS;
+            recent[latest] = delivered.token().hashCode();
+        }
+    }
+
+    /**
+     * Returns true if the reader has a recent result of this subscription. Any other reader comes from another node or fallback
+     * list, and may know of changes that a stalled node has not reported here.
+     */
+    boolean hasServed(Reader reader) {
+        return reader.token
+                .filter(token -> !token.isEmpty() && Arrays.stream(recent).anyMatch(hash -> hash == token.hashCode()))
+                .isPresent();
     }
 
     /** A long poll that waits for the result. */

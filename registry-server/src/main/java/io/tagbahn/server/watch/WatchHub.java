@@ -275,7 +275,7 @@ public final class WatchHub implements AutoCloseable {
                 && !due.contains(subscription)
                 && cluster.isCurrent(subscription.epoch)
                 && feed.isComplete();
-        if (result != null && isKnown && reader.token.isPresent()) {
+        if (result != null && isKnown && subscription.hasServed(reader)) {
             deliver(subscription, reader, result);
         } else if (!subscription.running) {
             // Query now, so that a new reader sees its own recent writes, which the feed reports slightly later.
@@ -486,6 +486,7 @@ public final class WatchHub implements AutoCloseable {
         subscription.incomplete = result.mayBeIncomplete();
         if (!subscription.stale) {
             cache(subscription, result);
+            subscription.remember(result);
         }
         for (Subscription.Reader reader : List.copyOf(subscription.readers)) {
             boolean isOlder = reader.late && subscription.rerun && !result.mayBeIncomplete();

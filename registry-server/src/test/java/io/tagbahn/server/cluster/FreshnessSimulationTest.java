@@ -26,6 +26,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -41,6 +42,14 @@ final class FreshnessSimulationTest {
             ALL.stream().filter(ReadPath::waits).toList();
     private static final Duration UNTIL_DEAD = Duration.ofSeconds(8);
     private static final Duration MOMENT = Duration.ofMillis(50);
+
+    /** In these seeds, a watch returns to an earlier fallback list while a node that reports changes is paused. */
+    @Tag("slow")
+    @ParameterizedTest(name = "seed {0}")
+    @ValueSource(longs = {131, 1016, 1141, 1156, 1252})
+    void watchGetsNoOldResultOfAnotherFallbackList(long seed) {
+        pausesAndPartitionsCauseNoViolation(seed);
+    }
 
     @Seeds(count = 5)
     void pausesAndPartitionsCauseNoViolation(long seed) {
