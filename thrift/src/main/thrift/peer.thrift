@@ -385,6 +385,26 @@ struct KnownGenerations {
   2: required i64 removed
 }
 
+struct OpenWatch {
+  1: required tagbahn.WatchTarget target
+  /** The conditions of a target that is not a query, and the further tags that a semantic one requires. */
+  2: required map<string, string> conditions
+  3: required list<string> tags
+  /** Terms keep the meanings that they lost after this version. */
+  4: required i64 since
+  /** The watch's namespace, followed by its fallback list. */
+  5: required list<string> namespaces
+  /** The id of the token of one caller. All callers have the same limits. */
+  6: required string tokenId
+  7: required list<string> callers
+}
+
+struct OpenWatches {
+  1: required list<OpenWatch> watches
+  /** The number of watches that did not fit into the response. */
+  2: required i32 omitted
+}
+
 service Peer {
 
   NodeView hello(1: required Caller caller)
@@ -575,6 +595,10 @@ service Peer {
   /** Like `changes`, for the log of changed records. Its entries are instance ids. */
   LoggedChanges recordChanges(1: required Caller caller, 2: LogPosition since, 3: required i32 limit,
                               4: required i64 waitMillis)
+    throws (1: tagbahn.Unauthorized unauthorized, 2: tagbahn.NotReady notReady, 3: tagbahn.Overloaded overloaded)
+
+  /** Lists the receiver's open watches whose results depend on the ontologies. */
+  OpenWatches openWatches(1: required Caller caller)
     throws (1: tagbahn.Unauthorized unauthorized, 2: tagbahn.NotReady notReady, 3: tagbahn.Overloaded overloaded)
 
   /** Lists the receiver's ontology documents. */

@@ -649,10 +649,63 @@ struct OntologyEffect {
   3: required list<string> examples
 }
 
+/** One consequence of uploading or removing an ontology. */
+struct ImpactChange {
+  /** `concept-removed`, `name-ambiguous`, `services-lost`, `watch-changed` or `services-gained`. More may be added. */
+  1: required string kind
+  2: required bool breaking
+  3: optional string ns
+  4: optional string concept
+  /** The query of the watch that changes. */
+  5: optional string query
+  6: required list<string> services
+  /** The ids of the tokens that are limited to the concept, if the caller may list tokens. */
+  7: required list<string> tokens
+  /** The queries of the open watches that name the concept. */
+  8: required list<string> watches
+  9: required list<string> callers
+  /** The number of entries that were left out of the lists. */
+  10: required i32 omitted
+  11: required string summary
+  12: optional string remedy
+  /** The new concept that probably replaces a removed one. */
+  13: optional string renamedTo
+}
+
+struct OntologyImpact {
+  /** Whether any change is breaking, even one that is omitted or hidden. */
+  1: required bool breaking
+  /** Breaking changes first. */
+  2: required list<ImpactChange> changes
+  /** The number of changes that were left out to bound the report's size. */
+  3: required i32 omitted
+  /** The number of changes in namespaces that the caller may not read. */
+  4: required i32 hidden
+  /** What could not be checked. Empty if the report covers everything. */
+  5: required list<string> incomplete
+}
+
 struct OntologyReceipt {
   1: required OntologyInfo info
   2: required list<string> warnings
   3: optional OntologyEffect effect
+  4: optional OntologyImpact impact
+  /** True if `ifSafe` refused the change. */
+  5: optional bool refused
+}
+
+/** Uploads a document, as `PutOntologyQuery` does, or removes one. */
+struct ChangeOntologyQuery {
+  1: required string iri
+  /** Required, with `mediaType`, unless `remove` is true. */
+  2: optional binary document
+  3: optional string mediaType
+  4: optional bool dryRun
+  5: optional string contentEncoding
+  6: optional bool remove
+  /** Refuse the change if its impact is breaking or incomplete. */
+  7: optional bool ifSafe
+  10: optional CallContext context
 }
 
 struct OntologyQuery {
@@ -981,6 +1034,14 @@ service Discovery {
 
   void removeOntology(1: required OntologyQuery query)
     throws (1: NotFound notFound, 3: NotReady notReady, 4: Overloaded overloaded, 5: Unauthorized unauthorized)
+
+  /**
+   * Uploads or removes an ontology, and reports the impact. It is a method of its own, because a node that does not know
+   * `ifSafe` would ignore that field and apply the change.
+   */
+  OntologyReceipt changeOntology(1: required ChangeOntologyQuery query)
+    throws (1: NotFound notFound, 2: InvalidArgument invalidArgument, 3: NotReady notReady, 4: Overloaded overloaded,
+            5: Unauthorized unauthorized)
 
   list<MemberInfo> members(1: CallContext context)
     throws (3: NotReady notReady, 4: Overloaded overloaded, 5: Unauthorized unauthorized)

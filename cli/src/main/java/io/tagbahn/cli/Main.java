@@ -36,7 +36,10 @@ public final class Main {
     public static void main(String[] args) {
         configureLogging();
         PrintStream err = new PrintStream(new FileOutputStream(FileDescriptor.err), true, StandardCharsets.UTF_8);
-        Output out = new Output(new FileOutputStream(FileDescriptor.out), Main::isOutputTerminal);
+        Output out = new Output(
+                new FileOutputStream(FileDescriptor.out),
+                () -> holds("test -t 1"),
+                () -> holds("test -t 0 && test -t 1 && test -t 2"));
         StopSignal stop = new StopSignal(ProcessSignals::handle);
         CountDownLatch ended = new CountDownLatch(1);
         AtomicInteger exitCode = new AtomicInteger(ExitCode.UNAVAILABLE);
@@ -73,9 +76,9 @@ public final class Main {
     }
 
     /** Asks the shell, because {@link System#console()} also depends on standard input and on the JDK's version. */
-    private static boolean isOutputTerminal() {
+    private static boolean holds(String terminalTest) {
         try {
-            return new ProcessBuilder("/bin/sh", "-c", "test -t 1")
+            return new ProcessBuilder("/bin/sh", "-c", terminalTest)
                             .inheritIO()
                             .start()
                             .waitFor()

@@ -27,6 +27,7 @@ final class GuidesIT {
                 "docs/guides/backup.md",
                 "docs/guides/registration.md",
                 "docs/guides/ontologies.md",
+                "docs/guides/taxonomy.md",
                 "docs/guides/router.md",
             })
     void examplesPrintWhatThePageShows(String page) throws IOException {

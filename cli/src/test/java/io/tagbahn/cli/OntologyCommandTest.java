@@ -125,7 +125,7 @@ class OntologyCommandTest {
         assertThat(run("ontology", "list").exitCode()).isEqualTo(1);
         JsonObject receipt =
                 run("ontology", "put", obras.toString(), "--json").json().getAsJsonObject();
-        assertThat(receipt.keySet()).containsExactly("info", "warnings", "effect");
+        assertThat(receipt.keySet()).containsExactly("info", "warnings", "effect", "impact", "refused");
         assertThat(receipt.get("effect").isJsonNull()).isTrue();
         JsonObject info = receipt.getAsJsonObject("info");
         assertThat(info.keySet()).containsExactly("iri", "contentHash", "version", "triples", "concepts", "properties");
@@ -216,7 +216,7 @@ class OntologyCommandTest {
         assertThat(receipt.getAsJsonObject("effect").get("tagsGaining").getAsInt())
                 .isEqualTo(5);
         assertThat(run("ontology", "put", obras.toString(), "--dry-run").out())
-                .contains("dry run", "5 registered tags would match more queries");
+                .contains("dry run", "Safe changes:", "'Obra' gains the service");
         assertThat(run("ontology", "list").exitCode()).isEqualTo(1);
     }
 

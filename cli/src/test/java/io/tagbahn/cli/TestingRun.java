@@ -22,6 +22,7 @@ final class TestingRun {
     private final ByteArrayOutputStream err = new ByteArrayOutputStream();
     private final StopSignal stop = new StopSignal();
     private byte[] in = {};
+    private boolean isInteractive;
 
     /** Runs the command against a node. */
     static Outcome at(TestingNode node, String... args) {
@@ -48,6 +49,12 @@ final class TestingRun {
         return this;
     }
 
+    /** Runs the command as on a terminal, at which the user types this answer. */
+    TestingRun answering(String answer) {
+        isInteractive = true;
+        return input(answer);
+    }
+
     StopSignal stop() {
         return stop;
     }
@@ -68,7 +75,7 @@ final class TestingRun {
     Outcome run(String... args) {
         Environment environment = new Environment(
                 new ByteArrayInputStream(in),
-                new Output(out),
+                new Output(out, () -> false, () -> isInteractive),
                 new PrintStream(err, true, StandardCharsets.UTF_8),
                 variables,
                 System::nanoTime,

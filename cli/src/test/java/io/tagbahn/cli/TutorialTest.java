@@ -43,6 +43,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class TutorialTest {
 
     private static final Path TAXONOMY = Path.of("../examples/shop/shop.yaml");
+    private static final String UPLOAD = "ontology put examples/shop/shop.yaml";
     private static final Pattern SERVICE = Pattern.compile("(?m)^start (\\w+) +(\\d+)$");
     private static final Pattern SESSION = Pattern.compile("(?m)^\\$ \\./tagbahn (.*)\\n((?:[^$`].*\\n)*)");
 
@@ -52,6 +53,9 @@ final class TutorialTest {
     private static TestingNode node;
     private static String tutorial;
 
+    /** The output of the first upload. Repeating it would report no impact. */
+    private static String uploaded;
+
     @BeforeAll
     static void openShop() throws IOException {
         tutorial = Files.readString(Path.of("../docs/tutorial.md"));
@@ -60,7 +64,7 @@ final class TutorialTest {
                 .hasSize(6)
                 .allSatisfy(service -> run("register --once --ttl 1h --name %1$s --id %1$s-1 --address 127.0.0.1:%2$s"
                         .formatted(service.group(1), service.group(2))));
-        run("ontology put examples/shop/shop.yaml");
+        uploaded = run(UPLOAD);
     }
 
     @AfterAll
@@ -81,7 +85,8 @@ final class TutorialTest {
     void commandsPrintWhatThePageShows(Path page) throws IOException {
         assertThat(SESSION.matcher(Files.readString(page)).results())
                 .isNotEmpty()
-                .allSatisfy(session -> assertThat(run(session.group(1))).isEqualTo(session.group(2)));
+                .allSatisfy(session -> assertThat(session.group(1).equals(UPLOAD) ? uploaded : run(session.group(1)))
+                        .isEqualTo(session.group(2)));
     }
 
     @Test

@@ -5,14 +5,26 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The result of uploading an ontology document.
+ * The result of uploading or removing an ontology document.
  *
  * @param warnings human-readable warnings: likely mistakes in the document, and nodes that have not received it yet
- * @param effect what the document would change, if that was requested
+ * @param effect how many registered tags would match differently, for the dry run of an upload
+ * @param impact what changes for services, tokens and watches; empty if the node's release does not report it
+ * @param refused true if {@link ChangeOptions#ifSafe} refused the change, so that nothing was changed
  */
-public record OntologyReceipt(OntologyInfo info, List<String> warnings, Optional<OntologyEffect> effect) {
+public record OntologyReceipt(
+        OntologyInfo info,
+        List<String> warnings,
+        Optional<OntologyEffect> effect,
+        Optional<OntologyImpact> impact,
+        boolean refused) {
 
     public OntologyReceipt {
         warnings = List.copyOf(warnings);
+    }
+
+    /** Creates a receipt without an impact report. */
+    public OntologyReceipt(OntologyInfo info, List<String> warnings, Optional<OntologyEffect> effect) {
+        this(info, warnings, effect, Optional.empty(), false);
     }
 }

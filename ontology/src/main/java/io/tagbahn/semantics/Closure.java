@@ -44,9 +44,9 @@ public final class Closure {
     private final OntologyScope scope;
     private final List<String> warnings;
     private final boolean hasOntologies;
-    private final Map<String, Integer> nodes = new HashMap<>();
-    private final List<String> names = new ArrayList<>();
-    private final Set<String> mentioned = new HashSet<>();
+    private final Map<String, Integer> nodes;
+    private final List<String> names;
+    private final Set<String> mentioned;
     private final List<Axiom> axioms;
     private final Set<Axiom> derived;
     private final Hierarchy terms;
@@ -58,12 +58,17 @@ public final class Closure {
     private final Segment plainNameTerms;
     private final Concepts concepts;
     private final ConceptHistory history;
-    private final Map<String, Set<String>> domains = new HashMap<>();
-    private final Map<String, Set<String>> ranges = new HashMap<>();
+    private final Map<String, Set<String>> domains;
+    private final Map<String, Set<String>> ranges;
 
     private Closure(Collection<Ontology> ontologies, OntologyScope scope, List<Axiom> derived, ConceptHistory history) {
         this.history = history;
         this.derived = new HashSet<>(derived);
+        this.nodes = new HashMap<>();
+        this.names = new ArrayList<>();
+        this.mentioned = new HashSet<>();
+        this.domains = new HashMap<>();
+        this.ranges = new HashMap<>();
         List<Ontology> ordered = new ArrayList<>(ontologies);
         ordered.sort(Comparator.comparing((Ontology o) -> o.iri().value()));
         List<String> allWarnings = new ArrayList<>();
@@ -116,6 +121,34 @@ public final class Closure {
         this.plainNames = new PlainNames(names);
         this.plainNameTerms = new Segment(this, plainNames.sortedTerms());
         this.concepts = new Concepts(this, ordered);
+    }
+
+    private Closure(Closure other, ConceptHistory history) {
+        this.history = history;
+        this.version = other.version;
+        this.scope = other.scope;
+        this.warnings = other.warnings;
+        this.hasOntologies = other.hasOntologies;
+        this.nodes = other.nodes;
+        this.names = other.names;
+        this.mentioned = other.mentioned;
+        this.axioms = other.axioms;
+        this.derived = other.derived;
+        this.terms = other.terms;
+        this.predicates = other.predicates;
+        this.hasSwaps = other.hasSwaps;
+        this.namedSwapped = other.namedSwapped;
+        this.suggester = other.suggester;
+        this.plainNames = other.plainNames;
+        this.plainNameTerms = other.plainNameTerms;
+        this.concepts = other.concepts;
+        this.domains = other.domains;
+        this.ranges = other.ranges;
+    }
+
+    /** Returns the same closure with another history, so that a change can be tried without being recorded. */
+    public Closure withHistory(ConceptHistory other) {
+        return new Closure(this, other);
     }
 
     /** Returns the concepts, with their short names and prefixes. */

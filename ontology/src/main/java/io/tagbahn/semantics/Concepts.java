@@ -466,6 +466,11 @@ public final class Concepts {
         return Collections.unmodifiableList(listed);
     }
 
+    /** Returns {@link #all} concepts, their former names, and the concepts that the ontologies only refer to. */
+    public Set<Iri> allNamed() {
+        return entries.values().stream().map(Entry::iri).collect(Collectors.toSet());
+    }
+
     public Optional<String> label(Iri concept) {
         return Optional.ofNullable(entries.get(concept.value())).flatMap(Entry::label);
     }
@@ -574,6 +579,22 @@ public final class Concepts {
                 .forEach(node -> terms.forEachAbove(
                         node, above -> offered.addAll(listedByClass.getOrDefault(terms.classOf(above), List.of()))));
         return offered;
+    }
+
+    /** Like {@link #offeredThrough}, but among {@link #allNamed} concepts. */
+    public Set<Iri> namedThrough(Set<String> advertisedTerms) {
+        Set<Iri> named = new HashSet<>();
+        List<String> names = closure.names();
+        advertisedTerms.stream()
+                .mapToInt(closure::node)
+                .filter(node -> node >= 0)
+                .forEach(node -> closure.terms().forEachAbove(node, above -> {
+                    Entry entry = above < names.size() ? entries.get(names.get(above)) : null;
+                    if (entry != null) {
+                        named.add(entry.iri());
+                    }
+                }));
+        return named;
     }
 
     /** Returns the unambiguous short names of all concepts that an instance offers, with their former names, sorted. */

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client;
 
+import io.tagbahn.model.ChangeOptions;
 import io.tagbahn.model.ConceptPage;
 import io.tagbahn.model.ConceptQuery;
 import io.tagbahn.model.Criticality;
@@ -50,26 +51,40 @@ public final class RegistryOntologies {
      * @throws RegistryException {@code InvalidArgument} if the document is invalid, with line and column if known
      */
     public OntologyReceipt put(OntologyFile file) {
-        return await(putting(file, false));
+        return await(putting(file, ChangeOptions.APPLY));
     }
 
-    /** Asynchronous version of {@link #put}. */
+    /** Asynchronous version of {@link #put(OntologyFile)}. */
     public CompletionStage<OntologyReceipt> putAsync(OntologyFile file) {
-        return runtime.callbacks().on(putting(file, false));
+        return runtime.callbacks().on(putting(file, ChangeOptions.APPLY));
     }
 
-    /** Reports what {@link #put} would change, without changing anything. */
+    /** Reports what {@link #put(OntologyFile)} would change, without changing anything. */
     public OntologyReceipt dryRun(OntologyFile file) {
-        return await(putting(file, true));
+        return await(putting(file, ChangeOptions.DRY_RUN));
     }
 
     /** Asynchronous version of {@link #dryRun}. */
     public CompletionStage<OntologyReceipt> dryRunAsync(OntologyFile file) {
-        return runtime.callbacks().on(putting(file, true));
+        return runtime.callbacks().on(putting(file, ChangeOptions.DRY_RUN));
     }
 
-    private CompletableFuture<OntologyReceipt> putting(OntologyFile file, boolean dryRun) {
-        return call((node, context) -> node.semantics().putOntology(file, dryRun, context));
+    /**
+     * Like {@link #put(OntologyFile)}, with options. Check {@link OntologyReceipt#refused} if you set {@code ifSafe}.
+     *
+     * @throws RegistryException {@code RegistryFault} if the nodes run a release that does not know {@code ifSafe}
+     */
+    public OntologyReceipt put(OntologyFile file, ChangeOptions options) {
+        return await(putting(file, options));
+    }
+
+    /** Asynchronous version of {@link #put(OntologyFile, ChangeOptions)}. */
+    public CompletionStage<OntologyReceipt> putAsync(OntologyFile file, ChangeOptions options) {
+        return runtime.callbacks().on(putting(file, options));
+    }
+
+    private CompletableFuture<OntologyReceipt> putting(OntologyFile file, ChangeOptions options) {
+        return call((node, context) -> node.semantics().putOntology(file, options, context));
     }
 
     /**
@@ -163,13 +178,31 @@ public final class RegistryOntologies {
         await(removing(iri));
     }
 
-    /** Asynchronous version of {@link #remove}. */
+    /** Asynchronous version of {@link #remove(Iri)}. */
     public CompletionStage<Void> removeAsync(Iri iri) {
         return runtime.callbacks().on(removing(iri));
     }
 
     private CompletableFuture<Void> removing(Iri iri) {
         return call((node, context) -> node.semantics().removeOntology(iri, context));
+    }
+
+    /**
+     * Like {@link #remove(Iri)}, and reports the impact. Check {@link OntologyReceipt#refused} if you set {@code ifSafe}.
+     *
+     * @throws RegistryException {@code RegistryFault} if the nodes run a release that does not report the impact
+     */
+    public OntologyReceipt remove(Iri iri, ChangeOptions options) {
+        return await(removing(iri, options));
+    }
+
+    /** Asynchronous version of {@link #remove(Iri, ChangeOptions)}. */
+    public CompletionStage<OntologyReceipt> removeAsync(Iri iri, ChangeOptions options) {
+        return runtime.callbacks().on(removing(iri, options));
+    }
+
+    private CompletableFuture<OntologyReceipt> removing(Iri iri, ChangeOptions options) {
+        return call((node, context) -> node.semantics().removeOntology(iri, options, context));
     }
 
     private <T> CompletableFuture<T> call(RegistryCalls.NodeCall<T> call) {

@@ -3,6 +3,7 @@ package io.tagbahn.client;
 
 import io.tagbahn.model.CallContext;
 import io.tagbahn.model.CatalogPage;
+import io.tagbahn.model.ChangeOptions;
 import io.tagbahn.model.ConceptPage;
 import io.tagbahn.model.ConceptQuery;
 import io.tagbahn.model.InstanceQuery;
@@ -32,7 +33,7 @@ interface SemanticNode {
     CompletionStage<WatchUpdate> watch(
             WatchedTarget target, Optional<String> token, Duration wait, CallContext context);
 
-    CompletionStage<OntologyReceipt> putOntology(OntologyFile file, boolean dryRun, CallContext context);
+    CompletionStage<OntologyReceipt> putOntology(OntologyFile file, ChangeOptions options, CallContext context);
 
     CompletionStage<OntologyDocument> getOntology(Iri iri, CallContext context);
 
@@ -41,4 +42,6 @@ interface SemanticNode {
     CompletionStage<ConceptPage> concepts(ConceptQuery query, CallContext context);
 
     CompletionStage<Void> removeOntology(Iri iri, CallContext context);
+
+    CompletionStage<OntologyReceipt> removeOntology(Iri iri, ChangeOptions options, CallContext context);
 }

@@ -4,6 +4,7 @@ package io.tagbahn.client;
 import io.tagbahn.concurrent.Futures;
 import io.tagbahn.model.CallContext;
 import io.tagbahn.model.CatalogPage;
+import io.tagbahn.model.ChangeOptions;
 import io.tagbahn.model.ConceptPage;
 import io.tagbahn.model.ConceptQuery;
 import io.tagbahn.model.Freshness;
@@ -19,6 +20,7 @@ import io.tagbahn.model.QueryResult;
 import io.tagbahn.model.RegistryFault;
 import io.tagbahn.semantics.MatchQuery;
 import io.tagbahn.thrift.CatalogQuery;
+import io.tagbahn.thrift.ChangeOntologyQuery;
 import io.tagbahn.thrift.Discovery;
 import io.tagbahn.thrift.OntologyQuery;
 import io.tagbahn.thrift.PutOntologyQuery;
@@ -177,7 +179,7 @@ final class ThriftSemantics implements SemanticNode {
     }
 
     @Override
-    public CompletionStage<OntologyReceipt> putOntology(OntologyFile file, boolean dryRun, CallContext context) {
+    public CompletionStage<OntologyReceipt> putOntology(OntologyFile file, ChangeOptions options, CallContext context) {
         boolean compressed = file.document().length > COMPRESS_ABOVE_BYTES;
         PutOntologyQuery query = new PutOntologyQuery(
                         file.iri().value(),
@@ -187,7 +189,14 @@ final class ThriftSemantics implements SemanticNode {
         if (compressed) {
             query.setContentEncoding(GZIP);
         }
-        if (dryRun) {
+        if (options.ifSafe()) {
+            ChangeOntologyQuery change = new ChangeOntologyQuery(query.getIri())
+                    .setDocument(query.bufferForDocument())
+                    .setMediaType(query.getMediaType())
+                    .setContentEncoding(query.getContentEncoding());
+            return change(change, options, context);
+        }
+        if (options.dryRun()) {
             query.setDryRun(true);
         }
         return node.call(
@@ -242,6 +251,22 @@ final class ThriftSemantics implements SemanticNode {
                 new Discovery.removeOntology_args(query(iri, context)),
                 Discovery.removeOntology_result::new,
                 context);
+    }
+
+    @Override
+    public CompletionStage<OntologyReceipt> removeOntology(Iri iri, ChangeOptions options, CallContext context) {
+        return change(new ChangeOntologyQuery(iri.value()).setRemove(true), options, context);
+    }
+
+    private CompletionStage<OntologyReceipt> change(
+            ChangeOntologyQuery query, ChangeOptions options, CallContext context) {
+        query.setDryRun(options.dryRun()).setIfSafe(options.ifSafe()).setContext(WireContext.toWire(context));
+        return node.call(
+                "changeOntology",
+                new Discovery.changeOntology_args(query),
+                Discovery.changeOntology_result::new,
+                context,
+                result -> WireOntology.fromWire(ThriftNode.present(result.getSuccess())));
     }
 
     private static OntologyQuery query(Iri iri, CallContext context) {

@@ -3,6 +3,7 @@ package io.tagbahn.client;
 
 import io.tagbahn.model.CallContext;
 import io.tagbahn.model.CatalogPage;
+import io.tagbahn.model.ChangeOptions;
 import io.tagbahn.model.ConceptPage;
 import io.tagbahn.model.ConceptQuery;
 import io.tagbahn.model.InstanceQuery;
@@ -84,7 +85,7 @@ final class ChangingNode implements SemanticNode {
     }
 
     @Override
-    public CompletionStage<OntologyReceipt> putOntology(OntologyFile file, boolean dryRun, CallContext context) {
+    public CompletionStage<OntologyReceipt> putOntology(OntologyFile file, ChangeOptions options, CallContext context) {
         throw new UnsupportedOperationException();
     }
 
@@ -100,6 +101,11 @@ final class ChangingNode implements SemanticNode {
 
     @Override
     public CompletionStage<ConceptPage> concepts(ConceptQuery query, CallContext context) {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public CompletionStage<OntologyReceipt> removeOntology(Iri iri, ChangeOptions options, CallContext context) {
         throw new UnsupportedOperationException();
     }
 

@@ -4,8 +4,10 @@ package io.tagbahn.wire;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Iri;
 import io.tagbahn.model.OntologyEffect;
+import io.tagbahn.model.OntologyImpact;
 import io.tagbahn.model.OntologyInfo;
 import io.tagbahn.model.OntologyReceipt;
+import io.tagbahn.thrift.ImpactChange;
 import java.util.Optional;
 
 /** Maps ontology metadata to and from its Thrift types. */
@@ -48,6 +50,35 @@ public final class WireOntology {
         receipt.effect()
                 .ifPresent(effect -> wire.setEffect(new io.tagbahn.thrift.OntologyEffect(
                         effect.tagsGaining(), effect.tagsLosing(), effect.examples())));
+        receipt.impact().ifPresent(impact -> wire.setImpact(toWire(impact)));
+        return receipt.refused() ? wire.setRefused(true) : wire;
+    }
+
+    private static io.tagbahn.thrift.OntologyImpact toWire(OntologyImpact impact) {
+        return new io.tagbahn.thrift.OntologyImpact(
+                impact.breaking(),
+                impact.changes().stream().map(WireOntology::toWire).toList(),
+                impact.omitted(),
+                impact.hidden(),
+                impact.incomplete());
+    }
+
+    private static ImpactChange toWire(OntologyImpact.Change change) {
+        OntologyImpact.Affected affected = change.affected();
+        ImpactChange wire = new ImpactChange(
+                change.kind(),
+                change.breaking(),
+                affected.services(),
+                affected.tokens(),
+                affected.watches(),
+                affected.callers(),
+                affected.omitted(),
+                change.summary());
+        change.namespace().ifPresent(wire::setNs);
+        change.concept().ifPresent(wire::setConcept);
+        change.query().ifPresent(wire::setQuery);
+        change.remedy().ifPresent(wire::setRemedy);
+        change.renamedTo().ifPresent(wire::setRenamedTo);
         return wire;
     }
 
@@ -57,6 +88,31 @@ public final class WireOntology {
                 wire.getWarnings(),
                 Optional.ofNullable(wire.getEffect())
                         .map(effect -> new OntologyEffect(
-                                effect.getTagsGaining(), effect.getTagsLosing(), effect.getExamples())));
+                                effect.getTagsGaining(), effect.getTagsLosing(), effect.getExamples())),
+                Optional.ofNullable(wire.getImpact()).map(WireOntology::fromWire),
+                wire.isRefused());
+    }
+
+    private static OntologyImpact fromWire(io.tagbahn.thrift.OntologyImpact wire) {
+        return new OntologyImpact(
+                wire.isBreaking(),
+                wire.getChanges().stream().map(WireOntology::fromWire).toList(),
+                wire.getOmitted(),
+                wire.getHidden(),
+                wire.getIncomplete());
+    }
+
+    private static OntologyImpact.Change fromWire(ImpactChange wire) {
+        return new OntologyImpact.Change(
+                wire.getKind(),
+                wire.isBreaking(),
+                Optional.ofNullable(wire.getNs()),
+                Optional.ofNullable(wire.getConcept()),
+                Optional.ofNullable(wire.getQuery()),
+                new OntologyImpact.Affected(
+                        wire.getServices(), wire.getTokens(), wire.getWatches(), wire.getCallers(), wire.getOmitted()),
+                wire.getSummary(),
+                Optional.ofNullable(wire.getRemedy()),
+                Optional.ofNullable(wire.getRenamedTo()));
     }
 }

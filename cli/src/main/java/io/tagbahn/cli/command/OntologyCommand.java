@@ -20,6 +20,7 @@ import io.tagbahn.model.OntologyDocument;
 import io.tagbahn.model.OntologyEffect;
 import io.tagbahn.model.OntologyInfo;
 import io.tagbahn.model.OntologyReceipt;
+import io.tagbahn.model.RegistryFault;
 import io.tagbahn.semantics.Ontology;
 import io.tagbahn.semantics.OntologyReader;
 import io.tagbahn.semantics.SourceFormat;
@@ -105,7 +106,7 @@ public final class OntologyCommand implements Callable<Integer> {
     @Command(
             name = "put",
             description = "Upload an ontology to all nodes, replacing any with the same IRI.",
-            footer = {"", "Example:", "  tagbahn ontology put shop.yaml --dry-run"})
+            footer = {"", "Example:", "  tagbahn ontology put shop.yaml --dry-run --if-safe"})
     public static final class Put extends Subcommand {
 
         @Parameters(
@@ -127,8 +128,8 @@ public final class OntologyCommand implements Callable<Integer> {
                         + "Default: detect the format from the content.")
         private @Nullable String format;
 
-        @Option(names = "--dry-run", description = "Show the effect without changing anything.")
-        private boolean dryRun;
+        @Mixin
+        private ChangeFlags flags = new ChangeFlags();
 
         public Put(Environment environment) {
             super(environment);
@@ -144,7 +145,7 @@ public final class OntologyCommand implements Callable<Integer> {
             } else {
                 print(receipt);
             }
-            return ExitCode.DONE;
+            return ChangeFlags.exitCode(environment(), receipt);
         }
 
         /** Lets the node compile the taxonomy, because it knows the prefixes of the other ontologies. */
@@ -163,14 +164,14 @@ public final class OntologyCommand implements Callable<Integer> {
         }
 
         private OntologyReceipt send(RegistryOntologies ontologies, OntologyFile put) {
-            return dryRun ? ontologies.dryRun(put) : ontologies.put(put);
+            return flags.send(environment(), options -> ontologies.put(put, options));
         }
 
         private OntologyReceipt putRdf(RegistryOntologies ontologies) {
             // Converting here, and not on the node, also works with a registry of an older release.
             StorableOntology read = read();
             Ontology ontology = read.ontology();
-            if (read.isIriGuessed() && !dryRun) {
+            if (read.isIriGuessed() && !flags.isDryRun()) {
                 checkReplacesNothing(ontologies, ontology);
             }
             OntologyFile put = new OntologyFile(ontology.iri(), read.format(), read.document());
@@ -178,7 +179,7 @@ public final class OntologyCommand implements Callable<Integer> {
             List<String> warnings = Stream.concat(ontology.warnings().stream(), answer.warnings().stream())
                     .distinct()
                     .toList();
-            return new OntologyReceipt(answer.info(), warnings, answer.effect());
+            return new OntologyReceipt(answer.info(), warnings, answer.effect(), answer.impact(), answer.refused());
         }
 
         private OntologyReader reader() {
@@ -212,15 +213,10 @@ public final class OntologyCommand implements Callable<Integer> {
         private void print(OntologyReceipt receipt) {
             OntologyInfo info = receipt.info();
             Output out = environment().out();
-            out.line(info.iri().value() + (dryRun ? ", dry run: " : ", stored: ")
+            out.line(info.iri().value() + ", " + flags.outcome(receipt, "stored") + ": "
                     + count(info.triples(), "triple", "triples") + ", " + count(info.concepts(), "concept", "concepts")
                     + ", " + count(info.properties(), "property", "properties"));
-            receipt.effect().ifPresent(effect -> {
-                out.line(count(effect.tagsGaining(), "registered tag", "registered tags")
-                        + " would match more queries, " + effect.tagsLosing() + " fewer");
-                effect.examples().forEach(example -> out.line("  " + example));
-            });
-            receipt.warnings().forEach(environment()::printWarning);
+            flags.print(environment(), receipt);
         }
     }
 
@@ -322,6 +318,9 @@ public final class OntologyCommand implements Callable<Integer> {
         @Parameters(paramLabel = "IRI", description = "Remove the ontology with this IRI.")
         private String iri = "";
 
+        @Mixin
+        private ChangeFlags flags = new ChangeFlags();
+
         public Remove(Environment environment) {
             super(environment);
         }
@@ -329,16 +328,31 @@ public final class OntologyCommand implements Callable<Integer> {
         @Override
         int run(RegistryOntologies ontologies) {
             Iri removed = iri(iri);
-            ontologies.remove(removed);
+            OntologyReceipt receipt = remove(ontologies, removed);
             if (wantsJson()) {
                 JsonObject json = new JsonObject();
                 json.addProperty("iri", removed.value());
-                json.addProperty("removed", true);
+                json.addProperty("removed", !flags.isDryRun() && !receipt.refused());
+                json.add("warnings", JsonOutput.strings(receipt.warnings()));
+                addImpact(json, receipt);
                 environment().out().json(json);
             } else {
-                environment().out().line(removed.value() + ", removed");
+                environment().out().line(removed.value() + ", " + flags.outcome(receipt, "removed"));
+                flags.print(environment(), receipt);
             }
-            return ExitCode.DONE;
+            return ChangeFlags.exitCode(environment(), receipt);
+        }
+
+        private OntologyReceipt remove(RegistryOntologies ontologies, Iri removed) {
+            try {
+                return flags.send(environment(), options -> ontologies.remove(removed, options));
+            } catch (RegistryFault e) {
+                if (!e.isUnknownMethod() || !flags.needsNoReport()) {
+                    throw e;
+                }
+                ontologies.remove(removed); // a node of an earlier release
+                return new OntologyReceipt(new OntologyInfo(removed, "", 0, 0, 0, 0), List.of(), Optional.empty());
+            }
         }
     }
 
@@ -360,7 +374,13 @@ public final class OntologyCommand implements Callable<Integer> {
         json.add(
                 "effect",
                 receipt.effect().<JsonElement>map(OntologyCommand::json).orElse(JsonNull.INSTANCE));
+        addImpact(json, receipt);
         return json;
+    }
+
+    private static void addImpact(JsonObject json, OntologyReceipt receipt) {
+        json.add("impact", receipt.impact().<JsonElement>map(ImpactOutput::json).orElse(JsonNull.INSTANCE));
+        json.addProperty("refused", receipt.refused());
     }
 
     private static JsonObject json(OntologyEffect effect) {

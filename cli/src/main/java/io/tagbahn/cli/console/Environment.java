@@ -2,8 +2,13 @@
 package io.tagbahn.cli.console;
 
 import io.tagbahn.text.Line;
+import java.io.BufferedReader;
+import java.io.IOException;
 import java.io.InputStream;
+import java.io.InputStreamReader;
 import java.io.PrintStream;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.LongSupplier;
@@ -44,6 +49,19 @@ public record Environment(
     /** Prints a warning to standard error. The label tells it from the error of a failed command. */
     public void printWarning(String message) {
         printStatus("warning: " + message);
+    }
+
+    /** Asks a question on standard error. Returns true only if the answer is yes. */
+    public boolean confirm(String question) {
+        out.flush();
+        err.print(question + " [y/N] ");
+        err.flush();
+        try {
+            String answer = new BufferedReader(new InputStreamReader(in, StandardCharsets.UTF_8)).readLine();
+            return answer != null && answer.strip().matches("(?i)y|yes");
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot read the answer", e);
+        }
     }
 
     /** Prints what to do next, indented below a status line. */

@@ -22,6 +22,7 @@ public final class Output {
 
     private final OutputStream stream;
     private final BooleanSupplier isTerminal;
+    private final BooleanSupplier isInteractive;
     private final Writer writer;
 
     /** Creates an output that is not a terminal. */
@@ -31,9 +32,20 @@ public final class Output {
 
     /** @param isTerminal asked only when a document is written */
     public Output(OutputStream stream, BooleanSupplier isTerminal) {
+        this(stream, isTerminal, () -> false);
+    }
+
+    /** @param isInteractive asked only before a question */
+    public Output(OutputStream stream, BooleanSupplier isTerminal, BooleanSupplier isInteractive) {
+        this.isInteractive = isInteractive;
         this.stream = stream;
         this.isTerminal = isTerminal;
         this.writer = new BufferedWriter(new OutputStreamWriter(stream, StandardCharsets.UTF_8), BUFFER_CHARS);
+    }
+
+    /** Returns true if standard input, output and error are all a terminal, so that a person can answer a question. */
+    public boolean isInteractive() {
+        return isInteractive.getAsBoolean();
     }
 
     /** Returns the underlying writer, which escapes nothing, for the option parser's help. */

@@ -4,6 +4,7 @@ package io.tagbahn.server.access;
 import io.tagbahn.model.Namespace;
 import io.tagbahn.model.NotReady;
 import io.tagbahn.model.Scope;
+import io.tagbahn.model.TokenInfo;
 import io.tagbahn.model.TokenLimits;
 import io.tagbahn.model.TokenRule;
 import io.tagbahn.model.Unauthorized;
@@ -161,6 +162,27 @@ public final class Access {
                 .flatMap(text -> tokens.get().token(text.id()).filter(token -> token.matches(text)))
                 .map(Token::id)
                 .orElse(UNKNOWN);
+    }
+
+    /** Returns the tokens that are neither expired nor revoked. */
+    public List<TokenInfo> validTokens() {
+        Instant now = clock.instant();
+        return tokens.get().all().stream()
+                .filter(token -> invalidReason(token, now) == null)
+                .map(Token::info)
+                .toList();
+    }
+
+    /** Returns the caller with this {@linkplain Principal#id id}, to evaluate its limits. It authenticates nobody. */
+    public Optional<Principal> byId(String id) {
+        if (mode == AccessMode.OPEN || id.equals(ANONYMOUS)) {
+            return Optional.of(caller(Optional.empty()));
+        }
+        TokenSet known = tokens.get();
+        return known.token(id)
+                .filter(token -> invalidReason(token, clock.instant()) == null)
+                .map(token -> known.find(id))
+                .map(this::withAnonymous);
     }
 
     private static @Nullable String invalidReason(Token token, Instant now) {

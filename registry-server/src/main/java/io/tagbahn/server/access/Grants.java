@@ -43,6 +43,11 @@ public final class Grants {
         return reaches(caller, token.rules());
     }
 
+    /** Returns whether the caller would find this token in its list of tokens. */
+    public static boolean mayList(Principal caller, TokenInfo token) {
+        return managesTokens(caller) && manages(caller, token);
+    }
+
     /** @throws Unauthorized if the token covers a namespace in which the caller may not manage tokens */
     public static void checkRevocable(Principal caller, TokenInfo token) {
         if (!reaches(caller, token.effectiveRules())) {

@@ -107,8 +107,16 @@ public final class Permissions {
     public static final Permission OPERATE = scoped(List.of(Scope.OPERATE));
 
     /** Permits changing ontologies. */
-    public static final Permission CHANGE_ONTOLOGIES = clusterWide(
-            caller -> caller.hasAnywhere(Scope.ONTOLOGY), "may not change ontologies: that needs the ontology scope");
+    public static final Permission CHANGE_ONTOLOGIES =
+            clusterWide(Permissions::mayChangeOntologies, "may not change ontologies: that needs the ontology scope");
+
+    /** Permits a dry run of a change to the ontologies. It is expensive, so the rule for anonymous callers does not count. */
+    public static final Permission REVIEW_ONTOLOGIES = clusterWide(
+            caller -> mayChangeOntologies(caller)
+                    || caller.rules().stream()
+                            .anyMatch(rule -> rule.scopes().contains(Scope.READ)
+                                    && rule.limits().isNone()),
+            "may not try a change to the ontologies: that needs the ontology scope, or the read scope without limits");
 
     /** Permits creating, listing and revoking tokens. {@link Grants} checks each token. */
     public static final Permission MANAGE_TOKENS = clusterWide(
@@ -126,6 +134,10 @@ public final class Permissions {
             "may not save or restore snapshots: that needs every scope in all namespaces, without limits");
 
     private Permissions() {}
+
+    public static boolean mayChangeOntologies(Principal caller) {
+        return caller.hasAnywhere(Scope.ONTOLOGY);
+    }
 
     private static Permission clusterWide(Predicate<Principal> isAllowed, String denial) {
         return (caller, closure) -> {

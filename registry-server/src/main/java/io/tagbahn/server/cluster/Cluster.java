@@ -291,6 +291,11 @@ public final class Cluster implements AutoCloseable {
         return new RecordReader(ownership, peers).select(namespace, selector, from, limit, deadlineNanos);
     }
 
+    /** Like {@link #select}, for all records of all namespaces. */
+    public CompletionStage<RecordList> records(ScanCursor from, int limit, long deadlineNanos) {
+        return new RecordReader(ownership, peers).page(from, limit, deadlineNanos);
+    }
+
     /** Returns a counter of the instances of all services in a namespace. */
     public ServiceCensus census(Namespace namespace, long deadlineNanos) {
         return new ServiceCensus(ownership, peers, namespace, deadlineNanos);

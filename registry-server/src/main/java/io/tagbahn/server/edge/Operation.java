@@ -36,6 +36,7 @@ public enum Operation {
     LIST_ONTOLOGIES("listOntologies", Criticality.NORMAL, false),
     PUT_ONTOLOGY("putOntology", Criticality.NORMAL, false),
     REMOVE_ONTOLOGY("removeOntology", Criticality.NORMAL, false),
+    CHANGE_ONTOLOGY("changeOntology", Criticality.NORMAL, false),
 
     SERVICE_NAMES("serviceNames", Criticality.SHEDDABLE, false),
     LIST_SERVICES("listServices", Criticality.SHEDDABLE, false),

@@ -49,6 +49,7 @@ import io.tagbahn.server.ring.RingMember;
 import io.tagbahn.server.trace.Span;
 import io.tagbahn.server.trace.Tracing;
 import io.tagbahn.server.watch.WatchHub;
+import io.tagbahn.server.watch.WatchPeer;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Optional;
@@ -151,13 +152,23 @@ record ClusterStartup(
                 new Quotas(config.quotas(), cluster.context(), connections.roleUnlessStalled(PeerClient::features));
         HealthChecker health = healthChecker(cluster, connections.roleUnlessStalled(PeerClient::features));
         WatchHub watches = opened.add(new WatchHub(cluster, inference, config.watches(), ticker));
+        PeerLookup<WatchPeer> watchPeers = connections.roleUnlessStalled(PeerClient::features);
 
         NamespaceReplicator definitions = new NamespaceReplicator(cluster, tables, namespaces);
 
         resources.access().replicatedBy(tokens);
-        LocalPeers local = new LocalPeers(cluster.self(), matcher, ontologies, tokens, tables, quotas, health);
-        joined.publish(
-                new ClusterParts(cluster, cache, inference, ontologies, quotas, health, watches, definitions, local));
+        LocalPeers local = new LocalPeers(cluster.self(), matcher, ontologies, tokens, tables, quotas, health, watches);
+        joined.publish(new ClusterParts(
+                cluster,
+                cache,
+                inference,
+                ontologies,
+                quotas,
+                health,
+                watches,
+                watchPeers.withLocal(watches),
+                definitions,
+                local));
 
         cluster.start(List.of(ontologies::isReady, tokens::isReady, tables::isReady));
         cache.start();

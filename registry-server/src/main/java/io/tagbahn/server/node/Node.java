@@ -259,6 +259,7 @@ public final class Node implements AutoCloseable {
                 joined::cache,
                 joined::inference,
                 joined::watches,
+                (id, view) -> joined.parts().watchPeers().get(id, view),
                 () -> joined.parts().health());
     }
 

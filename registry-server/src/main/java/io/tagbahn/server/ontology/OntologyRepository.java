@@ -194,6 +194,17 @@ public final class OntologyRepository {
         });
     }
 
+    /** The active closure, and the one that removing an ontology would leave. */
+    public record RemovalDraft(Closure before, Closure after) {}
+
+    /** Compiles the active documents except one, without activating the result. */
+    public CompletionStage<RemovalDraft> draftRemoval(Iri iri) {
+        return submit(() -> {
+            Map<String, Ontology> rest = active.ontologiesAfter(OntologyHead.removed(iri.value(), 0), Optional.empty());
+            return new RemovalDraft(active.closure(), compile(rest.values(), HeapBudget.forStored()));
+        });
+    }
+
     /**
      * Removing an ontology compiles a closure while the active one is in use, and must remain possible.
      *

@@ -45,6 +45,8 @@ final class Subscription {
 
     long idleSinceNanos;
 
+    Watcher lastWatcher = Watcher.UNKNOWN;
+
     /** The hash codes of the latest tokens, as a ring. */
     private final int[] recent = new int[RECENT_RESULTS];
 
@@ -78,6 +80,7 @@ final class Subscription {
 
         private static final String UNKNOWN = "";
 
+        final Watcher watcher;
         final Optional<String> token;
         final CompletableFuture<WatchHub.Update> response = new CompletableFuture<>();
         final Duration wait;
@@ -92,7 +95,8 @@ final class Subscription {
         /** Whether the wait has elapsed, so that the next result completes the poll even if it is unchanged. */
         boolean waitElapsed;
 
-        Reader(Optional<String> token, Duration wait, Duration timeout) {
+        Reader(Watcher watcher, Optional<String> token, Duration wait, Duration timeout) {
+            this.watcher = watcher;
             this.token = token.map(text -> text.length() > TOKEN_CHARS_MAX ? UNKNOWN : text);
             this.wait = wait;
             this.timeout = timeout;

@@ -45,7 +45,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>All work runs on one thread, and queries use the same read path as other requests.
  */
-public final class WatchHub implements AutoCloseable {
+public final class WatchHub implements WatchPeer, AutoCloseable {
 
     private static final Logger log = LoggerFactory.getLogger(WatchHub.class);
 
@@ -177,8 +177,8 @@ public final class WatchHub implements AutoCloseable {
      * @return an update, without a result if nothing changed in time; the caller may fail it to end the poll
      */
     public CompletableFuture<Update> watch(
-            WatchTarget target, Optional<String> token, Duration wait, Duration timeout) {
-        Subscription.Reader reader = new Subscription.Reader(token, wait, timeout);
+            WatchTarget target, Watcher watcher, Optional<String> token, Duration wait, Duration timeout) {
+        Subscription.Reader reader = new Subscription.Reader(watcher, token, wait, timeout);
         thread.submit(reader.response, () -> arrive(target, reader));
         return reader.response;
     }
@@ -207,6 +207,13 @@ public final class WatchHub implements AutoCloseable {
         thread.submit(
                 stats, () -> stats.complete(new WatchStats(subscriptions.size(), readers, bytes(), index.outdated())));
         return stats;
+    }
+
+    @Override
+    public CompletionStage<Listing> openWatches(long deadlineNanos) {
+        CompletableFuture<Listing> listing = new CompletableFuture<>();
+        thread.submit(listing, () -> listing.complete(Listing.of(subscriptions.values())));
+        return listing;
     }
 
     /** Returns a counter for {@link #awaitEntries} that increases whenever entries are added or removed on any node. */
@@ -265,6 +272,7 @@ public final class WatchHub implements AutoCloseable {
         readers++;
         polls.add(target.namespace(), 1);
         subscription.readers.add(reader);
+        subscription.lastWatcher = reader.watcher;
         thread.onFailure(reader.response, () -> leave(subscription, reader));
         reader.end = thread.later(
                 reader.token.isPresent() ? reader.wait : reader.timeout, () -> timeOut(subscription, reader));

@@ -360,8 +360,12 @@ final class HistoryWorkload {
             WatchTarget target = new WatchTarget.Entries(List.of(entry));
             cluster.call(
                             node,
-                            deadline ->
-                                    hub.watch(target, token, Duration.ofSeconds(2), SimulatedCluster.CLIENT_TIMEOUT))
+                            deadline -> hub.watch(
+                                    target,
+                                    io.tagbahn.server.watch.Watcher.UNKNOWN,
+                                    token,
+                                    Duration.ofSeconds(2),
+                                    SimulatedCluster.CLIENT_TIMEOUT))
                     .whenComplete((update, error) -> {
                         if (error == null && update.answer().orElse(null) instanceof WatchAnswer.Exact exact) {
                             token = Optional.of(update.token());

@@ -41,6 +41,7 @@ record SimulatedServices(NamespaceReplicator replicator, WatchHub hub, Services 
                 () -> node.cache,
                 () -> node.inference,
                 () -> hub,
+                (id, view) -> id.equals(node.id) ? Optional.of(hub) : Optional.empty(),
                 () -> node.health.orElseThrow());
         RequestGuard guard = new RequestGuard(access, data, node.inference::closure, node.id, context.ticker());
         guard.phase(Phase.READY);

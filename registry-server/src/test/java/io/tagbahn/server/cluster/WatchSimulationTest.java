@@ -28,6 +28,7 @@ import io.tagbahn.server.watch.WatchAnswer;
 import io.tagbahn.server.watch.WatchHub;
 import io.tagbahn.server.watch.WatchTarget;
 import io.tagbahn.server.watch.WatchTerms;
+import io.tagbahn.server.watch.Watcher;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -100,7 +101,7 @@ class WatchSimulationTest {
 
     private static CompletableFuture<WatchHub.Update> watch(
             WatchHub hub, WatchTarget target, Optional<String> token, Duration wait) {
-        return hub.watch(target, token, wait, PATIENCE).toCompletableFuture();
+        return hub.watch(target, Watcher.UNKNOWN, token, wait, PATIENCE).toCompletableFuture();
     }
 
     private static String first(SimulatedCluster cluster, WatchHub hub, WatchTarget target) {
@@ -412,7 +413,7 @@ class WatchSimulationTest {
         }
 
         void read() {
-            CompletionStage<WatchHub.Update> call = hub.watch(target, token, LONG, PATIENCE);
+            CompletionStage<WatchHub.Update> call = hub.watch(target, Watcher.UNKNOWN, token, LONG, PATIENCE);
             call.whenComplete((told, error) -> {
                 if (error == null) {
                     token = Optional.of(told.token());

@@ -6,6 +6,7 @@ import static io.tagbahn.server.node.TestingCaller.instance;
 import io.tagbahn.thrift.AdminState;
 import io.tagbahn.thrift.CallContext;
 import io.tagbahn.thrift.CatalogQuery;
+import io.tagbahn.thrift.ChangeOntologyQuery;
 import io.tagbahn.thrift.ConceptSearch;
 import io.tagbahn.thrift.DeleteNamespaceQuery;
 import io.tagbahn.thrift.DeregisterQuery;
@@ -78,6 +79,7 @@ final class AccessCaller implements AutoCloseable {
         all.put("catalog", AccessCaller::catalog);
         all.put("watch", caller -> caller.watch(null, 0, "svc"));
         all.put("putOntology", AccessCaller::putOntology);
+        all.put("changeOntology", AccessCaller::removeOntologyIfSafe);
         all.put("getOntology", caller -> caller.ontology("getOntology"));
         all.put("concepts", AccessCaller::concepts);
         all.put("listOntologies", AccessCaller::listOntologies);
@@ -278,6 +280,18 @@ final class AccessCaller implements AutoCloseable {
                 new Discovery.putOntology_args(query),
                 Discovery.putOntology_result::new,
                 Discovery.putOntology_result::getSuccess);
+    }
+
+    void removeOntologyIfSafe() {
+        ChangeOntologyQuery query = new ChangeOntologyQuery("http://example.org/absent")
+                .setRemove(true)
+                .setIfSafe(true)
+                .setContext(context());
+        calls.call(
+                "changeOntology",
+                new Discovery.changeOntology_args(query),
+                Discovery.changeOntology_result::new,
+                Discovery.changeOntology_result::getSuccess);
     }
 
     void ontology(String method) {

@@ -162,6 +162,7 @@ final class AccessReads {
                     "deleteNamespace",
                     "importAdminState",
                     "putOntology",
+                    "changeOntology",
                     "removeOntology"),
             "They describe the cluster, and no instance.",
             List.of(

@@ -268,7 +268,7 @@ class AccessTest {
                 Scope.OPERATE,
                 List.of("setStatus", "deregister", "createToken", "listTokens", "revokeToken"),
                 Scope.ONTOLOGY,
-                List.of("putOntology", "removeOntology", "getOntology", "listOntologies"));
+                List.of("putOntology", "changeOntology", "removeOntology", "getOntology", "listOntologies"));
         allowed.forEach((scope, methods) -> {
             AccessCaller caller = caller(node, operator.create(scope).getToken());
             everything().forEach((method, call) -> {

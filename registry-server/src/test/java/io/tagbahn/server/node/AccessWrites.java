@@ -3,6 +3,7 @@ package io.tagbahn.server.node;
 
 import io.tagbahn.server.node.AccessShop.Client;
 import io.tagbahn.server.node.AccessShop.Reply;
+import io.tagbahn.thrift.ChangeOntologyQuery;
 import io.tagbahn.thrift.DeregisterQuery;
 import io.tagbahn.thrift.Discovery;
 import io.tagbahn.thrift.HeartbeatQuery;
@@ -163,6 +164,16 @@ final class AccessWrites {
                             context -> new Discovery.removeOntology_args(
                                     new OntologyQuery(target.id()).setContext(context)),
                             Discovery.removeOntology_result::new)),
+            new Write(
+                    "Thrift changeOntology",
+                    Origin.ONTOLOGY,
+                    "ontology",
+                    (client, target) -> client.thrift(
+                            "changeOntology",
+                            context -> new Discovery.changeOntology_args(new ChangeOntologyQuery(target.id())
+                                    .setRemove(true)
+                                    .setContext(context)),
+                            Discovery.changeOntology_result::new)),
             new Write(
                     "Thrift createToken",
                     Origin.TOKEN,

@@ -91,6 +91,7 @@ public final class SingleNodeCluster {
                 cache,
                 SingleNodeCluster::absent,
                 SingleNodeCluster::absent,
+                (id, view) -> Optional.empty(),
                 SingleNodeCluster::absent);
     }
 

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 class SubscriptionTest {
 
     private static Subscription.Reader reader(String token) {
-        return new Subscription.Reader(Optional.of(token), Duration.ZERO, Duration.ZERO);
+        return new Subscription.Reader(Watcher.UNKNOWN, Optional.of(token), Duration.ZERO, Duration.ZERO);
     }
 
     @Test

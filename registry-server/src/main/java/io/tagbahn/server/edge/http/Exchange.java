@@ -281,8 +281,8 @@ final class Exchange {
         if (parsed == null) {
             throw new IllegalArgumentException("request has no target");
         }
-        // The audit log records the address of callers that change something.
-        CallContext known = request.method().equals(HttpMethod.GET)
+        // The audit log records the address of callers that change something, and the impact report that of watchers.
+        CallContext known = request.method().equals(HttpMethod.GET) && operation != Operation.WATCH
                 ? requested
                 : requested.withFrom(AdmissionController.formatAddress(peer));
         Map<String, List<String>> parameters = parsed.parameters();

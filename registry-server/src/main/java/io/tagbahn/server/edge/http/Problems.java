@@ -17,6 +17,7 @@ import io.tagbahn.model.StaleGeneration;
 import io.tagbahn.model.Unauthorized;
 import io.tagbahn.model.Unreachable;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -114,6 +115,11 @@ public final class Problems {
 
         private void write(JsonGenerator json) throws IOException {
             json.writeStartObject();
+            writeFields(json);
+            json.writeEndObject();
+        }
+
+        private void writeFields(JsonGenerator json) throws IOException {
             json.writeStringField("type", TYPES + name);
             json.writeStringField("title", title);
             json.writeNumberField("status", status);
@@ -138,7 +144,6 @@ public final class Problems {
                 write(json, "superseded", leases.get().superseded());
                 json.writeEndObject();
             }
-            json.writeEndObject();
         }
 
         private static void write(JsonGenerator json, String name, List<LeaseRef> leases) throws IOException {
@@ -233,6 +238,18 @@ public final class Problems {
 
     static Problem preconditionFailed(String detail) {
         return Problem.of(412, "precondition-failed", "Precondition failed", detail);
+    }
+
+    /** Returns the response to a change that {@code ifSafe} refused. It has the fields of the receipt as extensions. */
+    public static WebResponse unsafeChange(String detail, Json.Part receiptFields) {
+        Problem problem = Problem.of(409, "unsafe-change", "Unsafe change", detail);
+        ByteBuffer body = Json.bytes(json -> {
+            json.writeStartObject();
+            problem.writeFields(json);
+            receiptFields.write(json);
+            json.writeEndObject();
+        });
+        return new WebResponse(problem.status(), TYPE, body, Map.of("cache-control", "no-store"));
     }
 
     static Problem tooLarge(long most) {

@@ -20,13 +20,15 @@ import io.tagbahn.server.protocol.OntologyHead;
 import io.tagbahn.server.protocol.OntologyHeads;
 import io.tagbahn.server.protocol.TokenPage;
 import io.tagbahn.server.store.InstanceView;
+import io.tagbahn.server.watch.WatchPeer;
 import io.tagbahn.thrift.peer.Peer;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** Another node's roles other than that of a replica. Calls share the connection of its {@link PeerClient}. */
-public final class FeatureClient implements InferencePeer, OntologyPeer, TokenPeer, TablePeer, QuotaPeer, HealthPeer {
+public final class FeatureClient
+        implements InferencePeer, OntologyPeer, TokenPeer, TablePeer, QuotaPeer, HealthPeer, WatchPeer {
 
     private final PeerClient client;
 
@@ -51,6 +53,16 @@ public final class FeatureClient implements InferencePeer, OntologyPeer, TokenPe
                 from -> new Peer.match_args(from, WireMatch.toWire(request)),
                 Peer.match_result::new,
                 result -> WireMatch.fromWire(result.getSuccess(), PeerClient::peer));
+    }
+
+    @Override
+    public CompletionStage<Listing> openWatches(long deadlineNanos) {
+        return client.call(
+                "openWatches",
+                deadlineNanos,
+                Peer.openWatches_args::new,
+                Peer.openWatches_result::new,
+                result -> WireWatches.fromWire(result.getSuccess()));
     }
 
     @Override

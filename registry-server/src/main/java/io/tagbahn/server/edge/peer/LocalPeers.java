@@ -8,6 +8,7 @@ import io.tagbahn.server.cluster.table.TablePeer;
 import io.tagbahn.server.health.cluster.HealthPeer;
 import io.tagbahn.server.inference.InferencePeer;
 import io.tagbahn.server.ontology.cluster.OntologyPeer;
+import io.tagbahn.server.watch.WatchPeer;
 
 /** This node's implementation of each role that other nodes call. */
 public record LocalPeers(
@@ -17,4 +18,5 @@ public record LocalPeers(
         TokenPeer tokens,
         TablePeer tables,
         QuotaPeer quotas,
-        HealthPeer health) {}
+        HealthPeer health,
+        WatchPeer watches) {}

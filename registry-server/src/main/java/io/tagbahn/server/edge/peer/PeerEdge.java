@@ -72,6 +72,7 @@ public final class PeerEdge {
         edge.addPersistent();
         edge.addTables();
         edge.addSemantics();
+        edge.addWatches();
         edge.addTokensAndQuotas();
         edge.addChecks();
         return edge.methods.build();
@@ -464,6 +465,17 @@ public final class PeerEdge {
                                 arguments.getCaller().getNode(),
                                 WireOntologyHead.fromWire(arguments.getHead()),
                                 deadline));
+    }
+
+    private void addWatches() {
+        method(
+                "openWatches",
+                Peer.openWatches_args::new,
+                Peer.openWatches_args::getCaller,
+                Peer.openWatches_result::new,
+                Peer.openWatches_result::setSuccess,
+                (local, arguments, deadline) ->
+                        local.watches().openWatches(deadline).thenApply(WireWatches::toWire));
     }
 
     private void addTables() {

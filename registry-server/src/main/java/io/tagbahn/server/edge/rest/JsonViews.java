@@ -14,9 +14,7 @@ import io.tagbahn.model.Locality;
 import io.tagbahn.model.Match;
 import io.tagbahn.model.Member;
 import io.tagbahn.model.NodeStatus;
-import io.tagbahn.model.OntologyEffect;
 import io.tagbahn.model.OntologyInfo;
-import io.tagbahn.model.OntologyReceipt;
 import io.tagbahn.model.TagWarning;
 import io.tagbahn.server.protocol.HealthVerdict;
 import io.tagbahn.server.service.gateway.RegistrationView;
@@ -262,22 +260,6 @@ final class JsonViews {
         json.writeNumberField("triples", info.triples());
         json.writeNumberField("concepts", info.concepts());
         json.writeNumberField("properties", info.properties());
-        json.writeEndObject();
-    }
-
-    static void receipt(JsonGenerator json, OntologyReceipt receipt) throws IOException {
-        json.writeStartObject();
-        json.writeFieldName("info");
-        ontology(json, receipt.info());
-        texts(json, "warnings", receipt.warnings());
-        if (receipt.effect().isPresent()) {
-            OntologyEffect effect = receipt.effect().get();
-            json.writeObjectFieldStart("effect");
-            json.writeNumberField("tagsGaining", effect.tagsGaining());
-            json.writeNumberField("tagsLosing", effect.tagsLosing());
-            texts(json, "examples", effect.examples());
-            json.writeEndObject();
-        }
         json.writeEndObject();
     }
 

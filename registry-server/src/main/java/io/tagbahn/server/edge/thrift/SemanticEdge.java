@@ -2,7 +2,9 @@
 package io.tagbahn.server.edge.thrift;
 
 import io.tagbahn.model.CallContext;
+import io.tagbahn.model.ChangeOptions;
 import io.tagbahn.model.InvalidArgument;
+import io.tagbahn.model.Iri;
 import io.tagbahn.model.OntologyDocument;
 import io.tagbahn.model.OntologyReceipt;
 import io.tagbahn.model.Selector;
@@ -14,6 +16,7 @@ import io.tagbahn.server.service.lookup.QueryService;
 import io.tagbahn.server.service.lookup.SemanticDiscoverResult;
 import io.tagbahn.server.service.ontology.OntologyPut;
 import io.tagbahn.server.service.ontology.OntologyService;
+import io.tagbahn.thrift.ChangeOntologyQuery;
 import io.tagbahn.thrift.Discovery;
 import io.tagbahn.thrift.OntologyQuery;
 import io.tagbahn.thrift.PutOntologyQuery;
@@ -79,6 +82,12 @@ final class SemanticEdge {
                 Discovery.putOntology_result::setSuccess,
                 (arguments, call) -> put(arguments.getQuery(), call).thenApply(WireOntology::toWire));
         service.method(
+                "changeOntology",
+                Discovery.changeOntology_args::new,
+                Discovery.changeOntology_result::new,
+                Discovery.changeOntology_result::setSuccess,
+                (arguments, call) -> change(arguments.getQuery(), call).thenApply(WireOntology::toWire));
+        service.method(
                 "getOntology",
                 Discovery.getOntology_args::new,
                 Discovery.getOntology_result::new,
@@ -128,8 +137,28 @@ final class SemanticEdge {
                 ByteBuffer.wrap(query.getDocument()),
                 query.getMediaType(),
                 Optional.ofNullable(query.getContentEncoding()),
-                query.isSetDryRun() && query.isDryRun());
+                query.isDryRun() ? ChangeOptions.DRY_RUN : ChangeOptions.APPLY);
         return ontologies.put(put, admission.admittedWithAddress(query.getContext(), call));
+    }
+
+    private CompletionStage<OntologyReceipt> change(ChangeOntologyQuery query, RpcCall call) {
+        Iri iri = WireOntology.iri(query.getIri());
+        ChangeOptions options = new ChangeOptions(query.isDryRun(), query.isIfSafe());
+        CallContext context = admission.admittedWithAddress(query.getContext(), call);
+        if (query.isRemove()) {
+            if (query.isSetDocument() || query.isSetMediaType() || query.isSetContentEncoding()) {
+                throw new InvalidArgument("remove", "cannot be combined with document, mediaType or contentEncoding");
+            }
+            return ontologies.remove(iri, options, OntologyService.Condition.NONE, context);
+        }
+        if (!query.isSetDocument() || !query.isSetMediaType()) {
+            throw new InvalidArgument(
+                    query.isSetDocument() ? "mediaType" : "document", "is required unless remove is true");
+        }
+        Optional<String> encoding = Optional.ofNullable(query.getContentEncoding());
+        return ontologies.put(
+                new OntologyPut(iri, ByteBuffer.wrap(query.getDocument()), query.getMediaType(), encoding, options),
+                context);
     }
 
     private CompletionStage<io.tagbahn.thrift.OntologyDocument> get(OntologyQuery query, RpcCall call) {

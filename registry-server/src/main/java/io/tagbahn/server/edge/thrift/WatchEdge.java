@@ -66,7 +66,7 @@ final class WatchEdge {
     private CompletionStage<WatchResult> watch(WatchQuery query, RpcCall call) {
         Optional<String> token = Optional.ofNullable(query.getToken()).filter(text -> !text.isEmpty());
         Optional<Duration> wait = wait(query.isSetWaitMillis(), query.getWaitMillis());
-        CallContext context = context(query.getContext(), call);
+        CallContext context = admission.admittedWithAddress(query.getContext(), call);
         if (query.getTarget().isSetServiceTags()) {
             return watches.watchTags(query.getTarget().getServiceTags(), token, wait, context)
                     .thenApply(update -> toWire(update, false));

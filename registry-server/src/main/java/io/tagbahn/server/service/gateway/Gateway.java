@@ -57,7 +57,7 @@ public final class Gateway {
 
     /** Returns the reads across all namespaces with which a change of the ontologies is reviewed. */
     public Survey survey() {
-        guard.check(caller, Permissions.CHANGE_ONTOLOGIES);
+        guard.check(caller, Permissions.REVIEW_ONTOLOGIES);
         return new Survey(guard, caller);
     }
 }

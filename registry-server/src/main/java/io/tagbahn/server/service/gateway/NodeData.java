@@ -5,9 +5,11 @@ import io.tagbahn.model.Member;
 import io.tagbahn.server.cache.ReadCache;
 import io.tagbahn.server.cluster.Cluster;
 import io.tagbahn.server.cluster.replica.LocalStore;
+import io.tagbahn.server.cluster.replica.PeerLookup;
 import io.tagbahn.server.health.cluster.HealthChecker;
 import io.tagbahn.server.inference.ClusterInference;
 import io.tagbahn.server.watch.WatchHub;
+import io.tagbahn.server.watch.WatchPeer;
 import java.util.List;
 import java.util.function.Supplier;
 
@@ -22,6 +24,7 @@ public final class NodeData {
     private final Supplier<ReadCache> cache;
     private final Supplier<ClusterInference> inference;
     private final Supplier<WatchHub> watches;
+    private final PeerLookup<WatchPeer> watchPeers;
     private final Supplier<HealthChecker> health;
 
     /** The suppliers are not called before the node is ready. */
@@ -31,12 +34,14 @@ public final class NodeData {
             Supplier<ReadCache> cache,
             Supplier<ClusterInference> inference,
             Supplier<WatchHub> watches,
+            PeerLookup<WatchPeer> watchPeers,
             Supplier<HealthChecker> health) {
         this.store = store;
         this.cluster = cluster;
         this.cache = cache;
         this.inference = inference;
         this.watches = watches;
+        this.watchPeers = watchPeers;
         this.health = health;
     }
 
@@ -58,6 +63,10 @@ public final class NodeData {
 
     WatchHub watches() {
         return watches.get();
+    }
+
+    PeerLookup<WatchPeer> watchPeers() {
+        return watchPeers;
     }
 
     HealthChecker health() {

@@ -155,6 +155,10 @@ public final class RequestGuard {
         return closure.get();
     }
 
+    Access access() {
+        return access;
+    }
+
     LimitedRenewals limitedRenewals() {
         return limitedRenewals;
     }

@@ -1,16 +1,29 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.service.gateway;
 
+import io.tagbahn.model.DegradedReason;
 import io.tagbahn.model.Namespace;
+import io.tagbahn.model.OntologyImpact;
 import io.tagbahn.model.Scope;
 import io.tagbahn.model.StoreKeys;
+import io.tagbahn.semantics.Closure;
+import io.tagbahn.server.access.Permissions;
 import io.tagbahn.server.access.Principal;
+import io.tagbahn.server.impact.ImpactAnalysis;
+import io.tagbahn.server.impact.Reviewer;
+import io.tagbahn.server.watch.ClusterWatches;
+import io.tagbahn.text.Causes;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The part of a {@link Gateway} that reads across namespaces, because an ontology affects all of them. Its user may count
@@ -21,12 +34,21 @@ public final class Survey {
     /**
      * Some entries of one namespace.
      *
-     * @param isQuotable true for the default namespace, and for one that the caller may read in full
+     * @param isQuotable true if the caller may read the namespace in full, or if it is the default one and the caller may
+     *     change ontologies
      */
     public record Entries(List<String> entries, boolean isQuotable) {}
 
     /** @param next the cursor of the next page, if there is one */
     public record EntriesPage(List<Entries> byNamespace, Optional<String> next, boolean mayBeIncomplete) {}
+
+    private static final Logger log = LoggerFactory.getLogger(Survey.class);
+
+    /** How long a node that hangs can delay a change before the report goes without its watches. */
+    private static final Duration WATCHES_TIMEOUT = Duration.ofSeconds(10);
+
+    /** Each node sends fewer, so that no record of a page is dropped and read again. */
+    private static final int PAGE_RECORDS = 100_000;
 
     private final RequestGuard guard;
     private final Principal caller;
@@ -55,6 +77,58 @@ public final class Survey {
     }
 
     private boolean isQuotable(Namespace namespace) {
-        return namespace.isDefault() || caller.in(namespace).isUnlimited(Scope.READ);
+        return (namespace.isDefault() && Permissions.mayChangeOntologies(caller))
+                || caller.in(namespace).isUnlimited(Scope.READ);
+    }
+
+    /**
+     * Reports the impact of replacing the active closure, as the caller may see it. What cannot be read by the deadline
+     * makes the report incomplete.
+     *
+     * @param executor does the analysis, which must not run on an event loop
+     */
+    public CompletionStage<OntologyImpact> impact(
+            Closure before, Closure after, Executor executor, long deadlineNanos) {
+        if (before.version().equals(after.version())) {
+            return CompletableFuture.completedFuture(OntologyImpact.NONE);
+        }
+        long nowNanos = guard.nanoTime();
+        long watchesDeadlineNanos = nowNanos + Math.min(WATCHES_TIMEOUT.toNanos(), (deadlineNanos - nowNanos) / 2);
+        Reviewer reviewer = new Reviewer(caller, guard.access().validTokens(), guard.access()::byId);
+        return ClusterWatches.collect(
+                        guard.data().cluster().view(), guard.data().watchPeers(), watchesDeadlineNanos)
+                .thenApplyAsync(
+                        watches -> new ImpactAnalysis(
+                                before, after, watches, reviewer, () -> guard.checkDeadline(deadlineNanos)),
+                        executor)
+                .thenCompose(analysis ->
+                        scan(analysis, executor, deadlineNanos).thenApplyAsync(ImpactAnalysis::report, executor))
+                .exceptionally(error -> {
+                    log.warn("cannot compute the impact of an ontology change: {}", Causes.describe(error));
+                    return new OntologyImpact(
+                            false, List.of(), 0, 0, List.of("Nothing was checked; see the node's log."));
+                });
+    }
+
+    private CompletionStage<ImpactAnalysis> scan(ImpactAnalysis analysis, Executor executor, long deadlineNanos) {
+        RegistrationReader reader = new RegistrationReader(
+                (from, limit, deadline) -> guard.data().cluster().records(from, PAGE_RECORDS, deadline));
+        return reader.forEach(
+                        registration -> {
+                            guard.checkDeadline(deadlineNanos);
+                            analysis.add(registration.instance(), registration.tags(), registration.status());
+                        },
+                        executor,
+                        deadlineNanos)
+                .handle((reason, error) -> {
+                    if (error != null) {
+                        log.info("cannot read all registrations for an impact report: {}", Causes.describe(error));
+                        analysis.addGap("Some registrations could not be read in time.");
+                    } else if (reason == DegradedReason.INCOMPLETE) {
+                        analysis.addGap(
+                                "Some registrations may be missing, because nodes are unreachable or still joining.");
+                    }
+                    return analysis;
+                });
     }
 }

@@ -15,6 +15,7 @@ import io.tagbahn.server.inference.Visibility;
 import io.tagbahn.server.namespace.Namespaces;
 import io.tagbahn.server.watch.WatchHub;
 import io.tagbahn.server.watch.WatchTarget;
+import io.tagbahn.server.watch.Watcher;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -84,8 +85,9 @@ public final class Watches {
 
     private CompletionStage<WatchHub.Update> watch(WatchTarget target, Poll poll) {
         WatchHub hub = guard.data().watches();
+        Watcher watcher = new Watcher(context.caller().or(context::from).orElse(Watcher.UNKNOWN.name()), caller.id());
         CompletionStage<WatchHub.Update> polled = guard.whileAllowed(
-                caller, hub.watch(target, poll.token(), patience(poll), left(WAIT_MAX, poll.deadlineNanos())));
+                caller, hub.watch(target, watcher, poll.token(), patience(poll), left(WAIT_MAX, poll.deadlineNanos())));
         if (context.fallback() && isOutdated(target, guard.namespaces())) {
             hub.endPolls(target::equals); // the namespace changed while the poll was starting
         }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.service.ontology;
 
+import io.tagbahn.model.ChangeOptions;
 import io.tagbahn.model.Iri;
 import java.nio.ByteBuffer;
 import java.util.Optional;
@@ -10,7 +11,6 @@ import java.util.Optional;
  *
  * @param document the document's bytes, possibly compressed
  * @param contentEncoding the compression, if any
- * @param dryRun true to report the effect without applying it
  */
 public record OntologyPut(
-        Iri iri, ByteBuffer document, String mediaType, Optional<String> contentEncoding, boolean dryRun) {}
+        Iri iri, ByteBuffer document, String mediaType, Optional<String> contentEncoding, ChangeOptions options) {}

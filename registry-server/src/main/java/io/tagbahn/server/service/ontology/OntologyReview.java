@@ -24,8 +24,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Checks an ontology draft against the registered tags, and reports warnings and the effect on matches. Read-only.
  *
- * <p>The counts cover all namespaces, and a tag counts once in each. Examples come only from the default namespace and from
- * those that the caller may read in full.
+ * <p>The counts cover all namespaces, and a tag counts once in each. Examples come only from the namespaces that
+ * the {@link Survey} marks as quotable.
  */
 final class OntologyReview {
 

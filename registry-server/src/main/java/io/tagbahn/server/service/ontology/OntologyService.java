@@ -2,6 +2,7 @@
 package io.tagbahn.server.service.ontology;
 
 import io.tagbahn.model.CallContext;
+import io.tagbahn.model.ChangeOptions;
 import io.tagbahn.model.ConceptInfo;
 import io.tagbahn.model.ConceptPage;
 import io.tagbahn.model.ConceptQuery;
@@ -12,12 +13,14 @@ import io.tagbahn.model.NotFound;
 import io.tagbahn.model.NotReady;
 import io.tagbahn.model.OntologyDocument;
 import io.tagbahn.model.OntologyEffect;
+import io.tagbahn.model.OntologyImpact;
 import io.tagbahn.model.OntologyInfo;
 import io.tagbahn.model.OntologyReceipt;
 import io.tagbahn.model.Overloaded;
 import io.tagbahn.model.Scope;
 import io.tagbahn.model.Signal;
 import io.tagbahn.model.StaleGeneration;
+import io.tagbahn.semantics.Closure;
 import io.tagbahn.semantics.Ontology;
 import io.tagbahn.semantics.SourceFormat;
 import io.tagbahn.semantics.TaxonomySource;
@@ -29,6 +32,7 @@ import io.tagbahn.server.ontology.OntologySet;
 import io.tagbahn.server.ontology.cluster.OntologyReplicator;
 import io.tagbahn.server.protocol.OntologyHead;
 import io.tagbahn.server.service.gateway.AuditEntry;
+import io.tagbahn.server.service.gateway.Gateway;
 import io.tagbahn.server.service.gateway.RequestGuard;
 import io.tagbahn.server.service.gateway.ServiceLimits;
 import io.tagbahn.server.service.gateway.Survey;
@@ -43,6 +47,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
+import java.util.function.LongFunction;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
@@ -70,6 +75,8 @@ public final class OntologyService {
     private final ServiceLimits limits;
     private final ConceptBrowser browser;
     private final Semaphore drafts = new Semaphore(DRAFTS_MAX);
+    /** The dry runs of callers that may not upload leave a draft for those that may. */
+    private final Semaphore readersDrafts = new Semaphore(DRAFTS_MAX - 1);
     /** The version of the latest change in progress, by ontology. */
     private final Map<Iri, Long> changing = new ConcurrentHashMap<>();
 
@@ -119,14 +126,6 @@ public final class OntologyService {
         }
     }
 
-    /** Returns the last check of a change, which the repository runs in the same task that applies it. */
-    private Runnable admission(Iri iri, Condition condition, long deadlineNanos) {
-        return () -> {
-            guard.checkDeadline(deadlineNanos);
-            check(iri, condition);
-        };
-    }
-
     /** Like {@link #put(OntologyPut, CallContext)}, but fails with {@link StaleGeneration} if the condition is false. */
     public CompletionStage<OntologyReceipt> put(OntologyPut put, Condition condition, CallContext context) {
         Map<String, String> details = new ConcurrentHashMap<>(Map.of(
@@ -134,26 +133,72 @@ public final class OntologyService {
                 put.iri().value(),
                 "bytes",
                 String.valueOf(put.document().remaining())));
-        CompletionStage<OntologyReceipt> done = guard.admitted(
-                context, Permissions.CHANGE_ONTOLOGIES, PUT_DEADLINE_DEFAULT, (deadlineNanos, gateway) -> {
+        ChangeOptions options = put.options();
+        CompletionStage<OntologyReceipt> done =
+                guard.admitted(context, permission(options), PUT_DEADLINE_DEFAULT, (deadlineNanos, gateway) -> {
                     Compression.check(put.contentEncoding());
                     SourceFormat.ofMediaType(put.mediaType()); // rejects an unknown type before it takes a permit
                     check(put.iri(), condition); // also here, to save parsing the document
-                    if (!drafts.tryAcquire()) {
-                        throw new Overloaded(
-                                "too many concurrent ontology uploads on this node (limit " + DRAFTS_MAX
-                                        + "); retry later",
-                                Signal.RETRY_AFTER,
-                                Optional.of(DRAFTS_RETRY));
-                    }
-                    long version = nextVersion(put.iri());
-                    return withCleanup(
-                            () -> put(put, condition, gateway.survey(), version, details, deadlineNanos), () -> {
-                                changing.remove(put.iri(), version);
-                                drafts.release();
-                            });
+                    return drafting(
+                            put.iri(),
+                            gateway,
+                            version -> put(
+                                    put,
+                                    new Change(put.iri(), version, options, condition, details, deadlineNanos),
+                                    gateway.survey()));
                 });
-        return put.dryRun() ? done : guard.audited("putOntology", details, context, done);
+        return audited("putOntology", options, details, context, done);
+    }
+
+    /** An upload or removal in progress. */
+    private record Change(
+            Iri iri,
+            long version,
+            ChangeOptions options,
+            Condition condition,
+            Map<String, String> details,
+            long deadlineNanos) {
+
+        boolean isApplied(OntologyImpact impact) {
+            return !options.dryRun() && !options.refuses(impact);
+        }
+    }
+
+    private static Permission permission(ChangeOptions options) {
+        return options.dryRun() ? Permissions.REVIEW_ONTOLOGIES : Permissions.CHANGE_ONTOLOGIES;
+    }
+
+    private CompletionStage<OntologyReceipt> audited(
+            String operation,
+            ChangeOptions options,
+            Map<String, String> details,
+            CallContext context,
+            CompletionStage<OntologyReceipt> done) {
+        return options.dryRun()
+                ? done
+                : guard.audited(
+                        operation, details, context, done, receipt -> receipt.refused() ? "refused" : AuditEntry.DONE);
+    }
+
+    /** Runs a change that holds a draft in memory, and passes it its version. */
+    private <T> CompletionStage<T> drafting(Iri iri, Gateway gateway, LongFunction<CompletionStage<T>> change) {
+        Supplier<CompletionStage<T>> start = () -> withPermit(drafts, () -> withVersion(iri, change));
+        return Permissions.mayChangeOntologies(gateway.caller()) ? start.get() : withPermit(readersDrafts, start);
+    }
+
+    private static <T> CompletionStage<T> withPermit(Semaphore permits, Supplier<CompletionStage<T>> change) {
+        if (!permits.tryAcquire()) {
+            throw new Overloaded(
+                    "too many concurrent ontology uploads on this node (limit " + DRAFTS_MAX + "); retry later",
+                    Signal.RETRY_AFTER,
+                    Optional.of(DRAFTS_RETRY));
+        }
+        return withCleanup(change, permits::release);
+    }
+
+    private <T> CompletionStage<T> withVersion(Iri iri, LongFunction<CompletionStage<T>> change) {
+        long version = nextVersion(iri);
+        return withCleanup(() -> change.apply(version), () -> changing.remove(iri, version));
     }
 
     /** Starts a change and runs the cleanup after it completes, fails or throws. */
@@ -168,60 +213,83 @@ public final class OntologyService {
         return done.whenComplete((result, error) -> cleanup.run());
     }
 
-    private CompletionStage<OntologyReceipt> put(
-            OntologyPut put,
-            Condition condition,
-            Survey survey,
-            long version,
-            Map<String, String> details,
-            long deadlineNanos) {
+    private CompletionStage<OntologyReceipt> put(OntologyPut put, Change change, Survey survey) {
         OntologyRepository repository = repository();
         int bytesMax = repository.config().document().bytesMax();
         return repository
                 .draft(put.iri(), put.mediaType(), memory -> {
-                    guard.checkDeadline(deadlineNanos);
+                    guard.checkDeadline(change.deadlineNanos());
                     return Compression.decompress(put.document(), put.contentEncoding(), bytesMax, memory);
                 })
-                .thenCompose(draft -> new OntologyReview(survey, repository, draft, guard, deadlineNanos)
-                        .review(put.dryRun())
-                        .thenCompose(review -> put.dryRun()
-                                ? dryRun(draft, review)
-                                : apply(version, condition, draft, review, details, deadlineNanos)));
+                .thenCompose(draft -> new OntologyReview(survey, repository, draft, guard, change.deadlineNanos())
+                        .review(change.options().dryRun())
+                        .thenCompose(review -> impact(change, draft.before(), draft.after(), survey)
+                                .thenCompose(impact -> conclude(change, draft, review, impact))));
     }
 
-    private CompletionStage<OntologyReceipt> dryRun(OntologyDraft draft, OntologyReview.Review review) {
-        long version = repository()
-                .active()
-                .head(draft.ontology().iri().value())
-                .map(OntologyHead::version)
-                .orElse(0L);
+    /** The report gets half of the remaining time, so that a slow one is incomplete and does not fail the change. */
+    private CompletionStage<OntologyImpact> impact(Change change, Closure before, Closure after, Survey survey) {
+        long nowNanos = guard.nanoTime();
+        return survey.impact(before, after, repository()::execute, nowNanos + (change.deadlineNanos() - nowNanos) / 2);
+    }
+
+    private CompletionStage<OntologyReceipt> conclude(
+            Change change, OntologyDraft draft, OntologyReview.Review review, OntologyImpact impact) {
+        if (change.isApplied(impact)) {
+            OntologyInfo info = info(draft.ontology(), change.version());
+            return apply(change, draft).thenApply(warnings -> {
+                // The review's warnings come last, because a long list is cut off.
+                warnings.addAll(review.warnings());
+                return receipt(change, info, warnings, Optional.empty(), impact);
+            });
+        }
+        Optional<OntologyEffect> effect = change.options().dryRun() ? Optional.of(review.effect()) : Optional.empty();
         return CompletableFuture.completedFuture(
-                receipt(draft.ontology(), version, review.warnings(), Optional.of(review.effect())));
+                receipt(change, info(draft.ontology(), knownVersion(change.iri())), review.warnings(), effect, impact));
     }
 
-    private CompletionStage<OntologyReceipt> apply(
-            long version,
-            Condition condition,
-            OntologyDraft draft,
-            OntologyReview.Review review,
-            Map<String, String> details,
-            long deadlineNanos) {
+    /** Returns the warnings about the outcome. */
+    private CompletionStage<List<String>> apply(Change change, OntologyDraft draft) {
         OntologyHead head = new OntologyHead(
                 draft.ontology().iri().value(),
-                version,
+                change.version(),
                 draft.ontology().contentHash(),
                 draft.format().mediaType(),
                 draft.document().length);
-        Runnable admission = admission(draft.ontology().iri(), condition, deadlineNanos);
+        return replicate(
+                change,
+                head,
+                draft.document(),
+                Optional.of(draft),
+                draft.before().version());
+    }
+
+    /**
+     * Applies a change on all reachable nodes, and returns the warnings about the outcome.
+     *
+     * @param reviewed the version of the closure against which the impact was computed
+     */
+    private CompletionStage<List<String>> replicate(
+            Change change, OntologyHead head, byte[] document, Optional<OntologyDraft> draft, String reviewed) {
+        // The repository runs this in the same task that applies the change.
+        Runnable admission = () -> {
+            guard.checkDeadline(change.deadlineNanos());
+            check(change.iri(), change.condition());
+            if (change.options().ifSafe()
+                    && !repository().active().closure().version().equals(reviewed)) {
+                throw new NotReady(
+                        "the ontologies changed while the impact was computed; retry", Optional.of(DRAFTS_RETRY));
+            }
+        };
         return replicator
                 .get()
-                .replicate(head, draft.document(), Optional.of(draft), admission, deadlineNanos)
+                .replicate(head, document, draft, admission, change.deadlineNanos())
                 .thenApply(result -> {
-                    AuditEntry.addNodes(details, result);
+                    AuditEntry.addNodes(change.details(), result);
                     result.requireDurable();
                     List<String> warnings = new ArrayList<>();
                     if (!repository().active().head(head.iri()).equals(Optional.of(head))) {
-                        details.put("superseded", "true");
+                        change.details().put("superseded", "true");
                         warnings.add("not in effect: superseded by a later change");
                     }
                     if (!result.missing().isEmpty()) {
@@ -229,9 +297,7 @@ public final class OntologyService {
                                 + " (unreachable, or the update failed); replication will be retried");
                     }
                     result.unsavedWarning().ifPresent(warnings::add);
-                    // The review's warnings come last, because a long list is cut off.
-                    warnings.addAll(review.warnings());
-                    return receipt(draft.ontology(), head.version(), warnings, Optional.empty());
+                    return warnings;
                 });
     }
 
@@ -241,23 +307,31 @@ public final class OntologyService {
      * nodes.
      */
     private long nextVersion(Iri iri) {
-        long known = repository()
+        long least = Math.max(knownVersion(iri) + 1, guard.data().hybridMillis());
+        return changing.merge(iri, least, (last, next) -> Math.max(last + 1, next));
+    }
+
+    private long knownVersion(Iri iri) {
+        return repository()
                 .active()
                 .head(iri.value())
                 .map(OntologyHead::version)
                 .orElse(0L);
-        return changing.merge(
-                iri, Math.max(known + 1, guard.data().hybridMillis()), (last, least) -> Math.max(last + 1, least));
     }
 
     private static OntologyReceipt receipt(
-            Ontology ontology, long version, List<String> warnings, Optional<OntologyEffect> effect) {
+            Change change,
+            OntologyInfo info,
+            List<String> warnings,
+            Optional<OntologyEffect> effect,
+            OntologyImpact impact) {
         List<String> reported = warnings;
         if (warnings.size() > WARNINGS_MAX) {
             reported = new ArrayList<>(warnings.subList(0, WARNINGS_MAX));
             reported.add("and " + (warnings.size() - WARNINGS_MAX) + " more warnings");
         }
-        return new OntologyReceipt(info(ontology, version), reported, effect);
+        return new OntologyReceipt(
+                info, reported, effect, Optional.of(impact), change.options().refuses(impact));
     }
 
     private static OntologyInfo info(Ontology ontology, long version) {
@@ -288,27 +362,69 @@ public final class OntologyService {
         Map<String, String> details = new ConcurrentHashMap<>(Map.of("ontology", iri.value()));
         CompletionStage<Void> done =
                 guard.admitted(context, Permissions.CHANGE_ONTOLOGIES, PUT_DEADLINE_DEFAULT, deadlineNanos -> {
-                    // A removal that is not on disk yet may be repeated.
-                    if (repository().isSaved(iri.value())) {
-                        head(iri);
-                    }
-                    long version = nextVersion(iri);
-                    return withCleanup(
-                            () -> replicator
-                                    .get()
-                                    .replicate(
-                                            OntologyHead.removed(iri.value(), version),
-                                            new byte[0],
-                                            Optional.empty(),
-                                            admission(iri, condition, deadlineNanos),
-                                            deadlineNanos)
-                                    .thenAccept(result -> {
-                                        AuditEntry.addNodes(details, result);
-                                        result.requireDurable();
-                                    }),
-                            () -> changing.remove(iri, version));
+                    checkRemovable(iri);
+                    String active = repository().active().closure().version();
+                    return withVersion(
+                            iri,
+                            version -> remove(
+                                            new Change(
+                                                    iri,
+                                                    version,
+                                                    ChangeOptions.APPLY,
+                                                    condition,
+                                                    details,
+                                                    deadlineNanos),
+                                            active)
+                                    .thenAccept(warnings -> {}));
                 });
         return guard.audited("removeOntology", details, context, done);
+    }
+
+    /** Like {@link #remove(Iri, Condition, CallContext)}, and reports the impact. The receipt describes the removed document. */
+    public CompletionStage<OntologyReceipt> remove(
+            Iri iri, ChangeOptions options, Condition condition, CallContext context) {
+        Map<String, String> details = new ConcurrentHashMap<>(Map.of("ontology", iri.value()));
+        CompletionStage<OntologyReceipt> done =
+                guard.admitted(context, permission(options), PUT_DEADLINE_DEFAULT, (deadlineNanos, gateway) -> {
+                    checkRemovable(iri);
+                    check(iri, condition);
+                    return drafting(
+                            iri,
+                            gateway,
+                            version -> reviewAndRemove(
+                                    new Change(iri, version, options, condition, details, deadlineNanos),
+                                    gateway.survey()));
+                });
+        return audited("removeOntology", options, details, context, done);
+    }
+
+    /** A removal that is not on disk yet may be repeated. */
+    private void checkRemovable(Iri iri) {
+        if (repository().isSaved(iri.value())) {
+            head(iri);
+        }
+    }
+
+    private CompletionStage<OntologyReceipt> reviewAndRemove(Change change, Survey survey) {
+        long known = knownVersion(change.iri());
+        OntologyInfo info = Optional.ofNullable(
+                        repository().active().ontologies().get(change.iri().value()))
+                .map(ontology -> info(ontology, known))
+                .orElseGet(() -> new OntologyInfo(change.iri(), "", known, 0, 0, 0));
+        return repository().draftRemoval(change.iri()).thenCompose(draft -> {
+            String reviewed = draft.before().version(); // so that the draft is garbage when the removal is applied
+            return impact(change, draft.before(), draft.after(), survey).thenCompose(impact -> {
+                CompletionStage<List<String>> outcome = change.isApplied(impact)
+                        ? remove(change, reviewed)
+                        : CompletableFuture.completedFuture(List.of());
+                return outcome.thenApply(warnings -> receipt(change, info, warnings, Optional.empty(), impact));
+            });
+        });
+    }
+
+    private CompletionStage<List<String>> remove(Change change, String reviewed) {
+        OntologyHead head = OntologyHead.removed(change.iri().value(), change.version());
+        return replicate(change, head, new byte[0], Optional.empty(), reviewed);
     }
 
     private OntologyHead head(Iri iri) {

@@ -4,6 +4,7 @@ package io.tagbahn.server.service.ontology;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tagbahn.model.CallContext;
+import io.tagbahn.model.ChangeOptions;
 import io.tagbahn.model.Iri;
 import io.tagbahn.model.OntologyReceipt;
 import io.tagbahn.model.Overloaded;
@@ -96,7 +97,7 @@ class OntologyServiceTest {
                         ByteBuffer.wrap(document.getBytes(StandardCharsets.UTF_8)),
                         "text/turtle",
                         Optional.empty(),
-                        false),
+                        ChangeOptions.APPLY),
                 condition,
                 CallContext.NONE.withDeadline(DEADLINE));
     }

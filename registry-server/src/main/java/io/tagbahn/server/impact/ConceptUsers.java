@@ -1,0 +1,103 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.server.impact;
+
+import io.tagbahn.model.Iri;
+import io.tagbahn.model.Namespace;
+import io.tagbahn.model.TokenInfo;
+import io.tagbahn.model.TokenRule;
+import io.tagbahn.semantics.Concepts;
+import io.tagbahn.server.access.Grants;
+import io.tagbahn.server.access.Principal;
+import io.tagbahn.server.watch.OpenWatch;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** The tokens and open watches that name each concept. */
+final class ConceptUsers {
+
+    private static final Pattern BETWEEN_TERMS = Pattern.compile("[<>\\s]+");
+
+    private record Limit(TokenInfo token, TokenRule rule) {}
+
+    private final Principal caller;
+    private final Map<Iri, List<Limit>> limits = new HashMap<>();
+    private final Map<String, List<OpenWatch>> watchesByIri = new HashMap<>();
+
+    ConceptUsers(Concepts concepts, List<OpenWatch> watches, Reviewer reviewer) {
+        this.caller = reviewer.caller();
+        for (TokenInfo token : reviewer.tokens()) {
+            for (TokenRule rule : token.effectiveRules()) {
+                rule.limits().concepts().forEach(concept -> add(limits, concept, new Limit(token, rule)));
+            }
+        }
+        for (OpenWatch watch : watches) {
+            WatchText.terms(watch.target()).stream()
+                    .flatMap(term -> Stream.concat(Stream.of(term), BETWEEN_TERMS.splitAsStream(term)))
+                    .flatMap(word -> Stream.concat(
+                            Stream.of(word), concepts.candidates(word).stream().map(Iri::value)))
+                    .distinct()
+                    .forEach(iri -> add(watchesByIri, iri, watch));
+        }
+    }
+
+    private static <K, V> void add(Map<K, List<V>> map, K key, V value) {
+        map.computeIfAbsent(key, first -> new ArrayList<>(1)).add(value);
+    }
+
+    /** Returns all users of a concept in one namespace. */
+    Users in(Namespace namespace, Iri concept, Names services) {
+        List<OpenWatch> watches = watches(concept)
+                .filter(watch -> watch.namespace().equals(namespace))
+                .toList();
+        return new Users(
+                services,
+                tokens(concept, namespace),
+                Names.of(watches.stream()
+                        .map(watch -> WatchText.query(watch.target()))
+                        .toList()),
+                Names.of(watches.stream()
+                        .flatMap(watch -> watch.callers().stream())
+                        .toList()));
+    }
+
+    List<Namespace> watchingNamespaces(Iri concept) {
+        return watches(concept).map(OpenWatch::namespace).distinct().toList();
+    }
+
+    private Stream<OpenWatch> watches(Iri concept) {
+        return watchesByIri.getOrDefault(concept.value(), List.of()).stream();
+    }
+
+    /** Returns the tokens that are limited to a concept in a namespace. */
+    Names tokens(Iri concept, Namespace namespace) {
+        return tokens(concept, rule -> rule.covers(namespace));
+    }
+
+    /** Returns the tokens that are limited to a concept by a rule that covers none of these namespaces. */
+    Names tokensOutside(Iri concept, List<Namespace> namespaces) {
+        return tokens(concept, rule -> namespaces.stream().noneMatch(rule::covers));
+    }
+
+    private Names tokens(Iri concept, Predicate<TokenRule> isSelected) {
+        Names ids = new Names();
+        limits.getOrDefault(concept, List.of()).stream()
+                .filter(limit -> isSelected.test(limit.rule()))
+                .map(Limit::token)
+                .distinct()
+                .sorted(Comparator.comparing(TokenInfo::id))
+                .forEach(token -> {
+                    if (Grants.mayList(caller, token)) {
+                        ids.add(token.id());
+                    } else {
+                        ids.addHidden();
+                    }
+                });
+        return ids;
+    }
+}

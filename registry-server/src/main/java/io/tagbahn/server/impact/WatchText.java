@@ -1,0 +1,44 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.server.impact;
+
+import io.tagbahn.model.Where;
+import io.tagbahn.server.watch.WatchTarget;
+import java.util.List;
+
+/** Spells out the query of a watch. */
+final class WatchText {
+
+    private static final int QUERY_CHARS_MAX = 1_000;
+
+    private WatchText() {}
+
+    /** Returns the terms that the ontologies give a meaning. An exact lookup has none. */
+    static List<String> terms(WatchTarget target) {
+        if (target instanceof WatchTarget.Query query) {
+            return WatchTarget.Query.terms(query.query());
+        }
+        return target instanceof WatchTarget.Semantic semantic
+                ? List.of(semantic.query().pattern().spelling())
+                : List.of();
+    }
+
+    /** Returns the query in the notation of log lines, such as {@code all[payment] not[voucher]}. */
+    static String query(WatchTarget target) {
+        String text;
+        if (target instanceof WatchTarget.Query query) {
+            text = query.query().toString();
+        } else if (target instanceof WatchTarget.Semantic semantic) {
+            text = "concept" + terms(target) + conditions(semantic.selector().where());
+        } else {
+            WatchTarget.Entries exact = (WatchTarget.Entries) target;
+            text = "tags" + exact.entries() + conditions(exact.where());
+        }
+        return text.codePointCount(0, text.length()) <= QUERY_CHARS_MAX
+                ? text
+                : text.substring(0, text.offsetByCodePoints(0, QUERY_CHARS_MAX)) + "…";
+    }
+
+    private static String conditions(Where where) {
+        return where.conditions().isEmpty() ? "" : " where" + where.conditions().entrySet();
+    }
+}

@@ -1,0 +1,9 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * The impact report: predicts what a change to the ontologies does to services, tokens and open watches, by evaluating the
+ * registrations under the closures before and after the change. It does no I/O.
+ */
+@NullMarked
+package io.tagbahn.server.impact;
+
+import org.jspecify.annotations.NullMarked;
