@@ -486,7 +486,7 @@ test('an ontology is tried, put, looked at and removed; what is wrong with one i
 
   await page.getByLabel('Or paste the document').fill(`<${NS}Filme> <http://www.w3.org/2000/01/rdf-schema#subClassOf> <${NS}Tried> .`);
   await page.getByRole('button', { name: 'Dry run' }).click();
-  await page.locator('.outcome', { hasText: /1 triples.*1 registered tags would match more/s }).waitFor();
+  await page.locator('.outcome', { hasText: /1 triples.*No breaking change.*'Tried' gains the service/s }).waitFor();
   assert.equal(await page.locator('form.put .trouble').isVisible(), false);
   assert.equal((await node.call('GET', '/v1/ontologies/' + encodeURIComponent(name))).status, 404, 'a dry run puts nothing');
   await picture('console-ontologies');
@@ -497,6 +497,7 @@ test('an ontology is tried, put, looked at and removed; what is wrong with one i
   await page.locator('dialog pre', { hasText: 'Tried' }).waitFor();
   await page.keyboard.press('Escape');
   await page.getByRole('button', { name: 'Remove ' + name }).click();
+  await page.locator('dialog', { hasText: /This change is breaking.*'Tried' is removed/s }).waitFor();
   await page.getByRole('dialog').getByRole('button', { name: 'Remove', exact: true }).click();
   await eventually('removed', async () => (await node.call('GET', '/v1/ontologies/' + encodeURIComponent(name))).status === 404);
   await page.getByRole('button', { name, exact: true }).waitFor({ state: 'detached' });

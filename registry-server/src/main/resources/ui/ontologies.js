@@ -8,7 +8,9 @@ import { Trouble, confirm, dialog } from './ui.js';
 
 /**
  * @typedef {{ iri: string, contentHash: string, version: number, triples: number, concepts: number, properties: number }} Info
- * @typedef {{ info: Info, warnings: string[], effect?: { tagsGaining: number, tagsLosing: number, examples: string[] } }} Receipt
+ * @typedef {{ breaking: boolean, namespace?: string, summary: string, remedy?: string }} Change
+ * @typedef {{ breaking: boolean, changes: Change[], omitted: number, hidden: number, incomplete: string[] }} Impact
+ * @typedef {{ info: Info, warnings: string[], impact: Impact }} Receipt
  */
 
 const ONTOLOGIES_MILLIS = 5_000;
@@ -67,10 +69,11 @@ export const ontologies = {
  * @param {Info} info
  * @param {() => Promise<void>} refresh
  */
-function remove(info, refresh) {
+async function remove(info, refresh) {
   confirm({
     title: 'Remove the ontology?',
     text: [said(info.iri), `: its axioms about ${count(info.concepts)} concepts and ${count(info.properties)} properties will no longer apply. Tags stay registered, but may match fewer queries.`],
+    fields: [await call('DELETE', path(info.iri), { query: { dryRun: true } }).then(report, unchecked)],
     button: 'Remove',
     danger: true,
     act: async () => {
@@ -141,6 +144,7 @@ function form(refresh, signal) {
         confirm({
           title: 'Upload the ontology?',
           text: [said(iri.value.trim()), ' will take effect on all nodes and replace any ontology with this IRI.'],
+          fields: [await send(true).then(report, unchecked)],
           button: 'Upload',
           act: async () => {
             put(outcome, ...told(await send(false), false));
@@ -167,11 +171,25 @@ function form(refresh, signal) {
  * @param {boolean} dry
  */
 function told(receipt, dry) {
-  const { info, effect } = receipt;
+  const { info } = receipt;
   return [h('h3', null, dry ? 'Dry run result' : 'Upload result'),
     h('p', null, `${count(info.triples)} triples, ${count(info.concepts)} concepts, ${count(info.properties)} properties.`),
-    effect ? h('p', null, `${count(effect.tagsGaining)} registered tags would match more queries, ${count(effect.tagsLosing)} would match fewer.`) : null,
-    effect && effect.examples.length > 0 ? h('ul', null, effect.examples.slice(0, PAGE).map(each => h('li', null, said(each)))) : null,
+    report(receipt),
     receipt.warnings.length > 0 ? h('h3', null, 'Warnings') : null,
     receipt.warnings.length > 0 ? h('ul', { class: 'warnings' }, receipt.warnings.slice(0, PAGE).map(each => h('li', null, said(each)))) : null];
+}
+
+/** @param {Receipt} receipt */
+function report({ impact }) {
+  const unlisted = impact.omitted + impact.hidden;
+  return h('div', null, h('h3', null, impact.breaking ? 'This change is breaking' : 'No breaking change was found'),
+    h('ul', null,
+      impact.incomplete.map(gap => h('li', { class: 'warnings' }, said(gap))),
+      impact.changes.map(({ breaking, namespace, summary, remedy }) => h('li', breaking ? { class: 'warnings' } : null,
+        said([namespace && `[${namespace}]`, summary, remedy].join(' ').trim()))),
+      unlisted > 0 ? h('li', null, `Changes not shown: ${count(unlisted)}.`) : null));
+}
+
+function unchecked() {
+  return h('p', null, 'The impact could not be checked.');
 }
