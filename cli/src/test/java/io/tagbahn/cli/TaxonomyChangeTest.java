@@ -244,7 +244,7 @@ final class TaxonomyChangeTest {
         }
         assertThat(TestingShop.run(shop.node(), shop.root(), "ontology get pots")
                         .exitCode())
-                .isEqualTo(1);
+                .isEqualTo(2);
         assertThat(shop.succeed("concepts").out()).containsPattern("\nmail +letter-mail +franking, stamps\n");
         assertThat(shop.succeed("concepts mail --json").out()).contains("\"services\":[\"franking\",\"stamps\"]");
         assertThat(shop.get("http://127.0.0.1:" + shop.node().httpPort() + "/v1/concepts?search=mail"))

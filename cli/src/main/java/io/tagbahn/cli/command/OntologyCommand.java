@@ -16,6 +16,7 @@ import io.tagbahn.client.RegistryClient;
 import io.tagbahn.client.RegistryOntologies;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Iri;
+import io.tagbahn.model.NotFound;
 import io.tagbahn.model.OntologyDocument;
 import io.tagbahn.model.OntologyEffect;
 import io.tagbahn.model.OntologyInfo;
@@ -240,12 +241,22 @@ public final class OntologyCommand implements Callable<Integer> {
             super(environment);
         }
 
+        private OntologyDocument withPrefix(RegistryOntologies ontologies) {
+            try {
+                return ontologies.get(iri(iri + ":"));
+            } catch (NotFound e) {
+                throw new InvalidArgument(
+                        "IRI",
+                        "'" + iri + "' is neither an IRI nor the prefix of an ontology; see 'tagbahn ontology list'");
+            }
+        }
+
         @Override
         int run(RegistryOntologies ontologies) {
             if (format != null && !format.equalsIgnoreCase("yaml")) {
                 throw new InvalidArgument("--format", "must be yaml, or omitted for the stored document");
             }
-            OntologyDocument stored = ontologies.get(iri(iri.contains(":") ? iri : iri + ":"));
+            OntologyDocument stored = iri.contains(":") ? ontologies.get(iri(iri)) : withPrefix(ontologies);
             OntologyDocument document = format == null ? stored : TaxonomySource.require(stored);
             if (wantsJson()) {
                 JsonObject json = new JsonObject();
