@@ -46,6 +46,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -555,6 +556,7 @@ final class ImportCommandTest {
     }
 
     @Test
+    @Tag("slow")
     void httpsSourceNeedsItsCertificateAuthority(@TempDir Path folder) throws Exception {
         TestingCertificates files = new TestingCertificates(folder);
         files.issue("source", "ip:127.0.0.1");

@@ -21,6 +21,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -402,6 +403,7 @@ final class RegisterCommandTest {
     }
 
     @Test
+    @Tag("slow")
     void everyRegistrableIdCanBeDeregistered() {
         long seed = System.nanoTime();
         Random random = new Random(seed);

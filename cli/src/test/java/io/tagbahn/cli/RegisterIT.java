@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -27,6 +28,8 @@ final class RegisterIT {
         try (TestingNode node = TestingNode.start(folder.resolve("data"));
                 TestingProcess register = TestingProcess.start(
                         folder,
+                        TestingProcess.script(),
+                        Map.of("TAGBAHN_CDS", "off"),
                         "register",
                         "--registry",
                         node.address(),

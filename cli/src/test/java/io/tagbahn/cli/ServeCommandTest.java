@@ -78,6 +78,7 @@ final class ServeCommandTest {
     // Numbers must not overflow.
     @ParameterizedTest
     @MethodSource("numericSettings")
+    @Tag("slow")
     void extremeIntegerIsAcceptedOrRejectedWithItsRange(String setting) {
         for (String number :
                 List.of("2147483647", "2147483648", "4294967296", "9223372036854775807", "9223372036854775808", "-1")) {

@@ -20,6 +20,7 @@ import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -187,6 +188,7 @@ final class SnapshotCommandsTest {
 
     /** Each request that defines namespaces copies and saves the whole table of namespaces. */
     @Test
+    @Tag("slow")
     void aRestoreDefinesNamespacesInBatches() throws IOException {
         List<String> names = IntStream.range(0, 120).mapToObj(i -> "team-" + i).toList();
         try (ZipOutputStream zip = new ZipOutputStream(Files.newOutputStream(file))) {

@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.util.HashMap;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -57,6 +58,7 @@ class ThriftPortTest {
     }
 
     @Test
+    @Tag("slow")
     void tlsPortWaitsForTheFirstByteAndRefersHttpToo() throws IOException, GeneralSecurityException {
         TestingCertificates certificates = new TestingCertificates(folder.resolve("tls"));
         certificates.issue("node", "ip:127.0.0.1");

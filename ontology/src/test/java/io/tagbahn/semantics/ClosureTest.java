@@ -253,6 +253,7 @@ class ClosureTest {
     /** This test and the next cover very deep and cyclic hierarchies. */
     @Test
     @Timeout(value = 3, unit = TimeUnit.MINUTES)
+    @org.junit.jupiter.api.Tag("slow")
     void chainOf100000ClassesCompilesAndAnswers() {
         int length = 100_000;
         StringBuilder chain = new StringBuilder();

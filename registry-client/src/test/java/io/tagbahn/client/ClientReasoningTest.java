@@ -24,6 +24,7 @@ import org.apache.jena.rdf.model.ModelFactory;
 import org.apache.jena.vocabulary.RDFS;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.Logger;
@@ -118,6 +119,7 @@ class ClientReasoningTest {
     }
 
     @Test
+    @Tag("slow")
     void failedUpdateIsVisibleUntilALaterVersionWorks() {
         put(CARD);
         try (SemanticCopy copy = SemanticCopy.of(client, reasoning)) {

@@ -30,6 +30,7 @@ import java.util.function.BiFunction;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -273,6 +274,7 @@ final class HttpAccessTest {
     }
 
     @Test
+    @Tag("slow")
     void cursorsDoNotLeakRegistrationsOutsideTheLimits() {
         List<String> own = new ArrayList<>(List.of("s"));
         try (AccessCaller operator = new AccessCaller(node, full)) {

@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -39,6 +40,7 @@ class ReplicasAgreementTest {
 
     /** A fixed member list lets in any node, as when two nodes meet that have both started alone. */
     @Test
+    @Tag("slow")
     void resultsAreMarkedWhileServingNodesDisagree() {
         try (TestingCluster cluster = new TestingCluster(folder, 1, Map.of())) {
             cluster.start("a");

@@ -557,6 +557,7 @@ class SparqlTest {
     }
 
     @Test
+    @Tag("slow")
     void memoryForSortingAndDistinctIsBounded() {
         String crossed = "{ ?a tb:id ?b . ?c tb:id ?d . ?e tb:id ?f }";
         for (String query : List.of(

@@ -23,6 +23,7 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -147,6 +148,7 @@ final class ConsulRegistrationTest {
     }
 
     @Test
+    @Tag("slow")
     void aMutatedBodyIsRefusedOrSurvivesStorage() {
         RandomGenerator random = new SplittableRandom(SEED);
         for (int i = 0; i < 5_000; i++) {
