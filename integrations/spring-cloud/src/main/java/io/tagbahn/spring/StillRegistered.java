@@ -49,7 +49,7 @@ final class StillRegistered extends DelegatingServiceInstanceListSupplier {
         if (checked.isEmpty() || !(checked.get(0) instanceof TagbahnServiceInstance)) {
             return Mono.just(checked);
         }
-        return Mono.fromFuture(() -> services.instancesAsync(getServiceId()))
+        return Monos.of(() -> services.instancesAsync(getServiceId()))
                 .map(registered -> {
                     Set<URI> addresses =
                             registered.stream().map(ServiceInstance::getUri).collect(Collectors.toSet());

@@ -98,7 +98,7 @@ class TagbahnLoadBalancerConfiguration {
         Mono<List<ServiceInstance>> before = others(context, serviceId + " before Tagbahn", other -> other < order);
         Mono<List<ServiceInstance>> after = others(context, serviceId + " after Tagbahn", other -> other >= order);
         Mono<List<ServiceInstance>> registered =
-                Mono.fromFuture(() -> services.instancesAsync(serviceId)).filter(list -> !list.isEmpty());
+                Monos.of(() -> services.instancesAsync(serviceId)).filter(list -> !list.isEmpty());
         Flux<List<ServiceInstance>> instances = before.switchIfEmpty(registered)
                 .switchIfEmpty(after)
                 .onErrorResume(RegistryException.class, error -> after.switchIfEmpty(Mono.error(error)))

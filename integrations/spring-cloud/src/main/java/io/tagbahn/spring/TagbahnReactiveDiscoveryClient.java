@@ -71,7 +71,7 @@ public final class TagbahnReactiveDiscoveryClient implements ReactiveDiscoveryCl
 
     private <T> Flux<T> orLeaveToOthers(
             Supplier<CompletableFuture<List<T>>> own, Function<ReactiveDiscoveryClient, Flux<T>> lookup) {
-        return Mono.fromFuture(own)
+        return Monos.of(own)
                 .onErrorResume(
                         RegistryException.class,
                         error -> Flux.fromIterable(others.get())
@@ -83,8 +83,7 @@ public final class TagbahnReactiveDiscoveryClient implements ReactiveDiscoveryCl
 
     @Override
     public Mono<Void> reactiveProbe() {
-        return Mono.fromFuture(() -> registry.statusAsync().toCompletableFuture())
-                .then();
+        return Monos.of(() -> registry.statusAsync().toCompletableFuture()).then();
     }
 
     @Override
