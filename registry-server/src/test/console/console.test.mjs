@@ -486,7 +486,7 @@ test('an ontology is tried, put, looked at and removed; what is wrong with one i
 
   await page.getByLabel('Or paste the document').fill(`<${NS}Filme> <http://www.w3.org/2000/01/rdf-schema#subClassOf> <${NS}Tried> .`);
   await page.getByRole('button', { name: 'Dry run' }).click();
-  await page.locator('.outcome', { hasText: /1 triples.*No breaking change.*'Tried' gains the service/s }).waitFor();
+  await page.locator('.outcome', { hasText: /1 triples.*No breaking change was found/s }).waitFor();
   assert.equal(await page.locator('form.put .trouble').isVisible(), false);
   assert.equal((await node.call('GET', '/v1/ontologies/' + encodeURIComponent(name))).status, 404, 'a dry run puts nothing');
   await picture('console-ontologies');

@@ -20,7 +20,7 @@ import java.util.concurrent.TimeUnit;
 final class TestingProcess implements AutoCloseable {
 
     /** Generous: most waits take a second, but test machines are busy. */
-    private static final Duration WAIT_MAX = Duration.ofSeconds(90);
+    private static final Duration WAIT_MAX = Duration.ofMinutes(5);
 
     private static final Path DISTRIBUTION = Path.of("target", "tagbahn").toAbsolutePath();
 
