@@ -121,7 +121,7 @@
         <artifactId>maven-antrun-plugin</artifactId>
         <executions>
           <execution>
-            <!-- Records the commit. The file is empty without git, or if the sources are not a checkout of their own. -->
+            <!-- Records the commit. Without git, or outside a checkout of their own, the sources need -Dgit.commit=ID. -->
             <id>commit</id>
             <phase>generate-resources</phase>
             <goals>

@@ -111,7 +111,7 @@
                   <replaceregexp match="\A/\*\*" replace="/*">
                     <fileset dir="${generated}" includes="**/*.java"/>
                   </replaceregexp>
-                  <!-- For the examples in integrations/node and integrations/python, which run as tests. -->
+                  <!-- For the Node.js and Python clients in integrations. -->
                   <mkdir dir="${clients}/node"/>
                   <exec executable="${compiler}" failonerror="true">
                     <arg line="-r --gen js:node,es6 -out"/>

@@ -274,7 +274,7 @@ test('markup in whatever comes from the registry is shown and does nothing', asy
   });
   await harmless();
   await go('#/services');
-  await page.locator('table[aria-label=Services] a', { hasText: '<img src=x' }).first().waitFor();
+  await page.locator('table[aria-label=Services] td:first-child a', { hasText: '<img src=x' }).first().waitFor();
 });
 
 test('nothing runs that is written into the page, and no frame may hold it', async () => {
@@ -307,7 +307,7 @@ test('everything can be done with the keys alone', async () => {
   assert.equal(await page.evaluate(() => document.activeElement.id), 'search-text');
   await page.keyboard.type('keys');
   await page.keyboard.press('Enter');
-  await page.locator('table[aria-label=Services] a', { hasText: /^keys$/ }).waitFor();
+  await page.locator('table[aria-label=Services] td:first-child a', { hasText: /^keys$/ }).waitFor();
 
   const focus = async (what, most = 40) => {
     for (let i = 0; i < most; i++) {
@@ -459,7 +459,7 @@ test('lists come in pages of 100', async () => {
     await Promise.all(Array.from({ length: 25 }, (_, k) => node.register(`many/${i + k}`, { service: `many-${String(i + k).padStart(3, '0')}` })));
   }
   await go('#/services?prefix=many-');
-  const names = page.locator('table[aria-label=Services] a');
+  const names = page.locator('table[aria-label=Services] td:first-child a');
   await eventually('first page', async () => await names.count() === 100 || names.count());
   await page.locator('main button.more').click();
   await eventually('second page', async () => await names.count() === 200 || names.count());

@@ -66,9 +66,9 @@ test('it opens on the services, failing ones first, and searches and sorts them'
     await page.waitForTimeout(100);
   }
   await page.goto(node.url);
-  const names = 'table[aria-label=Services] a';
+  const names = 'table[aria-label=Services] td:first-child a';
   await shows(names, ['search', 'adyen', 'Cards', 'paypal']);
-  await shows('tbody tr:first-child td', ['search', 'failing', '2', '1', '1', '0', '0']);
+  await shows('tbody tr:first-child td', ['search', 'failing', '', '2', '1', '1', '0', '0']);
   await picture('services');
 
   await click('Instances');

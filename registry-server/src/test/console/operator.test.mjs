@@ -100,7 +100,7 @@ test('without a token there is one sign-in form, and the token stays in the tab'
   const urls = [];
   page.on('request', request => urls.push(request.url()));
   await signIn(secret);
-  await shows('table[aria-label=Services] a', ['cards']);
+  await shows('table[aria-label=Services] td:first-child a', ['cards']);
 
   assert.deepEqual(await page.evaluate(() => [sessionStorage.getItem('tagbahn.token'), localStorage.length, document.cookie]), [secret, 0, '']);
   assert.ok([page.url(), ...urls].every(url => url.startsWith(node.url) && !url.includes(secret)));
@@ -160,6 +160,55 @@ test('results from a fallback say so, and lead to their namespace', async () => 
   await page.locator('main .trouble', { hasText: /prud.*prod/ }).waitFor();
 });
 
+test('a lost service is named on the first page of any namespace, in the list, and on its own page and its concept\'s', async () => {
+  await succeeds(() => register(encodeURIComponent(MARKUP), { service: 'wallet', leaseMillis: 1_000 }));
+  while (!(await call('GET', '/v1/summary?ns=prod')).body.services[0].lost) {
+    await sleep(100);
+  }
+  const cause = `the lease of ${MARKUP} expired without a heartbeat`;
+  await page.goto(node.url + '#/services');
+  await shows('.problems a', ['wallet is down in prod', 'cards is failing in prod']);
+  await page.getByText(cause).waitFor();
+  await fitsAPhone('problems');
+
+  await follow('wallet is down in prod');
+  await page.locator('p.problems', { hasText: cause }).waitFor();
+  await follow('Services');
+  await shows('table[aria-label=Services] td:nth-child(-n+3)', ['wallet', 'down lost', 'wallet-payment', 'cards', 'failing', 'card-payment']);
+  await page.goto(node.url + '#/concepts?concept=payment&ns=prod');
+  await page.getByRole('list', { name: 'Lost services' }).getByText(cause).waitFor();
+});
+
+test('an empty namespace points to those that have services', async () => {
+  await page.goto(node.url + '#/services?ns=preview');
+  await page.getByText('No services are registered in this namespace.').waitFor();
+  await shows('.problems a.chip', ['default', 'prod']);
+});
+
+test('a namespace that cannot be read is named, and hides no other problem', async () => {
+  const summary = url => url.pathname === '/v1/summary' && url.searchParams.get('ns') === 'default';
+  await page.route(summary, route => route.fulfill({ status: 503, contentType: 'application/problem+json', body: '{"type":"not-ready","detail":"busy"}' }));
+  await page.goto(node.url + '#/services');
+  await page.locator('.problems li', { hasText: 'default could not be checked: busy' }).waitFor();
+  await page.getByRole('link', { name: 'cards is failing in prod' }).waitFor();
+  assert.equal(await page.getByText('This namespace is empty').count(), 0);
+  await page.unroute(summary);
+});
+
+test('a token with limits opens the changes on a watch that it may use', async () => {
+  const { body } = await call('POST', '/v1/tokens', { rules: [{ scopes: ['read'], limits: { namespaces: ['prod'], names: ['cards'] } }] });
+  const team = await browser.newPage();
+  team.setDefaultTimeout(PATIENCE_MILLIS);
+  await team.goto(node.url + '#/changes?ns=prod');
+  await team.getByLabel('Token', { exact: true }).fill(body.token);
+  await team.keyboard.press('Enter');
+  await team.getByText('Enter a tag, concept or statement to watch.').waitFor();
+  await team.getByRole('link', { name: 'Services', exact: true }).click();
+  await team.getByRole('link', { name: 'cards is failing in prod' }).waitFor();
+  assert.equal(await team.getByText('wallet').count(), 0);
+  await team.close();
+});
+
 test('a team gets a token for its own service, which opens its namespace and can be revoked', async () => {
   await page.goto(node.url + '#/services?ns=prod');
   await page.setViewportSize(PHONE);
@@ -185,6 +234,9 @@ test('a team gets a token for its own service, which opens its namespace and can
   await team.keyboard.press('Enter');
   await team.getByRole('link', { name: 'orders' }).waitFor();
   assert.match(team.url(), /ns=prod$/);
+  await team.locator('a[data-view=tokens]').waitFor({ state: 'hidden' });
+  assert.deepEqual(await team.locator('#views a:visible').allInnerTexts(), ['Services', 'Instances', 'Changes', 'Concepts', 'Query', 'Ontologies', 'Planner']);
+  assert.equal(await page.locator('#views a:visible').count(), 10);
 
   await row.getByRole('button').click();
   await click('Revoke', page.getByRole('dialog'));

@@ -207,6 +207,8 @@ struct EntryList {
 struct Place {
   1: required i32 bucket
   2: optional string afterId
+  /** For `copies`: a ring on which the caller has every entry and its records. The response may omit those. */
+  3: optional i64 heldRing
 }
 
 struct Copies {
@@ -226,6 +228,33 @@ struct ServiceCounts {
   3: optional i32 nextBucket
   /** Repeats the `ns` of the request. A release without namespaces ignores that argument. */
   4: optional string ns
+}
+
+struct LeaseExpired {
+  1: required RecordCopy record
+  2: required i64 atMillis
+}
+
+struct LeaseDeregistered {
+  1: required string instanceId
+  2: required string serviceName
+  3: required i64 generation
+  4: required i64 atMillis
+}
+
+struct LeaseDenied {
+  1: required string instanceId
+  2: required tagbahn.Denial denial
+  3: required i64 atMillis
+}
+
+/** What a node has seen happen to the leases of one namespace in the last hour. */
+struct LeaseEvents {
+  1: required list<LeaseExpired> expired
+  2: required list<LeaseDeregistered> deregistered
+  3: required list<LeaseDenied> denied
+  /** The `after` of the next page; absent on the last page. */
+  4: optional i64 next
 }
 
 enum HoldingKind {
@@ -335,6 +364,18 @@ struct TokenPage {
   3: required list<string> tokens
   /** Whether more tokens follow. */
   4: required bool more
+}
+
+struct TokenUse {
+  1: required string tokenId
+  2: required i64 atMillis
+}
+
+/** When the responding node last accepted each token. */
+struct TokenUseList {
+  /** When the node started. It knows of no earlier use. */
+  1: required i64 sinceMillis
+  2: required list<TokenUse> uses
 }
 
 /** A status override, or its clearing if the status is UP. */
@@ -472,6 +513,11 @@ service Peer {
 
   /** Like `countServices`, but counts all records by namespace. Each name in the result is that of a namespace. */
   ServiceCounts countNamespaces(1: required Caller caller, 2: required i32 bucket, 3: required list<string> among)
+    throws (1: tagbahn.Unauthorized unauthorized, 2: tagbahn.NotReady notReady, 3: tagbahn.Overloaded overloaded,
+            4: tagbahn.InvalidArgument invalidArgument)
+
+  /** Returns a page of the recent lease events of the namespace that `Caller.ns` names. The first page is after 0. */
+  LeaseEvents leaseEvents(1: required Caller caller, 2: required i64 after)
     throws (1: tagbahn.Unauthorized unauthorized, 2: tagbahn.NotReady notReady, 3: tagbahn.Overloaded overloaded,
             4: tagbahn.InvalidArgument invalidArgument)
 
@@ -613,6 +659,10 @@ service Peer {
   /** Returns the receiver's tokens whose ids follow `after`. */
   TokenPage tokens(1: required Caller caller, 2: required string digest, 3: required string after)
     throws (1: tagbahn.Unauthorized unauthorized, 2: tagbahn.NotReady notReady, 3: tagbahn.Overloaded overloaded)
+
+  TokenUseList tokenUses(1: required Caller caller)
+    throws (1: tagbahn.Unauthorized unauthorized, 2: tagbahn.NotReady notReady, 3: tagbahn.Overloaded overloaded,
+            4: tagbahn.InvalidArgument invalidArgument)
 
   /** Probes an instance once, using the receiver's own record. A second opinion before a check counts as failing. */
   Checked check(1: required Caller caller, 2: required string instanceId)

@@ -313,7 +313,10 @@ struct ServicePeer {
 enum DegradedReason {
   /** Live instances may be missing, and dead ones may be included. */
   INCOMPLETE = 1
-  /** Nothing is missing, but dead instances may be included, because self-preservation pauses lease expiry. */
+  /**
+   * Nothing that is registered is missing, but dead instances may be included. Either self-preservation pauses lease
+   * expiry, or the result has copies from a silent source, which have the metadata `tagbahn.import.unconfirmed`.
+   */
   EXPIRY_PAUSED = 2
 }
 
@@ -380,6 +383,7 @@ struct SemanticQuery {
   /** A concept by IRI, `prefix:name` or short name, or a statement whose terms may be `*`. */
   1: required string pattern
   2: optional MatchMode mode
+  /** List the axioms of each match. To learn why a result is empty, call `explain`. */
   3: optional bool explain
   /** Maximum number of matches, best first. Default 10000, at most 100000. */
   4: optional i32 limit
@@ -432,6 +436,7 @@ struct InstanceQuery {
   5: optional map<string, string> where
   /** If no instance matches, return those under the closest ancestor of the missing concept. */
   6: optional bool substitutes
+  /** List the axioms of each match, and add what the method `explain` returns to the diagnostics. */
   7: optional bool explain
   /** Maximum number of instances, best first. Default 10000, at most 100000. */
   8: optional i32 limit
@@ -482,6 +487,23 @@ struct QueryResult {
   7: optional bool supportsModeAndRank
 }
 
+/** A lookup to explain. The `context` of a query within it is not read. */
+union ExplainTarget {
+  /** Only instances with this service name match. */
+  1: string serviceName
+  /** At most 32 exact tags, of which an instance needs one. A service name counts as a tag. */
+  2: list<string> serviceTags
+  3: SemanticQuery semantic
+  4: InstanceQuery query
+}
+
+struct ExplainQuery {
+  1: required ExplainTarget target
+  /** Explain why the service with this name is in the result, or is not. */
+  2: optional string why
+  10: optional CallContext context
+}
+
 // ---------------------------------------------------------------- services and their health
 
 /** Numbers of instances. Each instance is in exactly one of them. */
@@ -493,16 +515,25 @@ struct HealthCounts {
   4: required i32 outOfService
 }
 
+/** When and why an instance disappeared without deregistering. */
+struct LossInfo {
+  /** Milliseconds since 1970. */
+  1: required i64 atMillis
+  2: required string cause
+}
+
 struct ServiceInfo {
   1: required string name
   2: required HealthCounts counts
+  /** Set for an hour after the lease of the service's last instance expired. All counts are then 0. */
+  3: optional LossInfo lost
 }
 
 struct ListServicesQuery {
   /** Text that a name must contain, ignoring case. */
   1: optional string search
   /**
-   * `health` (failing services first, the default), `name`, or a count, largest first: `instances`, `up`, `failing`,
+   * `health` (services that are down first, the default), `name`, or a count, largest first: `instances`, `up`, `failing`,
    * `draining` or `out-of-service`. A leading `-` reverses the order.
    */
   2: optional string sort
@@ -605,16 +636,43 @@ struct WatchQuery {
   2: optional string token
   /** Default 30000, at most 60000. */
   3: optional i64 waitMillis
+  /** True if the response may be a delta from the result of `token`. Set it on every poll, including the first. */
+  4: optional bool delta
   10: optional CallContext context
 }
 
-/** The full current result, or only the token if nothing changed. Rapid changes are coalesced. */
+/** Consecutive rows. The first row has the position 0. */
+struct RowRange {
+  1: required i32 start
+  2: required i32 count
+}
+
+/**
+ * Describes a result in terms of the previous one. A row is an instance together with the tag, match or rank under
+ * which the result lists it. Rows are counted in the order of the result, and tags in the order of the request.
+ *
+ * If `base` or `baseRows` does not fit the result that you have, poll once with the same token and without `delta`.
+ */
+struct WatchDelta {
+  /** The token of the previous result. */
+  1: required string base
+  /** The number of rows in the previous result. */
+  2: required i32 baseRows
+  /** Append the rows of this response to the previous rows. These ranges of that list, in order, are the new result. */
+  3: required list<RowRange> ranges
+  /** The ids of the instances that are no longer anywhere in the result. A client that uses `ranges` can ignore them. */
+  4: required list<string> removed
+}
+
+/** The current result, or only the token if nothing changed. Rapid changes are coalesced. */
 struct WatchResult {
   1: required string token
   2: required bool changed
   3: optional TagDiscoveryResult tags
   4: optional SemanticResult semantic
   5: optional QueryResult query
+  /** If set, the result lists only the new and changed rows. Its other fields are those of the whole result. */
+  6: optional WatchDelta delta
 }
 
 // ---------------------------------------------------------------- ontologies
@@ -835,6 +893,13 @@ struct TokenInfo {
   8: optional string note
   /** If set, `scopes` has the scopes of all rules, and `limits` only the placeholder name `(see rules)`. */
   9: optional list<TokenRule> rules
+  /** When a node last accepted the token. Set only by `listTokens`, and only if a node remembers a use. */
+  10: optional i64 lastUsedMillis
+  /**
+   * Every use from this time on is known; nodes forget uses when they restart. Set only by `listTokens`, and only if
+   * all nodes responded.
+   */
+  11: optional i64 usageKnownSinceMillis
 }
 
 struct NewToken {
@@ -929,12 +994,17 @@ struct MemberInfo {
   6: optional double ringShare
   /** The commit that the member was built from. Unset if it does not announce one. */
   7: optional string commit
+  /** The number of replicas that the member uses, or "all". Unset if that is not known. */
+  8: optional string replicas
+  /** The member's value of `cluster.replicas`, which applies once every member has the same. */
+  9: optional string requestedReplicas
 }
 
 struct NodeStatus {
   1: required string id
   2: required string version
   3: required bool ready
+  /** The number of replicas in use. For "all", this is the number of nodes. */
   4: required i32 replicas
   /** Callers without READ get -1 for `tags` and `instances`, and an empty `ontologyVersion`. */
   5: required i64 tags
@@ -1012,6 +1082,13 @@ service Discovery {
 
   /** Returns the instances that match several terms. Throws NotReady if the data for a `noneOf` term is incomplete. */
   QueryResult query(1: required InstanceQuery query)
+    throws (2: InvalidArgument invalidArgument, 3: NotReady notReady, 4: Overloaded overloaded, 5: Unauthorized unauthorized)
+
+  /**
+   * Runs a lookup, and says in sentences why its result is empty, has substitutes or comes from a fallback. Any other result
+   * has no explanation, unless `why` is set. The wording may change.
+   */
+  list<string> explain(1: required ExplainQuery query)
     throws (2: InvalidArgument invalidArgument, 3: NotReady notReady, 4: Overloaded overloaded, 5: Unauthorized unauthorized)
 
   CatalogPage catalog(1: required CatalogQuery query)

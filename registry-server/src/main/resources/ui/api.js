@@ -98,7 +98,7 @@ async function send(method, path, options, signal) {
   // The list of namespaces must load even if the selected one is wrong. Tokens and ontologies are changed for all namespaces.
   const listsNamespaces = path === '/v1/namespaces';
   let query = options.query;
-  if (method === 'GET' ? !listsNamespaces : path.startsWith('/v1/instances')) {
+  if (!query?.ns && (method === 'GET' ? !listsNamespaces : path.startsWith('/v1/instances'))) {
     if (namespace() === DEFAULT_NAMESPACE) {
       // A node without namespaces ignores the header, and rejects the parameter.
       headers['tagbahn-namespace'] = DEFAULT_NAMESPACE;

@@ -3,6 +3,7 @@
 
 import { follow } from './api.js';
 import { count, field, h, pill, put, said, select } from './dom.js';
+import { button, form, input } from './forms.js';
 import { fallbackNote } from './namespaces.js';
 import { expanded, expandedStatement, expandedTag } from './terms.js';
 import { Trouble, go, link } from './ui.js';
@@ -19,7 +20,7 @@ export const changes = {
     const trouble = new Trouble();
     const state = h('p', { class: 'note', 'aria-live': 'polite' }, 'Connecting…');
     const log = h('ol', { class: 'log', 'aria-label': 'Changes, newest first', role: 'log', 'aria-live': 'off', tabindex: 0 });
-    root.append(form(what, q, params.get('mode') ?? 'specialise'), trouble.element, state, log);
+    root.append(chooser(what, q, params.get('mode') ?? 'specialise'), trouble.element, state, log);
 
     let paused = false;
     const add = (/** @type {string} */ sign, /** @type {(Node | string)[]} */ ...content) => {
@@ -31,13 +32,18 @@ export const changes = {
         log.lastElementChild?.remove();
       }
     };
-    const pauseButton = h('button', { type: 'button', 'aria-pressed': 'false', click: () => {
+    const pauseButton = button('Pause', () => {
       paused = !paused;
       pauseButton.setAttribute('aria-pressed', String(paused));
-    } }, 'Pause');
-    log.before(h('div', { class: 'buttons' }, pauseButton, h('button', { type: 'button', class: 'quiet', click: () => put(log) }, 'Clear')));
+    }, { 'aria-pressed': 'false' });
+    log.before(h('div', { class: 'buttons' }, pauseButton, button('Clear', () => put(log), { class: 'quiet' })));
 
     const told = (/** @type {import('./api.js').Problem | null} */ problem) => {
+      if (what === 'all' && problem?.status === 403) {
+        // A token with limits may not list all entries, but it may watch its own.
+        location.replace(link('changes', { what: 'tag' }));
+        return;
+      }
       trouble.show(problem);
       if (problem) {
         put(state, 'Not connected.');
@@ -60,9 +66,9 @@ export const changes = {
  * @param {string} q
  * @param {string} mode
  */
-function form(what, q, mode) {
+function chooser(what, q, mode) {
   const kind = select('what', [['all', 'all entries'], ['tag', 'a tag or name'], ['concept', 'a concept'], ['statement', 'a statement']], what);
-  const text = h('input', { id: 'watched', type: 'text', value: q, autocomplete: 'off', spellcheck: 'false' });
+  const text = input(q, { id: 'watched' });
   const how = select('mode', [['specialise', 'same or narrower'], ['cover', 'same or broader'], ['any', 'any related']], mode);
   const fields = [field('Query', text), field('Mode', how)];
   const fit = () => {
@@ -71,10 +77,8 @@ function form(what, q, mode) {
   };
   kind.addEventListener('change', fit);
   fit();
-  return h('form', { class: 'line', submit: (/** @type {SubmitEvent} */ event) => {
-    event.preventDefault();
-    go(link('changes', kind.value === 'all' ? {} : { what: kind.value, q: text.value.trim(), mode: kind.value === 'tag' ? '' : how.value }));
-  } }, field('Watch', kind), ...fields, h('button', { class: 'main' }, 'Watch'));
+  const watch = () => go(link('changes', kind.value === 'all' ? {} : { what: kind.value, q: text.value.trim(), mode: kind.value === 'tag' ? '' : how.value }));
+  return form({ class: 'line' }, watch, field('Watch', kind), ...fields, h('button', { class: 'main' }, 'Watch'));
 }
 
 /**

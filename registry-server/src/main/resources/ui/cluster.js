@@ -2,9 +2,10 @@
 // Who the cluster consists of, and who owns how much.
 
 import { Problem, get, poll } from './api.js';
-import { bar, count, field, h, percent, pill, put, s, said } from './dom.js';
-import { SortableTable } from './table.js';
+import { bar, count, definitions, field, h, percent, pill, put, s, said } from './dom.js';
+import { SortableTable, paged } from './table.js';
 import { read } from './figures.js';
+import { form, input } from './forms.js';
 import { expandedTag } from './terms.js';
 import { Trouble } from './ui.js';
 
@@ -14,7 +15,6 @@ import { Trouble } from './ui.js';
  */
 
 const MEMBERS_MILLIS = 5_000;
-const PAGE = 100;
 const STATES = ['SUSPECT', 'JOINING', 'ALIVE', 'DEAD', 'LEFT'];
 
 /** @type {import('./ui.js').Content} */
@@ -25,25 +25,15 @@ export const cluster = {
     const ring = h('div', { class: 'ring' });
     const zones = zoneTable();
     const members = memberTable();
-    let most = PAGE;
-    /** @type {Member[]} */
-    let all = [];
-    const more = h('button', { type: 'button', class: 'more', hidden: true, click: () => {
-      most += PAGE;
-      list();
-    } }, 'More');
-    const list = () => {
-      members.show(all.slice(0, most));
-      more.hidden = all.length <= most;
-    };
+    const { show, more } = paged(members);
     root.append(trouble.element,
       h('div', { class: 'beside' }, h('section', { 'aria-label': 'Ring' }, ring), h('section', { 'aria-label': 'State' }, facts, ownersForm(signal))),
       h('section', null, h('h2', null, 'Zones'), zones.element),
       h('section', null, h('h2', null, 'Members'), members.element, more));
     void poll(signal, MEMBERS_MILLIS, async () => {
       const [answer, figures] = await Promise.all([get('/v1/members', {}, signal), read(signal)]);
-      all = sorted(answer.members);
-      list();
+      const all = sorted(answer.members);
+      show(all);
       zones.show(byZone(all));
       put(ring, donut(all));
       put(facts, ...told(all, figures));
@@ -113,7 +103,7 @@ function told(members, figures) {
   const even = 1 / Math.max(1, owners.length);
   const fullest = Math.max(0, ...owners.map(each => each.ringShare ?? 0));
   const emptiest = Math.min(1, ...owners.map(each => each.ringShare ?? 0));
-  /** @type {[string, string | Node][]} */
+  /** @type {Child[][]} */
   const facts = [['Members', STATES.map(state => [state, members.filter(each => each.state === state).length])
     .filter(each => each[1]).map(each => each[1] + ' ' + String(each[0]).toLowerCase()).join(', ') || 'none']];
   if (owners.length > 0) {
@@ -127,7 +117,7 @@ function told(members, figures) {
   } else {
     facts.push(['Rebalancing', 'unknown: cannot read this node’s metrics']);
   }
-  return facts.flatMap(([name, text]) => [h('dt', null, name), h('dd', null, text)]);
+  return definitions(facts);
 }
 
 /**
@@ -175,22 +165,19 @@ function arc(from, to) {
 /** @param {AbortSignal} signal */
 function ownersForm(signal) {
   const trouble = new Trouble();
-  const input = h('input', { id: 'owned', type: 'text', autocomplete: 'off', spellcheck: 'false', placeholder: 'name, IRI or statement' });
+  const tag = input('', { id: 'owned', placeholder: 'name, IRI or statement' });
   const owners = h('ol', { class: 'owners', 'aria-live': 'polite' });
-  return h('form', {
-    class: 'line',
-    submit: async (/** @type {SubmitEvent} */ event) => {
-      event.preventDefault();
-      try {
-        const answer = await get('/v1/owners', { tag: expandedTag(input.value) }, signal);
-        put(owners, ...answer.owners.map((/** @type {string} */ each) => h('li', null, said(each))));
-        trouble.show(null);
-      } catch (error) {
-        if (error instanceof Problem) {
-          put(owners);
-          trouble.show(error);
-        }
+  const lookUp = async () => {
+    try {
+      const answer = await get('/v1/owners', { tag: expandedTag(tag.value) }, signal);
+      put(owners, ...answer.owners.map((/** @type {string} */ each) => h('li', null, said(each))));
+      trouble.show(null);
+    } catch (error) {
+      if (error instanceof Problem) {
+        put(owners);
+        trouble.show(error);
       }
-    },
-  }, field('Owners of', input), h('button', null, 'Look up'), owners, trouble.element);
+    }
+  };
+  return form({ class: 'line' }, lookUp, field('Owners of', tag), h('button', null, 'Look up'), owners, trouble.element);
 }

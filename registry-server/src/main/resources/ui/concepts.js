@@ -2,22 +2,21 @@
 // The concept browser: a tree with live counts, and the instances of the selected concept.
 
 import { get, poll } from './api.js';
-import { field, h, put, said } from './dom.js';
+import { definitions, field, h, put, said } from './dom.js';
 import { checkbox, form, input, remember, restartable, whenTyped } from './forms.js';
 import { instanceButton } from './instances.js';
 import { PLACE_COLUMNS, plural } from './labels.js';
 import { fallbackNote, namespaceOf } from './namespaces.js';
+import { lossNote, nullIfRejected } from './service.js';
 import { SortableTable } from './table.js';
 import { short } from './terms.js';
 import { ConceptTree } from './tree.js';
 import { Trouble, degradedNote, link } from './ui.js';
 
-/** @typedef {import('./tree.js').Concept} Concept */
-
 const POLL_MILLIS = 5_000;
 const INSTANCES_MAX = 100;
 
-/** @type {import('./ui.js').Content} */
+/** @type {Content} */
 export const concepts = {
   show(root, params, signal) {
     const search = input(params.get('search') ?? '', { type: 'search', maxlength: 255, placeholder: 'name, label or synonym' });
@@ -61,7 +60,7 @@ export const concepts = {
   },
 };
 
-/** @param {{ search: string, offeredOnly: boolean }} filter */
+/** @param {ConceptFilter} filter */
 function nothingFound({ search, offeredOnly }) {
   return search || offeredOnly ? ['No concept matches.']
     : ['There are no concepts yet. ', h('a', { href: link('ontologies') }, 'Upload a taxonomy'), ' to group services by what they do.'];
@@ -76,30 +75,34 @@ function details(iri, pane, signal) {
   const trouble = new Trouble();
   const facts = h('div');
   const heading = h('h3');
+  const lost = h('ul', { class: 'plain problems', 'aria-label': 'Lost services' });
   const fallback = h('p');
   const table = new SortableTable('Instances', [
-    { head: 'Instance', cell: (/** @type {import('./query.js').Ranked} */ each) => instanceButton(each, signal), mark: namespaceOf, sort: each => each.id },
+    { head: 'Instance', cell: (/** @type {Ranked} */ each) => instanceButton(each, signal), mark: namespaceOf, sort: each => each.id },
     { head: 'Service', cell: each => said(each.service), sort: each => each.service },
     ...PLACE_COLUMNS,
   ], each => each.id, 'No available instance offers this concept.');
-  put(pane, facts, trouble.element, heading, fallback, table.element);
+  put(pane, facts, trouble.element, lost, heading, fallback, table.element);
   return poll(signal, POLL_MILLIS, async () => {
     if (!facts.hasChildNodes()) {
-      /** @type {import('./tree.js').Concepts} */
+      /** @type {Concepts} */
       const found = await get('/v1/concepts', { concept: iri, counts: 'false' }, signal);
       put(facts, found.concepts.slice(0, 1).flatMap(describe));
     }
-    /** @type {import('./query.js').Result} */
+    /** @type {QueryResult} */
     const result = await get('/v1/query', { all: iri, limit: INSTANCES_MAX }, signal);
     put(heading, plural(result.total, 'available instance') + (result.total > INSTANCES_MAX ? `, the first ${INSTANCES_MAX} shown` : ''));
     put(fallback, fallbackNote(result.instances));
     table.show(result.instances);
+    /** @type {Summary | null} */
+    const summary = await get('/v1/summary', { concept: iri, limit: INSTANCES_MAX }, signal).catch(nullIfRejected);
+    put(lost, (summary?.services ?? []).map(each => each.lost
+      && h('li', null, h('a', { href: link('services', { service: each.name }) }, said(each.name)), '. ', lossNote(each.lost))));
   }, problem => trouble.show(problem));
 }
 
 /** @param {Concept} concept */
 function describe({ iri, name, label, synonyms = [], parents }) {
-  /** @type {[string, (Node | string)[]][]} */
   const facts = [
     ['Label', label && label !== name ? [said(label)] : []],
     ['Also called', synonyms.length > 0 ? [said(synonyms.join(', '))] : []],
@@ -107,7 +110,7 @@ function describe({ iri, name, label, synonyms = [], parents }) {
     ['IRI', [said(iri, 'code')]],
   ];
   return [h('h2', null, said(name)),
-    h('dl', { class: 'facts' }, facts.filter(([, content]) => content.length > 0).flatMap(([term, content]) => [h('dt', null, term), h('dd', null, content)])),
+    h('dl', { class: 'facts' }, definitions(facts.filter(([, content]) => content.length > 0))),
     h('p', null, h('a', { href: link('query', { all: name }) }, 'Why do these match?'))];
 }
 
@@ -121,7 +124,7 @@ export async function resolved(term, signal) {
   if (/[\s/]/.test(name)) {
     return term;
   }
-  /** @type {import('./tree.js').Concepts | null} */
+  /** @type {Concepts | null} */
   const found = await get('/v1/concepts', { concept: name, counts: 'false' }, signal).catch(() => null);
   return found?.total === 1 ? `<${found.concepts[0].iri}>` : term;
 }

@@ -2,11 +2,9 @@
 // Draws a topology: a frame for each node with its router and pipeline, and the shared services beside the frames.
 
 import { s } from './dom.js';
-
-/** @typedef {{ x: number, y: number, width: number, text: string }} Box `y` is the centre */
+import { arrowhead, drawnBox } from './graph.js';
 
 const LETTER = 7;
-const BOX_HEIGHT = 28;
 const ROW = 40;
 const GAP = 48;
 const MARGIN = 12;
@@ -14,7 +12,7 @@ const TITLE = 26;
 
 /**
  * Groups the pinned services by their number of hops from the entry. Those that it does not reach come last.
- * @param {import('./topology.js').Topology} topology
+ * @param {Topology} topology
  */
 function layers({ entry, services }) {
   const left = new Set(Object.keys(services));
@@ -31,14 +29,14 @@ function layers({ entry, services }) {
  * @param {string[]} texts
  * @param {number} x
  * @param {number} centre
- * @returns {Box[]}
+ * @returns {PlacedText[]}
  */
 function column(texts, x, centre) {
   const width = Math.max(...texts.map(text => text.length)) * LETTER + 24;
   return texts.map((text, i) => ({ x, y: centre + (i - (texts.length - 1) / 2) * ROW, width, text }));
 }
 
-/** @param {import('./topology.js').Topology} topology */
+/** @param {Topology} topology */
 export function diagram(topology) {
   const { entry, services, nodes } = topology;
   const label = (/** @type {string} */ name) => ((services[name].replicas ?? 1) > 1 ? `${name} ×${services[name].replicas}` : name);
@@ -51,7 +49,7 @@ export function diagram(topology) {
     const top = MARGIN + i * (frameHeight + MARGIN);
     const centre = top + (frameHeight + TITLE) / 2;
     const [router] = column(['router'], 2 * MARGIN, centre);
-    /** @type {Map<string, Box>} */
+    /** @type {Map<string, PlacedText>} */
     const boxes = new Map();
     let right = router.x + router.width;
     for (const layer of pinned) {
@@ -68,33 +66,24 @@ export function diagram(topology) {
   const width = right + GAP + beside[0].width + GAP;
 
   const arrows = frames.flatMap(({ router, boxes }, i) => {
-    const find = (/** @type {string} */ name) => /** @type {Box} */ (boxes.get(name) ?? shared.get(name));
+    const find = (/** @type {string} */ name) => /** @type {PlacedText} */ (boxes.get(name) ?? shared.get(name));
     const callers = i === 0 ? [...boxes, ...shared] : [...boxes];
     return [arrow(router, find(entry)), ...callers.flatMap(([name, from]) => (services[name].calls ?? []).map(callee => arrow(from, find(callee))))];
   });
   const summary = `Each of the nodes ${nodes.map(node => node.hostname).join(', ')} runs a router and ${pinned.flat().join(', ') || 'nothing else'}. `
     + `Shared: ${[...sharedNames, 'the registry'].join(', ')}.`;
   return s('svg', { class: 'graph', width, height, viewBox: `0 0 ${width} ${height}`, role: 'img', tabindex: 0, 'aria-label': summary },
-    s('defs', null, s('marker', { id: 'call', viewBox: '0 0 8 8', refX: 7, refY: 4, markerWidth: 7, markerHeight: 7, orient: 'auto' },
-      s('path', { d: 'M0 0.5 8 4 0 7.5z', class: 'arrow' }))),
+    arrowhead(),
     frames.map(({ top, title }) => s('g', { class: 'frame' },
       s('rect', { x: MARGIN, y: top, width: right - MARGIN, height: frameHeight, rx: 8 }), s('text', { x: 2 * MARGIN, y: top + 20 }, title))),
     arrows,
-    frames.flatMap(({ router, boxes }) => [drawn(router, 'asked'), ...[...boxes.values()].map(box => drawn(box, 'term'))]),
-    beside.map((box, i) => drawn(box, i < sharedNames.length ? 'tag' : 'asked')));
+    frames.flatMap(({ router, boxes }) => [drawnBox({ ...router, kind: 'asked' }), ...[...boxes.values()].map(box => drawnBox({ ...box, kind: 'term' }))]),
+    beside.map((box, i) => drawnBox({ ...box, kind: i < sharedNames.length ? 'tag' : 'asked' })));
 }
 
 /**
- * @param {Box} box
- * @param {string} kind a style of the explanation graph
- */
-function drawn({ x, y, width, text }, kind) {
-  return s('g', { class: 'box ' + kind }, s('rect', { x, y: y - BOX_HEIGHT / 2, width, height: BOX_HEIGHT, rx: 5 }), s('text', { x: x + width / 2, y: y + 4 }, text));
-}
-
-/**
- * @param {Box} from
- * @param {Box} to
+ * @param {PlacedText} from
+ * @param {PlacedText} to
  */
 function arrow(from, to) {
   const start = to.x < from.x ? from.x : from.x + from.width;
@@ -102,5 +91,5 @@ function arrow(from, to) {
   const bend = GAP * 0.6;
   const out = start + (to.x < from.x ? -bend : bend);
   const into = end + (to.x > from.x ? -bend : bend);
-  return s('g', { class: 'line-axiom' }, s('path', { d: `M${start} ${from.y}C${out} ${from.y} ${into} ${to.y} ${end} ${to.y}`, 'marker-end': 'url(#call)' }));
+  return s('g', { class: 'line-axiom' }, s('path', { d: `M${start} ${from.y}C${out} ${from.y} ${into} ${to.y} ${end} ${to.y}`, 'marker-end': 'url(#arrow)' }));
 }

@@ -243,3 +243,8 @@ export function percent(share) {
 export function count(number) {
   return number.toLocaleString('en');
 }
+
+/** @param {(Child | Child[])[][]} facts pairs of a term and its description */
+export function definitions(facts) {
+  return facts.flatMap(([term, content]) => [h('dt', null, term), h('dd', null, content)]);
+}

@@ -5,8 +5,6 @@ import { Problem, get, pause } from './api.js';
 import { h, put } from './dom.js';
 import { link } from './ui.js';
 
-/** @typedef {(text: string, signal: AbortSignal) => Promise<{ value: string, label?: string }[]>} Suggest */
-
 const TYPING_MILLIS = 200;
 const SUGGESTIONS_MAX = 10;
 
@@ -14,7 +12,7 @@ let controls = 0;
 
 /**
  * @param {string} value
- * @param {import('./dom.js').Props} [props]
+ * @param {Props} [props]
  */
 export function input(value, props) {
   return h('input', { id: newId(), type: 'text', value, autocomplete: 'off', spellcheck: 'false', ...props });
@@ -35,9 +33,9 @@ export function checkbox(label, checked, changed) {
 }
 
 /**
- * @param {string} text
+ * @param {Child} text
  * @param {() => void} click
- * @param {import('./dom.js').Props} [props]
+ * @param {Props} [props]
  */
 export function button(text, click, props) {
   return h('button', { type: 'button', click, ...props }, text);
@@ -45,9 +43,9 @@ export function button(text, click, props) {
 
 /**
  * A form that stays on the page when it is submitted.
- * @param {import('./dom.js').Props | null} props
+ * @param {Props | null} props
  * @param {() => void} submitted
- * @param {...import('./dom.js').Child} children
+ * @param {...Child} children
  */
 export function form(props, submitted, ...children) {
   const submit = (/** @type {SubmitEvent} */ event) => {
@@ -126,7 +124,7 @@ export function autocomplete(control, suggest, signal) {
 
 /** @type {Suggest} */
 export async function suggestConcepts(search, signal) {
-  /** @type {{ concepts: import('./tree.js').Concept[] }} */
+  /** @type {Concepts} */
   const found = await get('/v1/concepts', { search, counts: 'false', limit: SUGGESTIONS_MAX }, signal);
   // The browser shows only options whose value or label contains the text, so the label includes the synonyms.
   return found.concepts.map(each => ({ value: each.name, label: [each.label ?? 'concept', ...each.synonyms ?? []].join(', ') }));
@@ -134,7 +132,7 @@ export async function suggestConcepts(search, signal) {
 
 /** @type {Suggest} */
 export async function suggestServices(search, signal) {
-  /** @type {import('./services.js').Summary} */
+  /** @type {Summary} */
   const found = await get('/v1/summary', { search, sort: 'name', limit: SUGGESTIONS_MAX }, signal);
   return found.services.map(each => ({ value: each.name, label: 'service' }));
 }

@@ -185,15 +185,19 @@ export function explanation(asked, matches) {
   const svg = s('svg', {
     class: 'graph', width, height, viewBox: `0 0 ${width} ${height}`, role: 'img', tabindex: 0,
     'aria-label': `Explanation. Query: ${shortTag(bare(asked))}. Axioms used: ${axioms.join('; ') || 'none'}. Tags: ${[...boxes.values()].filter(each => each.kind === 'tag').map(each => each.text).join('; ')}.`,
-  }, s('defs', null, s('marker', { id: 'arrow', viewBox: '0 0 8 8', refX: 7, refY: 4, markerWidth: 8, markerHeight: 8, orient: 'auto' },
-    s('path', { d: 'M0 0.5 8 4 0 7.5z', class: 'arrow' }))),
+  }, arrowhead(),
   ...lines.map(each => drawnLine(each, boxes)), ...[...boxes.values()].map(drawnBox));
   return { svg, left };
 }
 
-/** @param {Box} box */
-function drawnBox(box) {
-  return s('g', { class: 'box ' + box.kind }, s('title', null, box.title),
+export function arrowhead() {
+  return s('defs', null, s('marker', { id: 'arrow', viewBox: '0 0 8 8', refX: 7, refY: 4, markerWidth: 8, markerHeight: 8, orient: 'auto' },
+    s('path', { d: 'M0 0.5 8 4 0 7.5z', class: 'arrow' })));
+}
+
+/** @param {PlacedText & { kind: string, title?: string }} box */
+export function drawnBox(box) {
+  return s('g', { class: 'box ' + box.kind }, box.title && s('title', null, box.title),
     s('rect', { x: box.x, y: box.y - HEIGHT / 2, width: box.width, height: HEIGHT, rx: box.kind === 'term' ? HEIGHT / 2 : 5 }),
     s('text', { x: box.x + box.width / 2, y: box.y + 4 }, box.text));
 }

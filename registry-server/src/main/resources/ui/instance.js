@@ -2,7 +2,8 @@
 // One instance: all that is known of it, and the operator's word on it.
 
 import { call, get, poll } from './api.js';
-import { bar, duration, field, h, pill, put, said } from './dom.js';
+import { bar, definitions, duration, field, h, pill, put, said } from './dom.js';
+import { button, input } from './forms.js';
 import { checkText, hostPort, state } from './labels.js';
 import { Trouble, confirm, dialog, link } from './ui.js';
 
@@ -56,10 +57,10 @@ export async function details(id, signal, changed) {
       shownTags = mark;
       put(tags, h('h3', null, `Tags (${found.tags.length})`), h('ul', { class: 'plain' },
         found.tags.slice(0, most).map(each => h('li', null, h('a', { href: link('query', { all: each }), title: each }, said(each, 'code'))))),
-      found.tags.length > most && h('button', { type: 'button', class: 'more', click: () => {
+      found.tags.length > most && button('More', () => {
         most += PAGE;
         void show();
-      } }, 'More'));
+      }, { class: 'more' }));
     }
   };
   const open = dialog(id, [trouble.element, facts, statusForm(id, async () => {
@@ -76,7 +77,6 @@ function told(found) {
   const left = Math.max(0, found.leaseLeftMillis);
   const place = ['node', 'zone', 'region'].map(each => [each, found.locality?.[/** @type {'node' | 'zone' | 'region'} */ (each)]])
     .filter(each => each[1]).map(each => each.join(' ')).join(', ');
-  /** @type {[string, (Node | string)[]][]} */
   const facts = [
     ['Service', [h('a', { href: link('services', { service: found.service }) }, said(found.service))]],
     ['Status', [pill(state(found)), found.operatorStatus
@@ -95,14 +95,14 @@ function told(found) {
   if (ports.length > 0) {
     facts.push(['Ports', [said(ports.map(each => each.join(' ')).join(', '))]]);
   }
-  return facts.flatMap(([name, content]) => [h('dt', null, name), h('dd', null, ...content)]);
+  return definitions(facts);
 }
 
 /** @param {Record<string, string>} metadata */
 function entries(metadata) {
   const all = Object.entries(metadata).sort();
   return [h('h3', null, `Metadata (${all.length})`),
-    h('dl', { class: 'facts' }, all.flatMap(([name, value]) => [h('dt', null, said(name)), h('dd', null, said(value))]))];
+    h('dl', { class: 'facts' }, definitions(all.map(pair => pair.map(each => said(each)))))];
 }
 
 /**
@@ -112,7 +112,7 @@ function entries(metadata) {
 function statusForm(id, changed) {
   return h('fieldset', { class: 'operate' }, h('legend', null, 'Status override'),
     h('div', { class: 'buttons' }, Object.entries(OVERRIDES).map(([status, { verb }]) =>
-      h('button', { type: 'button', click: () => override(id, status, changed) }, verb + '…'))));
+      button(verb + '…', () => override(id, status, changed)))));
 }
 
 /**
@@ -122,7 +122,7 @@ function statusForm(id, changed) {
  * @param {() => Promise<void> | void} changed
  */
 export function override(id, status, changed) {
-  const reason = h('input', { id: 'reason', type: 'text', autocomplete: 'off', maxlength: 200 });
+  const reason = input('', { id: 'reason', maxlength: 200 });
   const { verb, effect } = OVERRIDES[status];
   confirm({
     title: verb + '?',

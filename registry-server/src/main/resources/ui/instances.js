@@ -12,11 +12,6 @@ import { serviceSummary } from './service.js';
 import { SortableTable } from './table.js';
 import { Paged, Trouble, degradedNote, go, link } from './ui.js';
 
-/**
- * @typedef {import('./instance.js').Registration} Registration
- * @typedef {{ service: string, status: string, zone: string, metadata: string[][] }} Filter `metadata` has pairs of `metadata.KEY` and a value
- */
-
 const POLL_MILLIS = 5_000;
 const PAGE = 100;
 const METADATA = 'metadata.';
@@ -26,12 +21,12 @@ const METADATA_SHOWN_MAX = 4;
 const SCANS_MAX = 5;
 const SCAN = 1_000;
 
-/** @type {[string, string][]} */
+/** @type {Choices} */
 const STATUSES = [['', 'any status'], ['up', 'up'], ['failing', 'failing'], ['draining', 'draining'], ['out-of-service', 'out of service']];
 
 const WORST_FIRST = ['FAILING', 'OUT_OF_SERVICE', 'DRAINING', 'UP'];
 
-/** @type {import('./ui.js').Content} */
+/** @type {Content} */
 export const instances = {
   show(root, params, signal) {
     const filter = {
@@ -76,10 +71,10 @@ export const instances = {
  * @param {Filter} filter
  * @param {AbortSignal} signal
  * @param {() => void} changed
- * @returns {import('./table.js').Column<Registration>[]}
+ * @returns {Column<Registration>[]}
  */
 function columns(filter, signal, changed) {
-  /** @type {import('./table.js').Column<Registration>} */
+  /** @type {Column<Registration>} */
   const service = {
     head: 'Service',
     cell: each => h('a', { href: link('services', { service: each.service }) }, said(each.service)),
@@ -134,14 +129,14 @@ function filterLink({ metadata, ...others }) {
 
 /**
  * A button that opens an instance's details. For an instance from a fallback, it is a link to that namespace.
- * @param {import('./instance.js').Instance} instance
+ * @param {Instance} instance
  * @param {AbortSignal} signal
  * @param {() => void} [changed]
  */
 export function instanceButton(instance, signal, changed) {
   const { id, service } = instance;
   return namespaceOf(instance) === namespace()
-    ? h('button', { type: 'button', class: 'link', click: () => void details(id, signal, async () => changed?.()) }, said(id))
+    ? button(said(id), () => void details(id, signal, async () => changed?.()), { class: 'link' })
     : h('a', { href: link('services', { service, instance: id }, namespaceOf(instance)) }, said(id));
 }
 
@@ -190,7 +185,7 @@ async function page({ service, status: wanted, zone, metadata }, cursor, signal)
   let degradedReason = '';
   let next = cursor;
   for (let scan = 0; scan < SCANS_MAX; scan++) {
-    /** @type {{ instances: Registration[], nextCursor?: string, degraded: boolean, degradedReason?: string }} */
+    /** @type {Registrations} */
     const found = await get('/v1/instances', { ...conditions, service, status: failing ? '' : wanted, failing, zone, limit, cursor: next }, signal);
     // The API counts failing instances as out of service too.
     items.push(...found.instances.filter(each => wanted !== 'out-of-service' || state(each) !== 'FAILING'));

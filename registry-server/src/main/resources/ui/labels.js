@@ -20,13 +20,13 @@ export function plural(number, noun) {
 
 /**
  * Returns the one name that every page uses for an instance's state.
- * @param {import('./instance.js').Registration} instance
+ * @param {Registration} instance
  */
 export function state({ health, status }) {
   return health === 'FAILING' && status === 'OUT_OF_SERVICE' ? 'FAILING' : status;
 }
 
-/** @param {import('./instance.js').Instance} instance */
+/** @param {Instance} instance */
 export function checkText({ check }) {
   if (!check) {
     return 'none';
@@ -35,14 +35,14 @@ export function checkText({ check }) {
   return `${target.filter(Boolean).join(' ')} every ${(check.intervalMillis ?? 10_000) / 1000} s`;
 }
 
-/** @param {{ host: string, port: number }} instance */
+/** @param {Instance} instance */
 export function hostPort({ host, port }) {
   return host.includes(':') ? `[${host}]:${port}` : `${host}:${port}`;
 }
 
 /**
  * The columns that say where an instance is.
- * @type {import('./table.js').Column<import('./instance.js').Instance>[]}
+ * @type {Column<Instance>[]}
  */
 export const PLACE_COLUMNS = [
   { head: 'Address', cell: each => said(hostPort(each), 'code'), sort: hostPort },

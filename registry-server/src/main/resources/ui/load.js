@@ -2,7 +2,7 @@
 // How busy the node is, and what it turns away.
 
 import { connection, get, poll } from './api.js';
-import { Table, count, h, pill, put, s } from './dom.js';
+import { Table, count, definitions, h, pill, put, s } from './dom.js';
 import { read } from './figures.js';
 import { Trouble } from './ui.js';
 
@@ -76,14 +76,14 @@ export const load = {
         put(chart, spark(points));
       }
       doors.show(byDecision(figures, before));
-      put(facts, ...[
+      put(facts, definitions([
         ['Connections', [...figures.by('tagbahn_connections', 'port')].map(([port, n]) => `${count(n)} on the ${port} port`).join(', ') + `, ${count(figures.value('tagbahn_http_connections'))} on the HTTP port`],
         ['Concurrency limits', [...figures.by('tagbahn_admission_waiting_limit', 'calls')].map(([calls, n]) => `${count(n)} ${calls}`).join(', ')],
         ['Watches', `${count(figures.value('tagbahn_watch_readers'))} watchers of ${count(figures.value('tagbahn_watch_questions'))} queries, ${count(figures.value('tagbahn_http_streams'))} HTTP streams`],
         ['Ontologies', `${count(figures.value('tagbahn_ontologies'))}, compiled in ${(figures.value('tagbahn_inference_compile_seconds') * 1000).toFixed(1)} ms`],
         ['Anti-entropy', [...figures.by('tagbahn_repair_rounds_total', 'outcome')].map(([outcome, n]) => `${count(n)} rounds ${outcome}`).join(', ')],
         ['On this node', `${status.tags < 0 ? 'unknown' : `${count(status.tags)} entries, ${count(status.instances)} instances`}; replication factor ${status.replicas}`],
-      ].flatMap(([name, text]) => [h('dt', null, name), h('dd', null, text)]));
+      ]));
     }, problem => trouble.show(problem));
   },
 };

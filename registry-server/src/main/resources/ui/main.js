@@ -5,7 +5,7 @@ import { connection, get, keepToken, poll, token } from './api.js';
 import { duration, h, icon, pill, put, said } from './dom.js';
 import { offerNamespaces } from './namespaces.js';
 import { askToken, go, link, route, signInForm } from './ui.js';
-import { MENU, VIEWS, redirect } from './views.js';
+import { MENU, VIEWS, deniedViews, redirect } from './views.js';
 
 const STATUS_MILLIS = 3_000;
 
@@ -80,6 +80,15 @@ function showSignIn() {
   byId('token-text').focus();
 }
 
+/** Removes the views that the token cannot use from the menu. */
+async function fitMenu() {
+  const asked = token();
+  const denied = await deniedViews();
+  if (asked === token()) {
+    byId('views').querySelectorAll('a').forEach(each => each.parentElement?.toggleAttribute('hidden', denied.includes(each.dataset.view ?? '')));
+  }
+}
+
 async function status() {
   const node = await get('/v1/status');
   connection.dispatchEvent(new CustomEvent('status', { detail: node }));
@@ -130,6 +139,7 @@ function connected() {
   });
   connection.addEventListener('denied', showSignIn);
   connection.addEventListener('token', () => show(false));
+  connection.addEventListener('token', fitMenu);
 }
 
 for (const group of MENU) {
@@ -153,4 +163,5 @@ addEventListener('unhandledrejection', event => {
   banner('failed', ['Unexpected console error: ' + event.reason + '. Reload the page.']);
 });
 show(false);
+void fitMenu();
 void poll(new AbortController().signal, STATUS_MILLIS, status, () => {});

@@ -68,10 +68,10 @@ function show(asked, matches) {
     { head: 'Relation', cell: each => relation(each.degree), sort: each => each.degree },
     { head: 'Steps', cell: each => String(each.distance), sort: each => each.distance },
     { head: 'Instances', cell: each => each.instances.length },
-    { head: 'Why', cell: each => h('button', { type: 'button', 'data-why': each.tag, 'aria-label': 'Why ' + each.tag, click: () => {
+    { head: 'Why', cell: each => button('why', () => {
       chosen = chosen === each ? null : each;
       draw();
-    } }, 'why') },
+    }, { 'data-why': each.tag, 'aria-label': 'Why ' + each.tag }) },
   ], each => each.tag, '');
   table.show(matches);
   draw();

@@ -24,7 +24,7 @@ export function offerNamespaces(selector) {
     selector.parentElement?.toggleAttribute('hidden', names.join() === DEFAULT_NAMESPACE);
   };
   const reload = restartable(new AbortController().signal, signal => poll(signal, POLL_MILLIS, async () => {
-    /** @type {{ namespaces: { name: string }[] }} */
+    /** @type {Namespaces} */
     const found = await get('/v1/namespaces', {}, signal);
     usable = found.namespaces.map(each => each.name);
     if (!route().params.has('ns') && usable.length > 0 && !usable.includes(DEFAULT_NAMESPACE)) {
@@ -51,14 +51,14 @@ function currentPageIn(name) {
   return link(path || 'services', [...params], name);
 }
 
-/** @param {{ namespace?: string }} instance */
+/** @param {InNamespace} instance */
 export function namespaceOf(instance) {
   return instance.namespace ?? DEFAULT_NAMESPACE;
 }
 
 /**
  * Says that a lookup's result comes from a fallback namespace. Returns nothing if it does not.
- * @param {{ namespace?: string }[]} instances
+ * @param {InNamespace[]} instances
  */
 export function fallbackNote(instances) {
   const source = instances.map(namespaceOf).find(name => name !== namespace());

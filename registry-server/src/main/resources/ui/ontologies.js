@@ -3,15 +3,11 @@
 
 import { call, poll, get, text } from './api.js';
 import { count, field, h, put, said, select } from './dom.js';
-import { SortableTable } from './table.js';
+import { button, input } from './forms.js';
+import { SortableTable, paged } from './table.js';
 import { Trouble, confirm, dialog } from './ui.js';
 
-/**
- * @typedef {{ iri: string, contentHash: string, version: number, triples: number, concepts: number, properties: number }} Info
- * @typedef {{ breaking: boolean, namespace?: string, summary: string, remedy?: string }} Change
- * @typedef {{ breaking: boolean, changes: Change[], omitted: number, hidden: number, incomplete: string[] }} Impact
- * @typedef {{ info: Info, warnings: string[], impact: Impact }} Receipt
- */
+/** @typedef {{ iri: string, contentHash: string, version: number, triples: number, concepts: number, properties: number }} Info */
 
 const ONTOLOGIES_MILLIS = 5_000;
 const PAGE = 100;
@@ -36,30 +32,17 @@ function path(iri) {
 export const ontologies = {
   show(root, params, signal) {
     const trouble = new Trouble();
-    let most = PAGE;
-    /** @type {Info[]} */
-    let all = [];
-    const refresh = async () => {
-      all = (await get('/v1/ontologies', {}, signal)).ontologies;
-      list();
-    };
+    const refresh = async () => show((await get('/v1/ontologies', {}, signal)).ontologies);
     const table = new SortableTable('Ontologies', [
-      { head: 'IRI', cell: (/** @type {Info} */ each) => h('button', { type: 'button', class: 'link', click: () => void document_(each.iri, signal) }, said(each.iri)), mark: () => '', sort: each => each.iri },
+      { head: 'IRI', cell: (/** @type {Info} */ each) => button(said(each.iri), () => void document_(each.iri, signal), { class: 'link' }), mark: () => '', sort: each => each.iri },
       { head: 'Version', cell: each => String(each.version) },
       { head: 'Triples', cell: each => count(each.triples), sort: each => each.triples },
       { head: 'Concepts', cell: each => count(each.concepts), sort: each => each.concepts },
       { head: 'Properties', cell: each => count(each.properties), sort: each => each.properties },
       { head: 'Content hash', cell: each => said(each.contentHash.slice(0, 12), 'code') },
-      { head: 'Remove', cell: each => h('button', { type: 'button', class: 'quiet danger', 'aria-label': 'Remove ' + each.iri, click: () => remove(each, refresh) }, 'Remove…'), mark: () => '' },
+      { head: 'Remove', cell: each => button('Remove…', () => remove(each, refresh), { class: 'quiet danger', 'aria-label': 'Remove ' + each.iri }), mark: () => '' },
     ], each => each.iri, 'No ontologies are loaded, so tags only match exactly.');
-    const more = h('button', { type: 'button', class: 'more', hidden: true, click: () => {
-      most += PAGE;
-      list();
-    } }, 'More');
-    const list = () => {
-      table.show(all.slice(0, most));
-      more.hidden = all.length <= most;
-    };
+    const { show, more } = paged(table);
     root.append(trouble.element, h('section', { 'aria-label': 'Loaded ontologies' }, table.element, more), form(refresh, signal));
     void poll(signal, ONTOLOGIES_MILLIS, refresh, problem => trouble.show(problem));
   },
@@ -108,7 +91,7 @@ async function document_(iri, signal) {
 function form(refresh, signal) {
   const trouble = new Trouble();
   const outcome = h('div', { class: 'outcome', 'aria-live': 'polite' });
-  const iri = h('input', { id: 'iri', type: 'text', autocomplete: 'off', spellcheck: 'false', placeholder: 'http://example.org/works', required: true });
+  const iri = input('', { id: 'iri', placeholder: 'http://example.org/works', required: true });
   const type = select('type', TYPES);
   const content = h('textarea', { id: 'content', rows: 9, spellcheck: 'false', placeholder: TAXONOMY_EXAMPLE, required: true });
   const file = h('input', { id: 'file', type: 'file' });

@@ -8,12 +8,6 @@ import { button, checkbox, form, input, newId, restartable } from './forms.js';
 import { newDraft, newStage, toDraft, toLines } from './topology.js';
 import { Trouble } from './ui.js';
 
-/**
- * @typedef {import('./topology.js').Stage} Stage
- * @typedef {{ stackFile: string, topologyFile: string, warnings: string[], topology: import('./topology.js').Topology }} Plan
- * @typedef {(focusSelector?: string) => void} Redraw
- */
-
 const STEPS = ['Pipeline', 'Regions', 'Result'];
 const RESULT = 2;
 
@@ -28,7 +22,7 @@ const REGIONS = new Map([
 /** Kept while the user visits other views. */
 let draft = newDraft();
 
-/** @type {import('./ui.js').Content} */
+/** @type {Content} */
 export const planner = {
   show(root, params, signal) {
     let step = 0;
@@ -90,7 +84,7 @@ function heading(text) {
  * @template {string} K
  * @param {{ [key in K]?: string }} object
  * @param {K} key
- * @param {import('./dom.js').Props} [props]
+ * @param {Props} [props]
  */
 function bound(object, key, props) {
   const control = input(object[key] ?? '', props);

@@ -15,31 +15,25 @@ import { tags } from './tags.js';
 import { expandedTag, keepPrefixes, prefixText, shortTag } from './terms.js';
 import { Trouble, degradedNote, dialog, go, link } from './ui.js';
 
-/**
- * @typedef {{ term: string, tag: string, degree: string, explanation?: string[], ancestor?: string, share?: number }} TermMatch
- * @typedef {import('./instance.js').Instance & { substitute: boolean, score?: number, matches: TermMatch[] }} Ranked
- * @typedef {{ instances: Ranked[], total: number, diagnostics: string[], degraded: boolean, degradedReason?: string }} Result
- */
-
 const LIMIT = 100;
 const METADATA = 'metadata.';
 
-/** @type {[string, string][]} */
+/** @type {Choices} */
 const TERM_KINDS = [['all', 'Must have'], ['any', 'At least one of'], ['not', 'Must not have'], ['prefer', 'Prefer']];
 
-/** @type {[string, string][]} */
+/** @type {Choices} */
 const KINDS = [...TERM_KINDS, ['zone', 'In zone'], ['region', 'In region'], ['node', 'On node'], [METADATA, 'With metadata']];
 
-/** @type {[string, string][]} */
+/** @type {Choices} */
 const MODES = [['', 'same or narrower'], ['cover', 'same or broader'], ['any', 'any related']];
 
-/** @type {[string, string][]} */
+/** @type {Choices} */
 const RANKS = [['', 'closest match'], ['relevance', 'relevance']];
 
 /** @param {string} kind */
 const isTerm = kind => TERM_KINDS.some(([each]) => each === kind);
 
-/** @type {import('./ui.js').Content} */
+/** @type {Content} */
 export const query = {
   show(root, params, signal) {
     // The view's parameters are those of GET /v1/query.
@@ -48,6 +42,7 @@ export const query = {
       mode: params.get('mode') ?? '',
       rank: params.get('rank') ?? '',
       near: params.get('near') ?? '',
+      why: params.get('why') ?? '',
       substitutes: params.get('substitutes') === 'true' ? 'true' : '',
     };
     const results = h('div', { 'aria-live': 'polite' });
@@ -80,6 +75,7 @@ function builder(conditions, options, signal) {
   const mode = select(newId(), MODES, options.mode.toLowerCase());
   const rank = select(newId(), RANKS, options.rank);
   const near = input(options.near, { placeholder: 'zone=Z,node=N' });
+  const why = input(options.why, { placeholder: 'service name' });
   const prefixes = input(prefixText(), { placeholder: 'ex=http://example.org/' });
   const rows = h('div');
   /** @type {Set<() => [string, string]>} */
@@ -117,7 +113,7 @@ function builder(conditions, options, signal) {
   }
   const search = () => {
     keepPrefixes(prefixes.value);
-    const chosen = { mode: mode.value, rank: rank.value, near: near.value.trim(), substitutes };
+    const chosen = { mode: mode.value, rank: rank.value, near: near.value.trim(), substitutes, why: why.value.trim() };
     go(link('query', [...[...readers].map(read => read()), ...Object.entries(chosen)]));
     // The view is drawn again, which would drop the focus.
     document.getElementById('view')?.focus({ preventScroll: true });
@@ -126,7 +122,8 @@ function builder(conditions, options, signal) {
     substitutes = checked ? 'true' : '';
   });
   return form({ class: 'builder' }, search, rows,
-    h('div', { class: 'line' }, add, field('Find concepts', mode), field('Rank by', rank), h('button', { class: 'main' }, 'Search')),
+    h('div', { class: 'line' }, add, field('Find concepts', mode), field('Rank by', rank), field('Explain a service', why),
+      h('button', { class: 'main' }, 'Search')),
     h('details', { open: Boolean(options.near || substitutes) }, h('summary', null, 'More options'), offerSubstitutes, field('Nearest to', near),
       field('Prefixes', prefixes, 'Space-separated prefix=IRI pairs. An empty prefix defines “:”. Saved in this browser.')));
 }
@@ -138,7 +135,7 @@ function builder(conditions, options, signal) {
  */
 async function run(parameters, results, signal) {
   put(results, h('p', { class: 'empty' }, 'Searching…'));
-  /** @type {Result} */
+  /** @type {QueryResult} */
   let result;
   try {
     result = await get('/v1/query', { ...parameters, explain: true, limit: LIMIT }, signal);
@@ -161,9 +158,9 @@ async function run(parameters, results, signal) {
     { head: 'Why', cell: each => button('why', () => void explain(each, signal), { class: 'link', 'aria-label': 'Why ' + each.id }) },
   ], each => each.id, 'No available instance matches.');
   table.show(result.instances);
-  const notes = result.degraded ? [degradedNote(result.degradedReason), ...result.diagnostics] : result.diagnostics;
   put(results, h('h2', null, plural(result.total, 'instance') + (result.total > LIMIT ? `, the best ${LIMIT} shown` : '')),
-    h('p', null, fallbackNote(result.instances)), notes.map(each => h('p', { class: 'note' }, said(each))), table.element,
+    h('p', null, fallbackNote(result.instances)), result.degraded && h('p', { class: 'note' }, said(degradedNote(result.degradedReason))),
+    result.diagnostics.length > 0 && h('ul', { 'aria-label': 'Diagnostics' }, result.diagnostics.map(each => h('li', null, said(each)))), table.element,
     h('p', { class: 'note' }, 'Over HTTP: ', said(address('/v1/query', { ...parameters, ns: namespace() }), 'code')));
   return true;
 }

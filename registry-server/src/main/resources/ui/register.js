@@ -52,7 +52,7 @@ function openDialog(initialService, signal, changed) {
     ...minutes.disabled ? { persistent: true } : { leaseMillis: minutes.valueAsNumber * MILLIS_PER_MINUTE },
   });
   const act = async () => {
-    /** @type {{ instanceId: string, warnings: { message: string }[] }} */
+    /** @type {Grant} */
     const grant = await call('POST', '/v1/instances', { json: registration() });
     changed();
     return [`Registered ${grant.instanceId}.`, ...grant.warnings.map(each => each.message)].join(' ');
@@ -69,7 +69,7 @@ function openDialog(initialService, signal, changed) {
 
 /**
  * Asks for confirmation, then removes this registration, but no newer one.
- * @param {import('./instance.js').Registration} instance
+ * @param {Registration} instance
  * @param {() => void} changed
  */
 export function deregister({ id, generation, persistent }, changed) {

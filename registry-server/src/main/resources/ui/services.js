@@ -1,30 +1,27 @@
 // SPDX-License-Identifier: Apache-2.0
-// The first page: all services with their numbers of instances by health, failing ones first.
+// The first page: what needs attention, and all services with their numbers of instances by health, those that are down first.
 
 import { get, poll } from './api.js';
 import { count, field, h, pill, put, said } from './dom.js';
 import { form, input, remember, restartable, whenTyped } from './forms.js';
 import { instances } from './instances.js';
+import { problems } from './problems.js';
 import { registerButton } from './register.js';
+import { conceptChip } from './service.js';
 import { SortableTable } from './table.js';
 import { Paged, Trouble, degradedNote, link } from './ui.js';
 
-/**
- * @typedef {{ instances: number, up: number, failing: number, draining: number, outOfService: number }} Counts
- * @typedef {{ name: string, health: string, counts: Counts }} Service
- * @typedef {{ services: Service[], total: number, counts: Counts, nextCursor?: string, degraded: boolean, degradedReason?: string }} Summary
- */
-
 const POLL_MILLIS = 5_000;
 const PAGE = 100;
+const CONCEPTS_SHOWN_MAX = 3;
 
 /**
  * @param {string} head
  * @param {keyof Counts} name
- * @param {string} order
- * @returns {import('./table.js').Column<Service>}
+ * @returns {Column<Service>}
  */
-function countColumn(head, name, order) {
+function countColumn(head, name) {
+  const order = head.toLowerCase().replaceAll(' ', '-');
   const cell = (/** @type {Service} */ each) => {
     const number = each.counts[name];
     return h('span', { class: number === 0 ? 'zero' : 'count-' + order }, count(number));
@@ -32,18 +29,25 @@ function countColumn(head, name, order) {
   return { head, cell, order, largestFirst: true };
 }
 
-/** @type {import('./table.js').Column<Service>[]} */
+/** @param {Service} service */
+function conceptsCell({ concepts = [] }) {
+  const more = concepts.length - CONCEPTS_SHOWN_MAX;
+  return [...concepts.slice(0, CONCEPTS_SHOWN_MAX).map(conceptChip), more > 0 && `and ${more} more`];
+}
+
+/** @type {Column<Service>[]} */
 const COLUMNS = [
   { head: 'Service', cell: each => h('a', { href: link('services', { service: each.name }) }, said(each.name)), mark: () => '', order: 'name' },
-  { head: 'Health', cell: each => pill(each.health), order: 'health' },
-  countColumn('Instances', 'instances', 'instances'),
-  countColumn('Up', 'up', 'up'),
-  countColumn('Failing', 'failing', 'failing'),
-  countColumn('Draining', 'draining', 'draining'),
-  countColumn('Out of service', 'outOfService', 'out-of-service'),
+  { head: 'Health', cell: each => h('span', { title: each.lost?.cause }, pill(each.health), each.lost && ' lost'), order: 'health' },
+  { head: 'Concepts', cell: conceptsCell },
+  countColumn('Instances', 'instances'),
+  countColumn('Up', 'up'),
+  countColumn('Failing', 'failing'),
+  countColumn('Draining', 'draining'),
+  countColumn('Out of service', 'outOfService'),
 ];
 
-/** @type {import('./ui.js').View} */
+/** @type {View} */
 export const services = {
   id: 'services',
   title: 'Services',
@@ -68,11 +72,11 @@ export const services = {
     const reload = restartable(signal, own => {
       const text = search.value.trim();
       remember('services', { search: text, sort });
-      table.nothing = text ? 'No service name contains this text.' : 'No services are registered.';
+      table.nothing = text ? 'No service name contains this text.' : 'No services are registered in this namespace.';
       put(elsewhere, text ? otherSearches(text) : []);
       const paged = new Paged(async cursor => {
         /** @type {Summary} */
-        const page = await get('/v1/summary', { search: text, sort, limit: PAGE, cursor }, own);
+        const page = await get('/v1/summary', { search: text, sort, concepts: true, limit: PAGE, cursor }, own);
         put(totals, cards(page));
         degraded.hidden = !page.degraded;
         put(degraded, degradedNote(page.degradedReason));
@@ -82,7 +86,7 @@ export const services = {
       return poll(own, POLL_MILLIS, () => paged.refresh(), problem => trouble.show(problem));
     });
     whenTyped(search, reload);
-    root.append(totals, form({ class: 'line', role: 'search' }, () => reload(), field('Find a service', search), registerButton('', signal, () => reload())),
+    root.append(problems(signal), totals, form({ class: 'line', role: 'search' }, () => reload(), field('Find a service', search), registerButton('', signal, () => reload())),
       trouble.element, degraded, table.element, more, elsewhere);
     reload();
   },

@@ -1,14 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 // Tables that sort by a column when its heading is selected.
 
-import { Table, h, put } from './dom.js';
+import { Table, put } from './dom.js';
+import { button } from './forms.js';
 
-/**
- * @template T
- * @typedef {import('./dom.js').Column<T> & { sort?: (item: T) => string | number, order?: string, largestFirst?: boolean }} Column
- *   `sort` gives the value to sort by in the browser; `order` names a sort order of the server instead, which may be `largestFirst`
- */
-
+const PAGE = 100;
 const TEXT_ORDER = new Intl.Collator('en', { numeric: true });
 
 /**
@@ -42,7 +38,7 @@ export class SortableTable extends Table {
         }
       };
       if (column.sort || column.order) {
-        put(this.headings[i], h('button', { type: 'button', class: 'link', click }, column.head));
+        put(this.headings[i], button(column.head, click, { class: 'link' }));
       }
     });
   }
@@ -74,4 +70,25 @@ export class SortableTable extends Table {
  */
 function compare(one, other) {
   return typeof one === 'number' && typeof other === 'number' ? one - other : TEXT_ORDER.compare(String(one), String(other));
+}
+
+/**
+ * Shows a list in a table, and a button that adds a page of its rows.
+ * @template T
+ * @param {Table<T>} table
+ */
+export function paged(table) {
+  let most = PAGE;
+  /** @type {T[]} */
+  let all = [];
+  const show = (items = all) => {
+    all = items;
+    table.show(all.slice(0, most));
+    more.hidden = all.length <= most;
+  };
+  const more = button('More', () => {
+    most += PAGE;
+    show();
+  }, { class: 'more', hidden: true });
+  return { show, more };
 }

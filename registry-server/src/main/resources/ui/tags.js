@@ -3,13 +3,14 @@
 
 import { get, poll } from './api.js';
 import { Table, field, h, said, select } from './dom.js';
-import { entriesContaining } from './entries.js';
 import { form, input } from './forms.js';
 import { Paged, Trouble, go, link } from './ui.js';
 
 const ENTRIES_MILLIS = 5_000;
 const SCAN_MILLIS = 60_000;
 const PAGE = 100;
+const SCAN = 5_000;
+const SCANS_MAX = 10;
 
 /** @type {import('./ui.js').Content} */
 export const tags = {
@@ -33,3 +34,26 @@ export const tags = {
     void poll(signal, anywhere ? SCAN_MILLIS : ENTRIES_MILLIS, () => paged.refresh(), problem => trouble.show(problem));
   },
 };
+
+/**
+ * Scans entries from a cursor until enough of them contain the text, ignoring case. The node finds only prefixes.
+ * @param {string} text
+ * @param {string | undefined} cursor
+ * @param {AbortSignal} signal
+ */
+async function entriesContaining(text, cursor, signal) {
+  const wanted = text.toUpperCase();
+  /** @type {string[]} */
+  const entries = [];
+  let nextCursor = cursor;
+  for (let scan = 0; scan < SCANS_MAX; scan++) {
+    /** @type {Entries} */
+    const page = await get('/v1/entries', { limit: SCAN, cursor: nextCursor }, signal);
+    entries.push(...page.entries.filter(entry => entry.toUpperCase().includes(wanted)));
+    nextCursor = page.nextCursor;
+    if (!nextCursor || entries.length >= PAGE) {
+      break;
+    }
+  }
+  return { entries, nextCursor };
+}

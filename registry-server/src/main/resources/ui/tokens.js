@@ -7,12 +7,6 @@ import { button, checkbox, input, restartable } from './forms.js';
 import { SortableTable } from './table.js';
 import { Trouble, confirm } from './ui.js';
 
-/**
- * @typedef {{ scopes: string[], limits: Record<string, string[] | undefined> }} Rule
- * @typedef {Rule & { id: string, rules?: Rule[], note?: string, createdMillis: number, expiresMillis?: number, revokedMillis?: number }} Token
- * @typedef {{ token: string, info: Token, warnings: string[] }} NewToken
- */
-
 const POLL_MILLIS = 10_000;
 const MILLIS_PER_DAY = 86_400_000;
 const SCOPES = ['read', 'register', 'operate', 'ontology'];
@@ -28,7 +22,7 @@ const LIMITS = [
 ];
 const USUAL_LIMITS = 3;
 
-/** @type {import('./ui.js').Content} */
+/** @type {Content} */
 export const tokens = {
   show(root, params, signal) {
     const trouble = new Trouble();
@@ -48,7 +42,7 @@ export const tokens = {
 
 /**
  * @param {() => void} changed
- * @returns {import('./table.js').Column<Token>[]}
+ * @returns {Column<Token>[]}
  */
 function columns(changed) {
   const date = (/** @type {number} */ millis) => new Date(millis).toLocaleString([], { dateStyle: 'medium', timeStyle: 'short' });

@@ -1,20 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // The planner's draft, and its conversion to and from a topology file. The node parses and checks the file.
 
-/**
- * @typedef {{ hostname: string, provider?: string, region?: string, zone?: string }} Machine
- * @typedef {{ image: string, port: number, replicas?: number, calls?: string[], shared?: boolean, protocol?: string,
- *   environment?: Record<string, string> }} ServiceFields
- * @typedef {{ entry: string, services: Record<string, ServiceFields>, nodes: Machine[] }} Topology
- */
-
-/**
- * A draft refers to services by identity, so that renaming one keeps its links.
- * @typedef {{ name: string, image: string, port: string, replicas: string, calls: Set<Stage>, shared: boolean, protocol: string,
- *   environment?: Record<string, string> }} Stage
- * @typedef {{ entry: Stage, stages: Stage[], nodes: Machine[] }} Draft
- */
-
 /** @returns {Stage} */
 export function newStage() {
   return { name: '', image: '', port: '8080', replicas: '1', calls: new Set(), shared: false, protocol: '' };

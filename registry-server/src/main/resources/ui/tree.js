@@ -5,11 +5,6 @@ import { get } from './api.js';
 import { count, h, put, said } from './dom.js';
 import { plural } from './labels.js';
 
-/**
- * @typedef {{ iri: string, name: string, label?: string, synonyms?: string[], parents: string[], childCount: number, instances?: number }} Concept
- * @typedef {{ concepts: Concept[], total: number, degraded: boolean, degradedReason?: string }} Concepts
- */
-
 const PAGE = 100;
 const LEVEL_MAX = 10_000;
 
@@ -17,7 +12,7 @@ const LEVEL_MAX = 10_000;
 class Level {
   /**
    * @param {ConceptTree} tree
-   * @param {import('./api.js').Query} query
+   * @param {Query} query
    * @param {HTMLElement} element
    */
   constructor(tree, query, element) {
@@ -145,9 +140,9 @@ class Item {
 
 export class ConceptTree {
   /**
-   * @param {{ search: string, offeredOnly: boolean }} filter without a search, the tree starts at the broadest concepts
+   * @param {ConceptFilter} filter without a search, the tree starts at the broadest concepts
    * @param {(concept: Concept) => void} selected
-   * @param {import('./ui.js').Trouble} trouble
+   * @param {Trouble} trouble
    * @param {AbortSignal} signal
    */
   constructor({ search, offeredOnly }, selected, trouble, signal) {

@@ -1,10 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // The views in menu order. Only the first one is loaded with the page, so that it appears sooner.
 
+import { Problem, text, token } from './api.js';
 import { services } from './services.js';
 import { link } from './ui.js';
-
-/** @typedef {import('./ui.js').View} View */
 
 /** The other views are loaded in the background after this time, so that they still open while the node is down. */
 const PRELOAD_MILLIS = 2_000;
@@ -21,7 +20,7 @@ function lazy(id, title, load) {
     id,
     title,
     async show(root, params, signal) {
-      const view = /** @type {import('./ui.js').Content} */ ((await load())[id]);
+      const view = /** @type {Content} */ ((await load())[id]);
       if (!signal.aborted) {
         view.show(root, params, signal);
       }
@@ -60,4 +59,17 @@ export function redirect({ path, params }) {
     return link('query', { all: q, mode, near, subjects });
   }
   return path === 'tags' ? link('query', { [contains === 'true' ? 'search' : 'prefix']: q }) : null;
+}
+
+/** The requests that some views cannot do without, and that a team's token is denied. */
+const NEEDS = [
+  { method: 'HEAD', path: '/metrics', views: ['cluster', 'load'] },
+  { method: 'GET', path: '/v1/tokens', views: ['tokens'] },
+];
+
+/** Returns the ids of the views that the token cannot use. Without a token there are none, because those views ask for one. */
+export async function deniedViews() {
+  const denied = await Promise.all((token() ? NEEDS : []).map(({ method, path, views }) =>
+    text(method, path, { accept: '*/*' }).then(() => [], error => (error instanceof Problem && error.status === 403 ? views : []))));
+  return denied.flat();
 }

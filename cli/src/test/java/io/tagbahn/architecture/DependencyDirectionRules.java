@@ -28,6 +28,7 @@ import static io.tagbahn.architecture.Packages.HEALTH;
 import static io.tagbahn.architecture.Packages.HTTP_EDGE;
 import static io.tagbahn.architecture.Packages.IMPORTER;
 import static io.tagbahn.architecture.Packages.INFERENCE;
+import static io.tagbahn.architecture.Packages.KUBERNETES;
 import static io.tagbahn.architecture.Packages.LAB;
 import static io.tagbahn.architecture.Packages.MODEL;
 import static io.tagbahn.architecture.Packages.NET;
@@ -121,7 +122,7 @@ final class DependencyDirectionRules {
     @ArchTest
     static final ArchRule nettyStaysWhereProtocolsAre = noClasses()
             .that()
-            .resideOutsideOfPackages(RPC, NET, GOSSIP, DNS_EDGE, HTTP_EDGE, PROBE, ROUTER, BENCH)
+            .resideOutsideOfPackages(RPC, NET, GOSSIP, DNS_EDGE, HTTP_EDGE, PROBE, ROUTER, KUBERNETES, BENCH)
             .should()
             .dependOnClassesThat()
             .resideInAPackage("io.netty..");
@@ -201,7 +202,7 @@ final class DependencyDirectionRules {
     @ArchTest
     static final ArchRule kubernetesClientStaysInItsSource = noClasses()
             .that()
-            .resideOutsideOfPackage("io.tagbahn.importer.kubernetes")
+            .resideOutsideOfPackage(KUBERNETES)
             .should()
             .dependOnClassesThat()
             .resideInAPackage("io.fabric8..");

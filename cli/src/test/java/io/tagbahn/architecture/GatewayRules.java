@@ -27,11 +27,14 @@ import io.tagbahn.server.cluster.read.ServiceCensus;
 import io.tagbahn.server.cluster.replica.BroadcastResult;
 import io.tagbahn.server.cluster.write.WriteResult;
 import io.tagbahn.server.inference.Fallback;
+import io.tagbahn.server.inference.Outcome;
 import io.tagbahn.server.inference.QueryLookupResult;
 import io.tagbahn.server.inference.SemanticLookupResult;
 import io.tagbahn.server.namespace.WriteGate;
 import io.tagbahn.server.store.InstanceView;
 import io.tagbahn.server.store.Utf8;
+import io.tagbahn.server.watch.Delta;
+import io.tagbahn.server.watch.DeltaRequest;
 import io.tagbahn.server.watch.WatchAnswer;
 import io.tagbahn.server.watch.WatchHub;
 import java.util.Optional;
@@ -46,15 +49,19 @@ final class GatewayRules {
     /** Results that the gateway has already filtered, and functions of them. A type that can read does not belong here. */
     private static final DescribedPredicate<JavaClass> RESULTS = belongToAnyOf(
             BroadcastResult.class,
+            Delta.class,
+            DeltaRequest.class,
             Fallback.class,
             InstanceView.class,
             LookupResult.class,
+            Outcome.class,
             QueryLookupResult.class,
             ReadGap.class,
             SemanticLookupResult.class,
             ServiceCensus.Result.class,
             Utf8.class,
             WatchAnswer.class,
+            WatchHub.Change.class,
             WatchHub.Update.class,
             WriteResult.class);
 

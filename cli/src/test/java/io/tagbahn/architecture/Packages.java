@@ -53,6 +53,7 @@ final class Packages {
     static final String ROUTER = "io.tagbahn.router..";
     static final String TCHANNEL = "io.tagbahn.router.tchannel..";
     static final String IMPORTER = "io.tagbahn.importer..";
+    static final String KUBERNETES = "io.tagbahn.importer.kubernetes";
     static final String BENCH = "io.tagbahn.bench..";
     static final String LAB = "io.tagbahn.lab..";
     static final String CLI = "io.tagbahn.cli..";

@@ -201,12 +201,20 @@ final class BenchIT {
 
     @Test
     void peersMeasuresWatchesWithoutAnyOtherProgram() throws IOException {
-        JsonArray rows = TestingBench.rows(folder, "peers", "--quick", "--row=watch", "--peer=none", "--services=10");
+        JsonArray rows = TestingBench.rows(
+                folder, "peers", "--quick", "--row=watch,deployment", "--peer=none", "--services=10", "--warm-up=0s");
         JsonObject row = rows.get(0).getAsJsonObject();
         assertThat(row.get("program").getAsString()).isEqualTo("tagbahn");
         assertThat(row.get("median").getAsDouble()).isPositive();
         assertThat(row.get("errors").getAsInt()).isZero();
         assertThat(folder.resolve("results").resolve("peers-watch.svg")).isNotEmptyFile();
+        assertThat(rows)
+                .extracting(each -> each.getAsJsonObject().get("row").getAsString())
+                .endsWith("deployment", "deployment-bytes", "deployment-cpu");
+        assertThat(rows).allMatch(each -> each.getAsJsonObject().get("errors").getAsInt() == 0);
+        assertThat(rows.get(rows.size() - 2).getAsJsonObject().get("median").getAsDouble())
+                .as("bytes per replacement of one of 1,000 instances")
+                .isBetween(100.0, 1_000.0);
     }
 
     @Test

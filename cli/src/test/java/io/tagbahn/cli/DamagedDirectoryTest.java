@@ -138,7 +138,7 @@ final class DamagedDirectoryTest {
     private static String contents(TestingNode node) {
         return node.id()
                 + succeed(node, "export").out()
-                + succeed(node, "token", "list", "--json").out()
+                + succeed(node, "token", "list", "--json").out().replaceAll(",\"usageKnownSince\":\"[^\"]*\"", "")
                 + TestingRun.at(node, "discover", "drained").out()
                 + TestingRun.at(node, "discover", "cleared")
                         .out()

@@ -107,7 +107,7 @@ final class DiscoverCommandTest {
     @Test
     void relevanceShowsTheScoreAndEachTermsShare() {
         String[] query = {"--any=service-2", "--any=absent", "--mode=any", "--rank=relevance"};
-        assertThat(discover(query).out()).contains("  score 0.5000", "EXACT, adds 0.5000");
+        assertThat(discover(query).out()).contains("  score 0.5000", "same, adds 0.5000");
         assertThat(discover("service-2", "--rank=relevance", "--json").json().toString())
                 .contains("\"score\":1.0", "\"share\":1.0");
         Outcome watched = TestingRun.at(node, "watch", "service-2", "--mode=any", "--rank=relevance", "--changes=1");
@@ -119,7 +119,7 @@ final class DiscoverCommandTest {
         Outcome found =
                 discover("--all", "* :temUmGenero :Terror", "--not", FILME, "--prefer", "service-2", "--limit", "1");
         assertThat(found.exitCode()).isZero();
-        assertThat(found.out()).contains("  service-2: service-2, EXACT").doesNotContain("Filme");
+        assertThat(found.out()).contains("  service-2: service-2, same").doesNotContain("Filme");
         assertThat(found.err()).contains("showing the best 1 of ");
 
         Outcome json = discover("service-2", "--where", "zone=west", "--json");
@@ -177,7 +177,8 @@ final class DiscoverCommandTest {
         Outcome plain = discover(question);
         assertThat(plain.out())
                 .contains(
-                        ":Livro :temUmGenero :Terror\n  SPECIALISES, 1 step\n  because :Livro rdfs:subClassOf :Obra\n");
+                        ":Livro :temUmGenero :Terror (narrower, 1 step)\n  ",
+                        "\n  because :Livro rdfs:subClassOf :Obra\n");
     }
 
     @Test

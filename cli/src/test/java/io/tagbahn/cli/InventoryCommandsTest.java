@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class InventoryCommandsTest {
 
     @Test
-    void failingServicesAndInstancesComeFirst(@TempDir Path data) throws IOException {
+    void unhealthyServicesAndInstancesComeFirst(@TempDir Path data) throws IOException {
         // A socket that is bound and does not listen refuses connections, and keeps its port from other tests.
         try (TestingNode node = TestingNode.start(data);
                 Socket closed = new Socket()) {
@@ -39,8 +39,8 @@ final class InventoryCommandsTest {
 
             assertThat(TestingRun.at(node, "services").out()).isEqualTo("""
                     SERVICE  HEALTH   INSTANCES  UP  FAILING  DRAINING  OUT-OF-SERVICE
-                    pay      failing  2          1   1        0         0
                     cart     down     1          0   0        1         0
+                    pay      failing  2          1   1        0         0
                     """);
             assertThat(TestingRun.at(node, "services", "AR", "--json").out().replace('"', '\''))
                     .isEqualTo(

@@ -190,8 +190,8 @@ instances:        | services:              | input:1: services: unknown key
         try (TestingNode restored = start(folder.resolve("empty"))) {
             assertThat(succeed(restored, "export").out())
                     .isEqualTo(succeed(node, "export").out());
-            assertThat(succeed(restored, "token", "list").out())
-                    .isEqualTo(succeed(node, "token", "list").out());
+            assertThat(succeed(restored, "token", "list").out().replaceAll("unused since \\S+", ""))
+                    .isEqualTo(succeed(node, "token", "list").out().replaceAll("unused since \\S+", ""));
             assertThat(succeed(restored, "discover", "--concept", "database").out())
                     .contains("localhost:5432");
             succeed(restored, "register", "--once", "--name", "leased", "--address", "10.0.0.2:80", "--id", "leased");

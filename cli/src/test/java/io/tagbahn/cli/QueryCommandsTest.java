@@ -91,7 +91,17 @@ final class QueryCommandsTest {
                 .get(0)
                 .getAsJsonObject();
         assertThat(member.keySet())
-                .containsExactly("id", "address", "state", "incarnation", "zone", "ringShare", "commit", "voter");
+                .containsExactly(
+                        "id",
+                        "address",
+                        "state",
+                        "incarnation",
+                        "zone",
+                        "ringShare",
+                        "commit",
+                        "replicas",
+                        "requestedReplicas",
+                        "voter");
         assertThat(member.get("voter").getAsBoolean()).isTrue();
         assertThat(member.get("commit"))
                 .isEqualTo(new Gson().toJsonTree(Build.commit().orElse(null)));
@@ -100,7 +110,9 @@ final class QueryCommandsTest {
         assertThat(member.get("state").getAsString()).isEqualTo("ALIVE");
         assertThat(member.get("zone").isJsonNull()).isTrue();
         assertThat(member.get("ringShare").getAsInt()).isEqualTo(1);
-        assertThat(TestingRun.at(node, "members").out()).contains(node.id(), "100.0 %", "VOTER", " yes");
+        assertThat(TestingRun.at(node, "members").out())
+                .contains(node.id(), "100.0 %", "VOTER", " yes", "REPLICAS")
+                .endsWith(" 3\n");
     }
 
     @Test

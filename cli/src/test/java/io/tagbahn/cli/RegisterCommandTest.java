@@ -226,10 +226,14 @@ final class RegisterCommandTest {
             assertThat(outcome.exitCode()).isEqualTo(1);
             assertThat(outcome.err()).contains("nothing found", "did you mean 'books'?");
         }
-        assertThat(run("discover", "billing").err()).hasLineCount(1);
+        assertThat(run("discover", "billing").err())
+                .contains("no instance that matches 'billing' is registered")
+                .hasLineCount(2);
 
         run("set-status", "--id", "books/10.0.0.5:8080", "draining");
-        assertThat(run("discover", "books").err()).contains("none of its instances is up");
+        assertThat(run("discover", "books").err())
+                .contains("is draining by an operator's override")
+                .hasLineCount(2);
         run("set-status", "--id", "books/10.0.0.5:8080", "up");
     }
 

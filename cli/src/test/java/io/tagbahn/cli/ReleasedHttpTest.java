@@ -159,7 +159,12 @@ final class ReleasedHttpTest {
                 describeSample(sample.group(1), sample.group(2) == null ? "" : sample.group(2), lines);
             }
         }
-        Released.assertNothingRemoved("metrics.txt", lines);
+        Released.assertNothingRemoved("metrics.txt", lines, ReleasedHttpTest::withConsoleFilesMerged);
+    }
+
+    /** The one exception: the releases had a label value for each file of the console, and these now share one. */
+    private static String withConsoleFilesMerged(String line) {
+        return line.replaceFirst("( operation=GET /ui/)[\\w.]+$", "$1");
     }
 
     /** These appear only after a collection, or only with some collectors and operating systems. */

@@ -251,8 +251,12 @@ final class ShortNamesTest {
             client.ontologies().addConcepts(registration, List.of("refund", "payment"));
             await().atMost(PATIENCE)
                     .until(() -> run("discover", "--concept=payment").exitCode() == 0);
+            await().atMost(PATIENCE)
+                    .untilAsserted(
+                            () -> assertThat(registration.pendingConcepts()).containsOnlyKeys("refund"));
             put(SHOP + "  refund:\n");
 
+            await().atMost(PATIENCE).until(() -> registration.pendingConcepts().isEmpty());
             await().atMost(PATIENCE)
                     .until(() -> run("discover", "--concept=refund").exitCode() == 0);
             assertThat(registration.tags()).hasSize(3);

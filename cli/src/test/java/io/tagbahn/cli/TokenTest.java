@@ -231,7 +231,8 @@ class TokenTest {
             assertThat(listed.out())
                     .contains("concept=" + CONCEPT)
                     .contains("name=livraria")
-                    .contains("the bookshop")
+                    .containsPattern("the bookshop +unused since \\S+Z\n")
+                    .containsPattern("last used \\S+Z\n")
                     .doesNotContain(token.substring(15));
             Outcome inside = with(
                     node,

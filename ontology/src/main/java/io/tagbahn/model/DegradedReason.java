@@ -5,7 +5,10 @@ package io.tagbahn.model;
 public enum DegradedReason {
     /** The result is not degraded. */
     NONE,
-    /** Nothing is missing, but the result may include dead instances, because self-preservation pauses lease expiry. */
+    /**
+     * Nothing that is registered is missing, but the result may include dead instances. Either self-preservation pauses
+     * lease expiry, or the result has {@linkplain ImportMetadata#UNCONFIRMED unconfirmed copies}.
+     */
     EXPIRY_PAUSED,
     /** Live instances may be missing, and dead ones may be included. An empty result proves nothing. */
     INCOMPLETE;

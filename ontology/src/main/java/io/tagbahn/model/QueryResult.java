@@ -25,4 +25,9 @@ public record QueryResult(
         instances = List.copyOf(instances);
         diagnostics = List.copyOf(diagnostics);
     }
+
+    /** Returns this result with other instances, and the same total. */
+    public QueryResult withInstances(List<RankedInstance> newInstances) {
+        return new QueryResult(newInstances, total, ontologyVersion, diagnostics, degradedReason, freshness);
+    }
 }

@@ -1,8 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.model;
 
-/** A service name with the numbers of its instances. */
-public record ServiceSummary(String name, InstanceCounts counts) {
+import java.util.Optional;
+
+/**
+ * A service name with the numbers of its instances.
+ *
+ * @param lost present for an hour after the lease of the service's last instance expired
+ */
+public record ServiceSummary(String name, InstanceCounts counts, Optional<Loss> lost) {
+
+    /** Creates the summary of a service that is not lost. */
+    public ServiceSummary(String name, InstanceCounts counts) {
+        this(name, counts, Optional.empty());
+    }
 
     /** The health of a service as a whole, worst first. */
     public enum Health {

@@ -97,6 +97,11 @@ public final class StoreKeys {
         return key.substring(prefixLength(key));
     }
 
+    /** Returns a stored id for a log: the plain id, and its namespace unless that is the default one. */
+    public static String describe(InstanceId key) {
+        return isQualified(key.value()) ? plain(key.value()) + " (namespace " + namespace(key) + ")" : key.value();
+    }
+
     /** Returns the key of the entry for a stored instance's service name. */
     public static String nameEntry(Instance stored) {
         String id = stored.id().value();

@@ -17,6 +17,7 @@ import java.util.Set;
  * @param createdBy id of the token that created this one
  * @param note a human-readable description
  * @param rules empty if the token was created with scopes and limits only
+ * @param usage known only in a list of tokens. It changes with every request, so {@code equals} ignores it
  */
 public record TokenInfo(
         String id,
@@ -27,7 +28,8 @@ public record TokenInfo(
         Optional<Instant> expires,
         Optional<Instant> revoked,
         Optional<String> note,
-        List<TokenRule> rules) {
+        List<TokenRule> rules,
+        TokenUsage usage) {
 
     /** The limits of a token with rules, so that a program that does not know rules never takes it for unlimited. */
     public static final TokenLimits SEE_RULES =
@@ -39,6 +41,20 @@ public record TokenInfo(
         }
         scopes = Collections.unmodifiableSet(EnumSet.copyOf(scopes));
         rules = List.copyOf(rules);
+    }
+
+    /** Describes a token whose usage is unknown. */
+    public TokenInfo(
+            String id,
+            Set<Scope> scopes,
+            TokenLimits limits,
+            Instant created,
+            String createdBy,
+            Optional<Instant> expires,
+            Optional<Instant> revoked,
+            Optional<String> note,
+            List<TokenRule> rules) {
+        this(id, scopes, limits, created, createdBy, expires, revoked, note, rules, TokenUsage.UNKNOWN);
     }
 
     /** Describes a token without rules. */
@@ -61,6 +77,25 @@ public record TokenInfo(
 
     /** Returns a copy that is revoked at the given time. */
     public TokenInfo revokedAt(Instant when) {
-        return new TokenInfo(id, scopes, limits, created, createdBy, expires, Optional.of(when), note, rules);
+        return new TokenInfo(id, scopes, limits, created, createdBy, expires, Optional.of(when), note, rules, usage);
+    }
+
+    /** Returns a copy with the given usage. */
+    public TokenInfo withUsage(TokenUsage newUsage) {
+        return new TokenInfo(id, scopes, limits, created, createdBy, expires, revoked, note, rules, newUsage);
+    }
+
+    @Override
+    public boolean equals(Object other) {
+        return other instanceof TokenInfo info && withoutUsage().equals(info.withoutUsage());
+    }
+
+    @Override
+    public int hashCode() {
+        return withoutUsage().hashCode();
+    }
+
+    private List<Object> withoutUsage() {
+        return List.of(id, scopes, limits, created, createdBy, expires, revoked, note, rules);
     }
 }

@@ -3,6 +3,7 @@ package io.tagbahn.client;
 
 import io.tagbahn.model.DegradedReason;
 import io.tagbahn.model.Freshness;
+import io.tagbahn.model.ImportMetadata;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.Namespace;
 import io.tagbahn.model.NamespaceInfo;
@@ -72,10 +73,19 @@ final class Fallbacks {
         return error instanceof Unauthorized denied && denied.reason() == Unauthorized.Reason.NOT_ALLOWED;
     }
 
-    /** Returns the result of a lookup that found nothing so far, and then tried the next namespace. */
-    static SemanticAnswer after(SemanticAnswer empty, SemanticAnswer next) {
-        SemanticAnswer result = next.matches().isEmpty() ? empty : next;
-        return empty.mayBeIncomplete() || next.mayBeIncomplete()
+    /** Returns true if a lookup goes on to the next namespace, because it has found nothing or only unconfirmed copies. */
+    static boolean continues(SemanticAnswer answer) {
+        return answer.matches().stream()
+                .flatMap(match -> match.instances().stream())
+                .allMatch(ImportMetadata::isUnconfirmed);
+    }
+
+    /** Returns the result of a lookup that {@linkplain #continues continued} in the next namespace. */
+    static SemanticAnswer after(SemanticAnswer before, SemanticAnswer next) {
+        boolean isBetter = !continues(next)
+                || (before.matches().isEmpty() && !next.matches().isEmpty());
+        SemanticAnswer result = isBetter ? next : before;
+        return before.mayBeIncomplete() || next.mayBeIncomplete()
                 ? result.aged(DegradedReason.INCOMPLETE, Freshness.NOW)
                 : result;
     }

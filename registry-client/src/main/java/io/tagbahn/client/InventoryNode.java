@@ -5,8 +5,10 @@ import io.tagbahn.model.CallContext;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InstanceSelector;
 import io.tagbahn.model.InstancesPage;
+import io.tagbahn.model.ServiceName;
 import io.tagbahn.model.ServicesPage;
 import io.tagbahn.model.ServicesQuery;
+import io.tagbahn.semantics.Lookup;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -21,4 +23,6 @@ interface InventoryNode {
     CompletionStage<InstancesPage> find(List<InstanceId> ids, CallContext context);
 
     CompletionStage<List<InstanceId>> withdrawn(List<InstanceId> ids, CallContext context);
+
+    CompletionStage<List<String>> explain(Lookup lookup, Optional<ServiceName> service, CallContext context);
 }

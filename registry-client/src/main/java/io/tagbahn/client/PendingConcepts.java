@@ -5,8 +5,8 @@ import io.tagbahn.model.Iri;
 import io.tagbahn.model.Tag;
 import io.tagbahn.text.Causes;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.HashMap;
+import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -26,21 +26,23 @@ final class PendingConcepts {
     private final RegistryOntologies ontologies;
     private final ClientRuntime runtime;
     private final Registration registration;
+    private final Map<String, String> reasons;
 
     // Only one step runs at a time, and each completes before the next starts.
     private final Set<String> pending;
-    private final Map<String, String> loggedReasons = new HashMap<>();
 
     PendingConcepts(
             RegistryOntologies ontologies, ClientRuntime runtime, Registration registration, List<String> concepts) {
         this.ontologies = ontologies;
         this.runtime = runtime;
         this.registration = registration;
+        this.reasons = registration.pendingReasons();
         this.pending = new LinkedHashSet<>(concepts);
     }
 
     /** Waits for the first grant, which shows that the registry is reachable. */
     void start() {
+        pending.forEach(concept -> reasons.put(concept, "waiting for the registry"));
         registration.registered().thenRun(() -> attempt(RETRY_MIN));
     }
 
@@ -48,20 +50,25 @@ final class PendingConcepts {
         if (registration.state().isFinal() || runtime.isClosed()) {
             return;
         }
-        List<Iri> resolved = new ArrayList<>();
+        Map<String, Iri> resolved = new LinkedHashMap<>();
         CompletionStage<Boolean> round = CompletableFuture.completedFuture(true);
         for (String concept : List.copyOf(pending)) {
             round = round.thenCompose(previous -> ontologies.resolving(concept)).handle((iri, error) -> {
                 if (error != null) {
-                    report(concept, Causes.reason(error));
+                    report(concept, error);
                     return false;
                 }
-                pending.remove(concept);
-                return resolved.add(iri);
+                resolved.put(concept, iri);
+                return true;
             });
         }
-        round.thenRun(() -> {
-            add(resolved);
+        round.thenCompose(previous -> add(resolved.values())).whenComplete((added, error) -> {
+            if (error == null) {
+                pending.removeAll(resolved.keySet());
+                reasons.keySet().removeAll(resolved.keySet());
+            } else {
+                resolved.keySet().forEach(concept -> report(concept, error));
+            }
             if (!pending.isEmpty()) {
                 Duration doubled = retry.multipliedBy(2);
                 runtime.timer().after(retry, () -> attempt(doubled.compareTo(RETRY_MAX) < 0 ? doubled : RETRY_MAX));
@@ -69,20 +76,20 @@ final class PendingConcepts {
         });
     }
 
-    private void report(String concept, String reason) {
-        if (!reason.equals(loggedReasons.put(concept, reason))) {
+    private void report(String concept, Throwable error) {
+        String reason = Causes.reason(error);
+        if (!reason.equals(reasons.put(concept, reason))) {
             log.warn("{} does not offer the concept {} yet: {}", registration.id(), concept, reason);
         }
     }
 
-    private void add(List<Iri> concepts) {
-        Set<Tag> tags = new LinkedHashSet<>(registration.tags());
-        if (tags.addAll(concepts)) {
-            registration.updateTagsAsync(List.copyOf(tags)).whenComplete((grant, error) -> {
-                if (error != null) {
-                    log.warn("cannot add the concepts {} to {}: {}", concepts, registration.id(), Causes.reason(error));
-                }
-            });
+    /** Sends the tags even if the handle has them already, because the registry may not have accepted them. */
+    private CompletionStage<Boolean> add(Collection<Iri> concepts) {
+        if (concepts.isEmpty()) {
+            return CompletableFuture.completedFuture(false);
         }
+        Set<Tag> tags = new LinkedHashSet<>(registration.tags());
+        tags.addAll(concepts);
+        return registration.updateTagsAsync(List.copyOf(tags)).thenApply(grant -> true);
     }
 }

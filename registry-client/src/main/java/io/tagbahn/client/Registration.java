@@ -8,9 +8,11 @@ import io.tagbahn.model.LeaseGrant;
 import io.tagbahn.model.RegistryException;
 import io.tagbahn.model.Tag;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -41,6 +43,7 @@ public final class Registration implements AutoCloseable {
     private final LeaseState lease;
     private final CompletableFuture<LeaseGrant> firstResponse = new CompletableFuture<>();
     private final CompletableFuture<LeaseGrant> firstGrant = new CompletableFuture<>();
+    private final Map<String, String> pendingReasons = new ConcurrentHashMap<>();
     private volatile View view;
 
     Registration(LeaseKeeper keeper, RegistrationListener listener, LeaseData data) {
@@ -61,6 +64,14 @@ public final class Registration implements AutoCloseable {
     /** Returns the most recently supplied tags, even if the registry has not accepted them yet. */
     public List<Tag> tags() {
         return view.tags();
+    }
+
+    /**
+     * Returns the concepts from {@link RegistryOntologies#addConcepts} that the instance does not offer yet, each with
+     * the reason.
+     */
+    public Map<String, String> pendingConcepts() {
+        return Map.copyOf(pendingReasons);
     }
 
     /** Returns the current state. It is {@code LOST} as soon as the lease has run out, for example during a pause. */
@@ -189,6 +200,11 @@ public final class Registration implements AutoCloseable {
             }
         });
         return stage;
+    }
+
+    /** Returns the mutable map behind {@link #pendingConcepts}. */
+    Map<String, String> pendingReasons() {
+        return pendingReasons;
     }
 
     LeaseState lease() {

@@ -14,6 +14,7 @@ import io.tagbahn.model.Overloaded;
 import io.tagbahn.model.RegistryException;
 import io.tagbahn.model.RegistryFault;
 import io.tagbahn.model.Signal;
+import io.tagbahn.model.Unauthorized;
 import io.tagbahn.model.Unreachable;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -251,6 +252,7 @@ final class RegistryCalls {
         private final Criticality criticality;
         private final List<KnownNode> tried = new ArrayList<>(2);
         private CallContext context = CallContext.NONE;
+        private Duration timeout = Duration.ZERO;
         private long deadlineNanos;
         private int made;
         /** Attempts that a limit of this client kept from being sent. */
@@ -286,6 +288,7 @@ final class RegistryCalls {
                     usual.namespace(),
                     usual.fallback(),
                     usual.stale());
+            this.timeout = timeout;
             deadlineNanos = nanos.getAsLong() + timeout.toNanos();
             counters.calls.increment();
             budget.called();
@@ -436,9 +439,24 @@ final class RegistryCalls {
                 outcomeUnknown = true;
                 pick.busy(BUSY_FOR);
                 retry(error, Optional.empty());
+            } else if (error instanceof Unauthorized && mode == CallMode.ON_CHANGE && made < config.attemptsMax()) {
+                responded(pick, () -> repeatIfTokenChanged(error));
             } else {
                 responded(pick, () -> result.completeExceptionally(error));
             }
+        }
+
+        /** A long poll can outlast a token rotation. The revocation of the old token is then not a failure. */
+        private void repeatIfTokenChanged(RegistryException denial) {
+            CompletionStage<CallContext> current = RegistryCalls.this.context.next(config.readTimeout());
+            current.whenComplete((usual, error) -> {
+                if (error == null && !usual.token().equals(context.token())) {
+                    tried.clear();
+                    start(usual, timeout);
+                } else {
+                    result.completeExceptionally(denial);
+                }
+            });
         }
 
         private void rejected(NodePicker.Pick pick, Overloaded error) {

@@ -95,7 +95,7 @@ final class RegistryCopy {
         if (answer.isEmpty()) {
             return answer;
         }
-        if (!answer.get().matches().isEmpty() || !runtime.config().fallback()) {
+        if (!Fallbacks.continues(answer.get()) || !runtime.config().fallback()) {
             releaseFallbacks(query, List.of());
             return answer;
         }
@@ -111,7 +111,7 @@ final class RegistryCopy {
             MatchQuery query, Closure closure, SemanticAnswer empty, List<Namespace> list) {
         SemanticAnswer answer = empty;
         int tried = 0;
-        while (tried < list.size() && answer.matches().isEmpty()) {
+        while (tried < list.size() && Fallbacks.continues(answer)) {
             NamespaceCopy copy = fallbacks.computeIfAbsent(
                     list.get(tried++), name -> new NamespaceCopy(runtime.inNamespace(name), thread, listener).start());
             if (copy.isNotAllowed()) {

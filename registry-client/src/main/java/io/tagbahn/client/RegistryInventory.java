@@ -8,8 +8,10 @@ import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.ListedInstance;
 import io.tagbahn.model.NotReady;
 import io.tagbahn.model.RegistryException;
+import io.tagbahn.model.ServiceName;
 import io.tagbahn.model.ServicesPage;
 import io.tagbahn.model.ServicesQuery;
+import io.tagbahn.semantics.Lookup;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -135,5 +137,24 @@ public final class RegistryInventory {
     public CompletionStage<List<InstanceId>> withdrawnAsync(List<InstanceId> ids) {
         return runtime.callbacks()
                 .on(runtime.calls().read((node, context) -> node.inventory().withdrawn(ids, context)));
+    }
+
+    /**
+     * Runs a lookup, and says in sentences why its result is empty, has substitutes or comes from a fallback. Any other
+     * result has no explanation. The sentences are for people, and their wording may change.
+     */
+    public List<String> explain(Lookup lookup) {
+        return readExplanation(lookup, Optional.empty());
+    }
+
+    /** Like {@link #explain(Lookup)}, but says why one service is in the result, or is not. */
+    public List<String> explain(Lookup lookup, ServiceName service) {
+        return readExplanation(lookup, Optional.of(service));
+    }
+
+    private List<String> readExplanation(Lookup lookup, Optional<ServiceName> service) {
+        boolean fallback = runtime.config().fallback();
+        return runtime.awaitRead(runtime.calls()
+                .read((node, context) -> node.inventory().explain(lookup, service, context.withFallback(fallback))));
     }
 }

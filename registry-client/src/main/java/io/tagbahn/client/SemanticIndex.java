@@ -168,7 +168,7 @@ public final class SemanticIndex {
 
     private CompletableFuture<SemanticAnswer> orFallback(
             SemanticAnswer found, MatchQuery query, Closure closure, QueryDeadline deadline) {
-        if (!found.matches().isEmpty() || !runtime.config().fallback()) {
+        if (!Fallbacks.continues(found) || !runtime.config().fallback()) {
             return CompletableFuture.completedFuture(found);
         }
         if (ontologies.infersLikeTheRegistry()) {
@@ -191,7 +191,7 @@ public final class SemanticIndex {
         fallbacks.keySet().retainAll(list);
         CompletableFuture<SemanticAnswer> answer = CompletableFuture.completedFuture(empty);
         for (Namespace namespace : list) {
-            answer = answer.thenCompose(before -> before.matches().isEmpty()
+            answer = answer.thenCompose(before -> Fallbacks.continues(before)
                     ? fallbacks
                             .computeIfAbsent(namespace, name -> new TagListing(runtime.inNamespace(name)))
                             .answer(query, CompletableFuture.completedFuture(closure), deadline)

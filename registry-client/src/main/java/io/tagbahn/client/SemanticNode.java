@@ -29,9 +29,12 @@ interface SemanticNode {
     /** @param wait how long the node waits for a change if there is none yet */
     CompletionStage<CatalogPage> catalog(Optional<String> token, Duration wait, CallContext context);
 
-    /** @param token identifies the result that the caller already has */
+    /**
+     * @param token identifies the result that the caller already has
+     * @param takesDelta whether the response may be a delta from that result
+     */
     CompletionStage<WatchUpdate> watch(
-            WatchedTarget target, Optional<String> token, Duration wait, CallContext context);
+            WatchedTarget target, Optional<String> token, boolean takesDelta, Duration wait, CallContext context);
 
     CompletionStage<OntologyReceipt> putOntology(OntologyFile file, ChangeOptions options, CallContext context);
 

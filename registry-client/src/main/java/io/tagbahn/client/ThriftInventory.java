@@ -5,13 +5,16 @@ import io.tagbahn.model.CallContext;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InstanceSelector;
 import io.tagbahn.model.InstancesPage;
+import io.tagbahn.model.ServiceName;
 import io.tagbahn.model.ServicesPage;
 import io.tagbahn.model.ServicesQuery;
+import io.tagbahn.semantics.Lookup;
 import io.tagbahn.thrift.Discovery;
 import io.tagbahn.thrift.ListInstancesQuery;
 import io.tagbahn.thrift.WithdrawnQuery;
 import io.tagbahn.wire.WireContext;
 import io.tagbahn.wire.WireInventory;
+import io.tagbahn.wire.WireLookup;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -67,5 +70,15 @@ record ThriftInventory(ThriftNode node) implements InventoryNode {
                 result -> ThriftNode.present(result.getSuccess()).stream()
                         .map(InstanceId::new)
                         .toList());
+    }
+
+    @Override
+    public CompletionStage<List<String>> explain(Lookup lookup, Optional<ServiceName> service, CallContext context) {
+        return node.call(
+                "explain",
+                new Discovery.explain_args(WireLookup.toWire(lookup, service).setContext(WireContext.toWire(context))),
+                Discovery.explain_result::new,
+                context,
+                result -> List.copyOf(ThriftNode.present(result.getSuccess())));
     }
 }

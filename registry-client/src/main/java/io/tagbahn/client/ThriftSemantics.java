@@ -136,9 +136,11 @@ final class ThriftSemantics implements SemanticNode {
 
     @Override
     public CompletionStage<WatchUpdate> watch(
-            WatchedTarget target, Optional<String> token, Duration wait, CallContext context) {
-        WatchQuery query =
-                new WatchQuery(toWire(target)).setWaitMillis(wait.toMillis()).setContext(WireContext.toWire(context));
+            WatchedTarget target, Optional<String> token, boolean takesDelta, Duration wait, CallContext context) {
+        WatchQuery query = new WatchQuery(toWire(target))
+                .setDelta(takesDelta)
+                .setWaitMillis(wait.toMillis())
+                .setContext(WireContext.toWire(context));
         token.ifPresent(query::setToken);
         CompletionStage<WatchUpdate> poll = node.longPoll(
                 "watch", new Discovery.watch_args(query), Discovery.watch_result::new, context, result -> {
@@ -149,10 +151,18 @@ final class ThriftSemantics implements SemanticNode {
                             Optional.ofNullable(wire.getSemantic()).map(ThriftSemantics::fromWire),
                             target instanceof WatchedTarget.Query watched && wire.isSetQuery()
                                     ? Optional.of(fromWire(watched.query(), wire.getQuery()))
-                                    : Optional.empty());
+                                    : Optional.empty(),
+                            Optional.ofNullable(wire.getDelta()).map(ThriftSemantics::fromWire));
                 });
         return Futures.cancelling(
                 poll, poll.exceptionallyCompose(error -> CompletableFuture.failedFuture(unsupportedTarget(error))));
+    }
+
+    private static WatchDelta fromWire(io.tagbahn.thrift.WatchDelta wire) {
+        List<WatchDelta.Range> ranges = wire.getRanges().stream()
+                .map(range -> new WatchDelta.Range(range.getStart(), range.getCount()))
+                .toList();
+        return new WatchDelta(wire.getBase(), wire.getBaseRows(), ranges);
     }
 
     /** An older node rejects a kind of target that it does not know. Another node may support it, so that is not final. */

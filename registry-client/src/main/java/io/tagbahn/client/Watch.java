@@ -12,14 +12,19 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Future;
 import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A subscription to a discovery result, active until it is closed.
  *
  * <p>The client long-polls one node and switches only if that node fails, because another node may lag behind and
- * report an older result. A slow listener skips intermediate results and receives the newest one.
+ * report an older result. A slow listener skips intermediate results and receives the newest one. The node sends only what
+ * has changed, and the client assembles the whole result for the listener.
  */
 public final class Watch implements AutoCloseable {
+
+    private static final Logger log = LoggerFactory.getLogger(Watch.class);
 
     private static final Duration WAIT = Duration.ofSeconds(30);
     /** Allowance on top of the wait. The sum is doubled, because a first attempt gets only half of the deadline. */
@@ -30,6 +35,9 @@ public final class Watch implements AutoCloseable {
     private final Observer observer;
     private final RegistryCalls.NodeAffinity affinity = new RegistryCalls.NodeAffinity();
     private volatile Optional<String> token = Optional.empty();
+    /** The result that a delta applies to. Empty while the watch needs a whole result. */
+    private volatile Optional<WatchUpdate> base = Optional.empty();
+
     private volatile boolean closed;
     private volatile Future<?> poll = CompletableFuture.completedFuture(null);
     private OptionalLong restartNanos = OptionalLong.empty();
@@ -102,7 +110,8 @@ public final class Watch implements AutoCloseable {
                 .longPoll(
                         WAIT.plus(SLACK).multipliedBy(2),
                         affinity,
-                        (node, context) -> node.semantics().watch(target, token, waitOf(context), context));
+                        (node, context) ->
+                                node.semantics().watch(target, token, takesDelta(), waitOf(context), context));
         poll = call;
         if (closed) {
             call.cancel(false); // close() may have missed this poll
@@ -112,11 +121,31 @@ public final class Watch implements AutoCloseable {
             if (hasEnded()) {
                 forgetFailure();
             } else if (error == null) {
-                responded(answer);
+                whole(answer).ifPresentOrElse(this::responded, this::askForWholeResult);
             } else {
                 failed(Failures.of(error));
             }
         });
+    }
+
+    /** The first poll says so too, because only then does its token serve as the base of a delta. */
+    private boolean takesDelta() {
+        return token.isEmpty() || base.isPresent();
+    }
+
+    /** Returns a response as a whole result, or empty if it is a delta that does not fit. */
+    private Optional<WatchUpdate> whole(WatchUpdate answer) {
+        return answer.delta().isEmpty()
+                ? Optional.of(answer)
+                : base.flatMap(previous -> answer.delta().get().apply(target, previous, answer));
+    }
+
+    private void askForWholeResult() {
+        log.warn(
+                "the registry sent a change that does not fit the last result of {}; asking for the whole result",
+                target);
+        base = Optional.empty();
+        scheduleNext(polling.pauseAfter(failures++));
     }
 
     private boolean hasEnded() {
@@ -144,6 +173,9 @@ public final class Watch implements AutoCloseable {
         }
         restartNanos = restart;
         token = Optional.of(answer.token());
+        if (answer.changed()) {
+            base = Optional.of(answer);
+        }
         observer.onUpdate(answer);
         scheduleNext(pause);
     }

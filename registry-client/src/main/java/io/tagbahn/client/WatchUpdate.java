@@ -9,6 +9,16 @@ import java.util.Optional;
  * The response to a long poll. One of the results is present if it changed, and none if it did not.
  *
  * @param token identifies the result that the caller now has
+ * @param delta if present, the result has only the new and changed rows
  */
 record WatchUpdate(
-        String token, Optional<TagPeers> tags, Optional<SemanticAnswer> semantic, Optional<QueryResult> query) {}
+        String token,
+        Optional<TagPeers> tags,
+        Optional<SemanticAnswer> semantic,
+        Optional<QueryResult> query,
+        Optional<WatchDelta> delta) {
+
+    boolean changed() {
+        return tags.isPresent() || semantic.isPresent() || query.isPresent();
+    }
+}

@@ -23,6 +23,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /** A simulated node whose data changes with every call. */
@@ -35,6 +36,12 @@ final class ChangingNode implements SemanticNode {
     /** The tokens that callers sent. */
     final List<Optional<String>> tokens = new ArrayList<>();
 
+    /** Whether each watch offered to take a delta. */
+    final List<Boolean> offers = new ArrayList<>();
+
+    /** What to send with the result, if the caller has one and takes a delta. */
+    Function<String, Optional<WatchDelta>> delta = token -> Optional.empty();
+
     Duration answersAfter = Duration.ZERO;
     Optional<RegistryException> failure = Optional.empty();
 
@@ -44,14 +51,17 @@ final class ChangingNode implements SemanticNode {
 
     @Override
     public CompletionStage<WatchUpdate> watch(
-            WatchedTarget target, Optional<String> token, Duration wait, CallContext context) {
+            WatchedTarget target, Optional<String> token, boolean takesDelta, Duration wait, CallContext context) {
+        offers.add(takesDelta);
         return answer(
                 token,
                 () -> new WatchUpdate(
                         "w" + calls.size(),
-                        Optional.of(new TagPeers(Map.of(), false)),
+                        Optional.of(new TagPeers(
+                                Map.of("books", List.of(SimulatedClient.instance("books", calls.size()))), false)),
                         Optional.empty(),
-                        Optional.empty()));
+                        Optional.empty(),
+                        token.filter(known -> takesDelta).flatMap(delta)));
     }
 
     /** Each page contains a new entry. */

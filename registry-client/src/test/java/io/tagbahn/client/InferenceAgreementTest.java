@@ -42,7 +42,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** For seeded ontologies, tags and namespaces, the registry, {@link SemanticIndex} and {@link SemanticCopy} agree. */
 class InferenceAgreementTest {
 
-    private static final String NS = "https://shop.example/ns#";
+    static final String NS = "https://shop.example/ns#";
     private static final int CONCEPTS = 14;
     private static final int INSTANCES = 18;
     private static final int QUERIES = 24;
@@ -167,7 +167,7 @@ class InferenceAgreementTest {
                 .untilAsserted(assertion);
     }
 
-    private static void define(RegistryClient operator, String name, List<String> fallback) {
+    static void define(RegistryClient operator, String name, List<String> fallback) {
         operator.namespaces()
                 .put(new NamespaceInfo(
                         new Namespace(name),
@@ -175,7 +175,7 @@ class InferenceAgreementTest {
     }
 
     /** A random hierarchy, with equivalent concepts and with services that offer a concept by their name. */
-    private static OntologyFile ontology(Random random) {
+    static OntologyFile ontology(Random random) {
         StringBuilder text = new StringBuilder("@prefix : <" + NS + "> .\n")
                 .append("@prefix rdfs: <http://www.w3.org/2000/01/rdf-schema#> .\n")
                 .append("@prefix owl: <http://www.w3.org/2002/07/owl#> .\n");

@@ -3,6 +3,7 @@ package io.tagbahn.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tagbahn.model.Instance;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.RegistryException;
 import io.tagbahn.model.TagPeers;
@@ -15,8 +16,11 @@ import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Consecutive long polls, in virtual time. */
 class LongPollingTest {
@@ -75,6 +79,45 @@ class LongPollingTest {
         assertThat(nodes.stream().flatMap(node -> node.tokens.stream()).filter(Optional::isEmpty))
                 .as("the other node goes on from the token")
                 .hasSize(1);
+    }
+
+    /** Runs a watch for a few responses, each of which has one row and, if the watch takes it, a delta. */
+    private List<Instance> lastListAfterDeltas(Function<String, WatchDelta> delta) {
+        nodes.forEach(node -> node.delta = delta.andThen(Optional::of));
+        QueueingExecutor callbacks = new QueueingExecutor(1);
+        watch(callbacks);
+        client.timer.run(Duration.ofSeconds(1));
+        callbacks.runAll();
+        assertThat(errors).isEmpty();
+        return told.get(told.size() - 1).allInstances();
+    }
+
+    @Test
+    void listenerGetsTheAssembledList() {
+        List<Instance> list = lastListAfterDeltas(token -> {
+            int rows = Integer.parseInt(token.substring(1));
+            return new WatchDelta(token, rows, List.of(new WatchDelta.Range(rows, 1), new WatchDelta.Range(0, rows)));
+        });
+        assertThat(asked().offers).containsOnly(true);
+        assertThat(list).extracting(Instance::port).hasSizeGreaterThan(10).endsWith(3, 2, 1);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "other, 1, 0, 1",
+        "'', 2, 0, 1",
+        "'', 1, -1, 1",
+        "'', 1, 0, 0",
+        "'', 1, 2, 1",
+        "'', 1, 1, 2147483647",
+        "'', 1, 0, 2"
+    })
+    void deltaThatDoesNotFitIsReplacedByTheWholeResult(String tokenSuffix, int baseRows, int start, int count) {
+        WatchDelta.Range range = new WatchDelta.Range(start, count);
+        assertThat(lastListAfterDeltas(token -> new WatchDelta(token + tokenSuffix, baseRows, List.of(range, range))))
+                .hasSize(1);
+        assertThat(asked().offers).startsWith(true, true, false, true);
+        assertThat(asked().tokens.subList(1, 3)).containsOnly(Optional.of("w1"));
     }
 
     @Test

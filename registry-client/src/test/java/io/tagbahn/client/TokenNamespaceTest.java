@@ -11,7 +11,9 @@ import io.tagbahn.model.Namespace;
 import io.tagbahn.model.NamespaceInfo;
 import io.tagbahn.model.NewToken;
 import io.tagbahn.model.OutcomeUnknown;
+import io.tagbahn.model.RegistryException;
 import io.tagbahn.model.Scope;
+import io.tagbahn.model.TagPeers;
 import io.tagbahn.model.TokenLimits;
 import io.tagbahn.model.TokenRequest;
 import io.tagbahn.model.TokenRule;
@@ -32,6 +34,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -131,6 +135,44 @@ class TokenNamespaceTest {
             await().atMost(TestNodes.PATIENCE)
                     .untilAsserted(() -> assertThatThrownBy(() -> copy.discover("urn:payment"))
                             .isInstanceOf(Unauthorized.class));
+        }
+    }
+
+    @Test
+    void watchIsDeniedOnlyIfItsRevokedTokenHasNotBeenReplaced() {
+        NewToken old = reader("default", TokenLimits.NONE);
+        AtomicReference<String> token = new AtomicReference<>(old.token());
+        AtomicReference<List<Integer>> seen = new AtomicReference<>();
+        List<RegistryException> failures = new CopyOnWriteArrayList<>();
+        TokenSource source = TokenSource.from(() -> Optional.ofNullable(token.get()));
+        try (RegistryClient client =
+                RegistryClient.connect(TestNodes.patient(node).withToken(source))) {
+            client.watch(List.of("parcels"), new WatchListener<>() {
+                @Override
+                public void changed(TagPeers peers) {
+                    seen.set(ports(peers.allInstances()));
+                }
+
+                @Override
+                public void failed(RegistryException error) {
+                    failures.add(error);
+                }
+            });
+            await().atMost(TestNodes.PATIENCE)
+                    .untilAsserted(() -> assertThat(seen).hasValue(List.of()));
+
+            NewToken replacement = reader("default", TokenLimits.NONE);
+            token.set(replacement.token());
+            operator.tokens().revoke(old.info().id());
+            operator.register("parcels", "10.0.0.1:4");
+
+            await().atMost(TestNodes.PATIENCE)
+                    .untilAsserted(() -> assertThat(seen).hasValue(List.of(4)));
+            assertThat(failures).noneMatch(Unauthorized.class::isInstance);
+
+            operator.tokens().revoke(replacement.info().id());
+            await().atMost(TestNodes.PATIENCE)
+                    .untilAsserted(() -> assertThat(failures).anyMatch(Unauthorized.class::isInstance));
         }
     }
 

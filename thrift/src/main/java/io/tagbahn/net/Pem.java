@@ -61,7 +61,11 @@ public final class Pem {
 
     /** Reads all certificates in a PEM or DER file, which must contain at least one. */
     public static List<X509Certificate> certificates(Path file, String remedy) throws BadPem {
-        byte[] content = bytes(file, remedy);
+        return certificates(file, bytes(file, remedy));
+    }
+
+    /** Like {@link #certificates(Path, String)}, for content that has been read. The file only names it in errors. */
+    public static List<X509Certificate> certificates(Path file, byte[] content) throws BadPem {
         List<PemBlock> blocks = PemBlock.parse(file, content);
         List<X509Certificate> certificates =
                 new ArrayList<>(blocks.isEmpty() ? decodeCertificates(content) : List.of());
@@ -141,7 +145,13 @@ public final class Pem {
 
     /** Reads the unencrypted private key, in PKCS #8, PKCS #1 or SEC 1, that matches the certificate's public key. */
     public static PrivateKey privateKey(Path file, PublicKey certified, Path certificate, String remedy) throws BadPem {
-        List<PemBlock> blocks = PemBlock.parse(file, bytes(file, remedy));
+        return privateKey(file, bytes(file, remedy), certified, certificate);
+    }
+
+    /** Like {@link #privateKey(Path, PublicKey, Path, String)}, for content that has been read. */
+    public static PrivateKey privateKey(Path file, byte[] content, PublicKey certified, Path certificate)
+            throws BadPem {
+        List<PemBlock> blocks = PemBlock.parse(file, content);
         BadPem problem = new BadPem(file, "contains no private key" + contents(blocks));
         for (PemBlock block : blocks) {
             if (block.isEncrypted()) {

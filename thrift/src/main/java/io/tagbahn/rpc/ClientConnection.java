@@ -316,7 +316,7 @@ final class ClientConnection {
      */
     private void closeIfSilent(PendingCall<?> expired) {
         Channel open = channel;
-        if (open == null || expired.readsBefore != reads) {
+        if (open == null || !open.isOpen() || expired.readsBefore != reads) {
             return;
         }
         if (!silent) {

@@ -9,6 +9,7 @@ import io.tagbahn.model.TokenInfo;
 import io.tagbahn.model.TokenLimits;
 import io.tagbahn.model.TokenRequest;
 import io.tagbahn.model.TokenRule;
+import io.tagbahn.model.TokenUsage;
 import io.tagbahn.thrift.TokenQuery;
 import java.time.Duration;
 import java.time.Instant;
@@ -61,6 +62,8 @@ public final class WireAccess {
         info.expires().ifPresent(at -> wire.setExpiresMillis(at.toEpochMilli()));
         info.revoked().ifPresent(at -> wire.setRevokedMillis(at.toEpochMilli()));
         info.note().ifPresent(wire::setNote);
+        info.usage().lastUsed().ifPresent(at -> wire.setLastUsedMillis(at.toEpochMilli()));
+        info.usage().knownSince().ifPresent(at -> wire.setUsageKnownSinceMillis(at.toEpochMilli()));
         return wire;
     }
 
@@ -71,14 +74,17 @@ public final class WireAccess {
                 fromWire(wire.getLimits(), List.of()),
                 Instant.ofEpochMilli(wire.getCreatedMillis()),
                 wire.getCreatedBy(),
-                wire.isSetExpiresMillis()
-                        ? Optional.of(Instant.ofEpochMilli(wire.getExpiresMillis()))
-                        : Optional.empty(),
-                wire.isSetRevokedMillis()
-                        ? Optional.of(Instant.ofEpochMilli(wire.getRevokedMillis()))
-                        : Optional.empty(),
+                instant(wire.isSetExpiresMillis(), wire.getExpiresMillis()),
+                instant(wire.isSetRevokedMillis(), wire.getRevokedMillis()),
                 Optional.ofNullable(wire.getNote()),
-                rulesFromWire(wire.getRules()));
+                rulesFromWire(wire.getRules()),
+                new TokenUsage(
+                        instant(wire.isSetLastUsedMillis(), wire.getLastUsedMillis()),
+                        instant(wire.isSetUsageKnownSinceMillis(), wire.getUsageKnownSinceMillis())));
+    }
+
+    private static Optional<Instant> instant(boolean isSet, long epochMillis) {
+        return isSet ? Optional.of(Instant.ofEpochMilli(epochMillis)) : Optional.empty();
     }
 
     public static io.tagbahn.thrift.NewToken toWire(NewToken made) {

@@ -27,6 +27,8 @@ public final class WireCluster {
         }
         member.ringShare().ifPresent(wire::setRingShare);
         member.commit().ifPresent(wire::setCommit);
+        member.replicas().ifPresent(wire::setReplicas);
+        member.requestedReplicas().ifPresent(wire::setRequestedReplicas);
         return wire;
     }
 
@@ -40,7 +42,9 @@ public final class WireCluster {
                     wire.getIncarnation(),
                     WireInstance.fromWire(wire.getLocality()),
                     wire.isSetRingShare() ? OptionalDouble.of(wire.getRingShare()) : OptionalDouble.empty(),
-                    Optional.ofNullable(wire.getCommit()));
+                    Optional.ofNullable(wire.getCommit()),
+                    Optional.ofNullable(wire.getReplicas()),
+                    Optional.ofNullable(wire.getRequestedReplicas()));
         } catch (InvalidArgument e) {
             throw new RegistryFault("the registry sent an invalid member: " + e.getMessage());
         }

@@ -162,7 +162,7 @@ public final class WireErrors {
         };
     }
 
-    private static Denial toWire(Unauthorized.Reason reason) {
+    public static Denial toWire(Unauthorized.Reason reason) {
         return switch (reason) {
             case NO_TOKEN -> Denial.NO_TOKEN;
             case BAD_TOKEN -> Denial.BAD_TOKEN;
@@ -170,7 +170,7 @@ public final class WireErrors {
         };
     }
 
-    private static Unauthorized.Reason fromWire(@Nullable Denial denial) {
+    public static Unauthorized.Reason fromWire(@Nullable Denial denial) {
         if (denial == null) {
             return Unauthorized.Reason.NOT_ALLOWED;
         }

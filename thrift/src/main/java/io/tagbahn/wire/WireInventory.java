@@ -5,6 +5,7 @@ import io.tagbahn.model.InstanceCounts;
 import io.tagbahn.model.InstanceSelector;
 import io.tagbahn.model.InstancesPage;
 import io.tagbahn.model.ListedInstance;
+import io.tagbahn.model.Loss;
 import io.tagbahn.model.ServiceName;
 import io.tagbahn.model.ServiceSummary;
 import io.tagbahn.model.ServicesPage;
@@ -15,7 +16,9 @@ import io.tagbahn.thrift.InstanceSelection;
 import io.tagbahn.thrift.ListInstancesResult;
 import io.tagbahn.thrift.ListServicesQuery;
 import io.tagbahn.thrift.ListServicesResult;
+import io.tagbahn.thrift.LossInfo;
 import io.tagbahn.thrift.ServiceInfo;
+import java.time.Instant;
 import java.util.Optional;
 import java.util.OptionalInt;
 import org.jspecify.annotations.Nullable;
@@ -61,11 +64,17 @@ public final class WireInventory {
     }
 
     public static ServiceInfo toWire(ServiceSummary service) {
-        return new ServiceInfo(service.name(), toWire(service.counts()));
+        ServiceInfo wire = new ServiceInfo(service.name(), toWire(service.counts()));
+        service.lost().ifPresent(loss -> wire.setLost(new LossInfo(loss.at().toEpochMilli(), loss.cause())));
+        return wire;
     }
 
     public static ServiceSummary fromWire(ServiceInfo wire) {
-        return new ServiceSummary(wire.getName(), fromWire(wire.getCounts()));
+        return new ServiceSummary(
+                wire.getName(),
+                fromWire(wire.getCounts()),
+                Optional.ofNullable(wire.getLost())
+                        .map(lost -> new Loss(Instant.ofEpochMilli(lost.getAtMillis()), lost.getCause())));
     }
 
     private static HealthCounts toWire(InstanceCounts counts) {

@@ -7,6 +7,7 @@ import io.tagbahn.bench.process.ProcessUsage;
 import io.tagbahn.client.RegistryClient;
 import io.tagbahn.model.HostPort;
 import io.tagbahn.model.RegistryException;
+import io.tagbahn.server.ring.Placement;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -66,7 +67,10 @@ public final class CountingCluster implements RunningCluster {
     private void start(int number, int replicas, List<String> jvm, List<String> settings) throws IOException {
         Path own = Files.createDirectories(folder.resolve("node-" + number));
         List<String> arguments = new ArrayList<>(List.of(
-                own.toString(), "node.id=node-" + number, "cluster.replicas=" + replicas, "cluster.handover=1ms"));
+                own.toString(),
+                "node.id=node-" + number,
+                "cluster.replicas=" + Placement.format(replicas),
+                "cluster.handover=1ms"));
         arguments.addAll(settings);
         if (number > 1) {
             arguments.add("cluster.seeds=" + addresses.get(0));

@@ -18,6 +18,7 @@ public record Comparison(String row, int nodes, Unit unit, List<Result> results)
     public enum Unit {
         PER_SECOND("per second"),
         MILLIS("ms"),
+        BYTES("bytes"),
         MEBIBYTES("MiB"),
         MEBIBYTES_PER_SECOND("MiB/s");
 

@@ -47,7 +47,7 @@ record Catalog(int services) {
     }
 
     /** Sends in concurrent batches, so that a registry can commit several writes with one fsync. */
-    private static void sendAll(List<Integer> ports, List<HttpConnection.Request> requests, List<String> expected)
+    static void sendAll(List<Integer> ports, List<HttpConnection.Request> requests, List<String> expected)
             throws IOException {
         List<HttpConnection> connections = new ArrayList<>();
         try {

@@ -64,6 +64,12 @@ final class ConsulApi implements RegistryApi {
     }
 
     @Override
+    public HttpConnection.Request deregister(String id) {
+        return new HttpConnection.Request(
+                "PUT", "/v1/catalog/deregister", "{\"Node\":\"host-0\",\"ServiceID\":\"%s\"}".formatted(id));
+    }
+
+    @Override
     public List<String> registered() {
         return List.of("true");
     }
@@ -85,6 +91,13 @@ final class ConsulApi implements RegistryApi {
     @Override
     public Optional<String> dnsDomain() {
         return Optional.of("service.consul");
+    }
+
+    @Override
+    public Feed feed(int port, String service) {
+        return new Feed(
+                HttpConnection.Request.get(healthy(service)),
+                headers -> HttpConnection.Request.get(healthy(service) + "&index=" + headers.apply("x-consul-index")));
     }
 
     @Override

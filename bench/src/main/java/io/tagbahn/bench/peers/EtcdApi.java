@@ -75,6 +75,11 @@ final class EtcdApi implements RegistryApi {
     }
 
     @Override
+    public HttpConnection.Request deregister(String id) {
+        return new HttpConnection.Request("POST", "/v3/kv/deleterange", "{\"key\":\"%s\"}".formatted(base64(id)));
+    }
+
+    @Override
     public List<String> registered() {
         return List.of("\"revision\":");
     }
@@ -106,10 +111,23 @@ final class EtcdApi implements RegistryApi {
         return Optional.empty();
     }
 
+    private static HttpConnection.Request watchRequest(String service) {
+        return new HttpConnection.Request("POST", "/v3/watch", "{\"create_request\":{" + range(service) + "}}");
+    }
+
+    @Override
+    public Feed feed(int port, String service) {
+        return Feed.stream(watchRequest(service));
+    }
+
+    @Override
+    public String inEvents(String id) {
+        return base64(id);
+    }
+
     @Override
     public Watch watch(HttpConnection connection, String service) throws IOException {
-        connection.send(
-                new HttpConnection.Request("POST", "/v3/watch", "{\"create_request\":{" + range(service) + "}}"));
+        connection.send(watchRequest(service));
         connection.receiveHead().require(List.of());
         awaitEvent(connection, "\"created\":true");
         return id -> awaitEvent(connection, base64(id));

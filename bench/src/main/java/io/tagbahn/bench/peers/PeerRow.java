@@ -15,6 +15,8 @@ public enum PeerRow {
     CONSUL_API,
     /** Time from sending a registration until a watcher has the change. */
     WATCH,
+    /** Delay, bytes and CPU time while a watched service's instances are replaced, at the first cluster size only. */
+    DEPLOYMENT,
     /** Registrations of new instances per second. */
     REGISTER;
 

@@ -23,10 +23,12 @@ import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -38,6 +40,9 @@ public final class PeersBench {
 
     /** Lets the last cluster finish starting before its memory is read. */
     private static final Duration IDLE = Duration.ofSeconds(3);
+
+    /** A turn of the deployment row is this many times as long as others, because it has few replacements per second. */
+    private static final int DEPLOYMENT_TURN_FACTOR = 3;
 
     /** Passes the checks of lookups and of registrations, and is as long as Tagbahn's response to a lookup. */
     private static final String CONSTANT_BODY = IntStream.range(0, Catalog.INSTANCES)
@@ -93,7 +98,7 @@ public final class PeersBench {
             }
         }
         if (!programs.contains(Program.WRK)) {
-            rows.retainAll(Set.of(PeerRow.DNS, PeerRow.WATCH));
+            rows.retainAll(Set.of(PeerRow.DNS, PeerRow.WATCH, PeerRow.DEPLOYMENT));
         }
         if (!programs.contains(Program.DNSPERF)) {
             rows.remove(PeerRow.DNS);
@@ -185,6 +190,7 @@ public final class PeersBench {
                     case MEMORY -> {} // read during the HTTP lookups
                     case CONSUL_API -> consulApi();
                     case WATCH -> compare(row, join(registries, httpFloor), each -> new WatchLoad(each, catalog));
+                    case DEPLOYMENT -> deployment();
                     case REGISTER -> compare(row, join(registries, httpFloor), this::registrations);
                 }
             }
@@ -245,6 +251,66 @@ public final class PeersBench {
             }
             catalog.load(registry, group);
             return Optional.of(registry.through(new ConsulApi()));
+        }
+
+        private void deployment() throws IOException, InterruptedException {
+            if (nodes != plan.nodes().get(0)) {
+                return;
+            }
+            step(nodes, PeerRow.DEPLOYMENT.toString());
+            PairedRounds rounds = new PairedRounds(
+                    plan.rounds().rounds(),
+                    plan.rounds().duration().multipliedBy(DEPLOYMENT_TURN_FACTOR),
+                    plan.rounds().warmUp());
+            notes.add(("deployment: %d watchers follow %d instances, of which %d a second are replaced for %d s. "
+                            + "The rows show the p99 delay, the bytes per replacement and watcher, and the servers' CPU time per replacement.")
+                    .formatted(
+                            plan.deployment().watchers(),
+                            plan.deployment().instances(),
+                            DeploymentLoad.REPLACEMENTS_PER_SECOND,
+                            rounds.duration().toSeconds()));
+            Map<String, DeploymentLoad> loads = new HashMap<>();
+            try {
+                List<Contender> contenders = new ArrayList<>();
+                for (Registry registry : registries) {
+                    DeploymentLoad load = new DeploymentLoad(registry);
+                    loads.put(registry.name(), load);
+                    load.start(plan.deployment());
+                    contenders.add(registry.contender(load));
+                }
+                List<Comparison.Result> delays = rounds.run(contenders);
+                comparisons.add(new Comparison(PeerRow.DEPLOYMENT.toString(), nodes, Comparison.Unit.MILLIS, delays));
+                addDerived(
+                        "deployment-bytes",
+                        Comparison.Unit.BYTES,
+                        delays,
+                        result ->
+                                Objects.requireNonNull(loads.get(result.name())).bytes());
+                addDerived(
+                        "deployment-cpu",
+                        Comparison.Unit.MILLIS,
+                        delays,
+                        result -> result.samples().stream()
+                                .map(sample -> Sample.of(sample.cpuMicros() / 1e3))
+                                .toList());
+            } finally {
+                loads.values().forEach(DeploymentLoad::close);
+            }
+        }
+
+        /** Adds a row with another figure from the same turns. */
+        private void addDerived(
+                String row,
+                Comparison.Unit unit,
+                List<Comparison.Result> results,
+                Function<Comparison.Result, List<Sample>> samples) {
+            comparisons.add(new Comparison(
+                    row,
+                    nodes,
+                    unit,
+                    results.stream()
+                            .map(result -> new Comparison.Result(result.name(), result.role(), samples.apply(result)))
+                            .toList()));
         }
 
         private Wrk lookups(Registry registry) {

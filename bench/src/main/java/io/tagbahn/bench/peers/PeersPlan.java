@@ -23,5 +23,10 @@ public record PeersPlan(
         List<Integer> nodes,
         int services,
         int connections,
+        Deployment deployment,
         PairedRounds rounds,
-        Map<String, Path> launchers) {}
+        Map<String, Path> launchers) {
+
+    /** The size of the service in {@link PeerRow#DEPLOYMENT}, and the number of clients that watch it. */
+    public record Deployment(int instances, int watchers) {}
+}

@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 
 /** How a registry's HTTP API registers, looks up and watches instances. */
@@ -19,8 +20,24 @@ interface RegistryApi {
         void await(String id) throws IOException;
     }
 
+    /**
+     * The requests with which a client follows a service.
+     *
+     * @param next makes the request that follows a response, given that response's headers by name
+     */
+    record Feed(HttpConnection.Request first, Function<UnaryOperator<String>, HttpConnection.Request> next) {
+
+        /** Returns a feed whose response does not end. */
+        static Feed stream(HttpConnection.Request request) {
+            return new Feed(request, headers -> request);
+        }
+    }
+
     /** @param slot 0 to 2; selects the host and the port */
     HttpConnection.Request register(String service, String id, int slot);
+
+    /** @param id that of an instance in slot 0 */
+    HttpConnection.Request deregister(String id);
 
     /** Texts in the response to a successful registration. */
     List<String> registered();
@@ -48,6 +65,14 @@ interface RegistryApi {
 
     /** Starts to watch a service on a connection that serves nothing else. */
     Watch watch(HttpConnection connection, String service) throws IOException;
+
+    /** Returns the cheapest way to follow a service that the node at a port offers over HTTP. */
+    Feed feed(int port, String service) throws IOException;
+
+    /** Returns an id as it is spelled in the responses of a {@link Feed}. */
+    default String inEvents(String id) {
+        return id;
+    }
 
     /** Returns a watch that long-polls: {@code next} makes each request from the previous response. */
     static Watch longPoll(

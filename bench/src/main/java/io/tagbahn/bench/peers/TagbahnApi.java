@@ -62,6 +62,11 @@ final class TagbahnApi implements RegistryApi {
     }
 
     @Override
+    public HttpConnection.Request deregister(String id) {
+        return new HttpConnection.Request("DELETE", "/v1/instances/" + id, "");
+    }
+
+    @Override
     public List<String> registered() {
         return List.of("\"generation\":");
     }
@@ -79,6 +84,15 @@ final class TagbahnApi implements RegistryApi {
     @Override
     public Optional<String> dnsDomain() {
         return Optional.of("service.tagbahn");
+    }
+
+    /** A build without deltas rejects the parameter. */
+    @Override
+    public Feed feed(int port, String service) throws IOException {
+        String path = "/v1/watch?tag=" + service;
+        HttpConnection.Request deltas = HttpConnection.Request.get(path + "&delta=true");
+        return Feed.stream(
+                HttpConnection.call(port, deltas).isOk(List.of()) ? deltas : HttpConnection.Request.get(path));
     }
 
     @Override

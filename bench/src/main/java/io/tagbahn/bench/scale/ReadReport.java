@@ -8,6 +8,7 @@ import io.tagbahn.bench.plot.LinePlot.Line;
 import io.tagbahn.bench.plot.LinePlot.Point;
 import io.tagbahn.bench.plot.Page;
 import io.tagbahn.bench.plot.Report;
+import io.tagbahn.server.ring.Placement;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
@@ -19,7 +20,6 @@ import java.util.function.ToDoubleFunction;
 /** The report of the {@link ReadBench}. */
 public final class ReadReport implements Report {
     private static final List<Integer> NODES_ESTIMATED = List.of(5, 9, 20, 50, 100);
-    private static final String ACROSS = "nodes; k = " + ScalePlan.REPLICAS_USUAL;
 
     private static final Columns<ReadRow> READS = new Columns<ReadRow>()
             .add("read", row -> row.read().label())
@@ -40,10 +40,17 @@ public final class ReadReport implements Report {
             .add("loggedChanges", ReadEstimateRow::changes);
 
     private final List<ReadRow> rows;
+    private final int replicas;
     private final List<ReadEstimateRow> estimates = ReadModel.estimates(NODES_ESTIMATED, ScalePlan.REPLICAS_USUAL);
 
-    public ReadReport(List<ReadRow> rows) {
+    /** @param replicas of the measured clusters; the estimates always assume the default */
+    public ReadReport(List<ReadRow> rows, int replicas) {
         this.rows = List.copyOf(rows);
+        this.replicas = replicas;
+    }
+
+    private static String across(int replicas) {
+        return "nodes; k = " + Placement.format(replicas);
     }
 
     @Override
@@ -54,6 +61,7 @@ public final class ReadReport implements Report {
     @Override
     public JsonObject json() {
         JsonObject document = READS.document(rows);
+        document.addProperty("replicas", Placement.format(replicas));
         document.add("estimate", ESTIMATES.json(estimates));
         return document;
     }
@@ -77,7 +85,10 @@ public final class ReadReport implements Report {
         plots.put("cpu", cpu("in total", row -> row.connections() == ReadMeter.CONNECTIONS));
         plots.put(
                 "cpu-per-node-load", cpu("per node", row -> row.connections() == ReadMeter.CONNECTIONS * row.nodes()));
-        plots.put("estimate", new LinePlot("Estimate: messages per repeated read", ACROSS, "", estimated).svg());
+        plots.put(
+                "estimate",
+                new LinePlot("Estimate: messages per repeated read", across(ScalePlan.REPLICAS_USUAL), "", estimated)
+                        .svg());
         return plots;
     }
 
@@ -91,7 +102,7 @@ public final class ReadReport implements Report {
                                 .toList()))
                 .toList();
         String title = "CPU of all nodes per repeated read, " + ReadMeter.CONNECTIONS + " connections " + connections;
-        return new LinePlot(title, ACROSS, "µs", lines).svg();
+        return new LinePlot(title, across(replicas), "µs", lines).svg();
     }
 
     private Line line(String name, RepeatedRead read, ToDoubleFunction<ReadEstimateRow> height) {

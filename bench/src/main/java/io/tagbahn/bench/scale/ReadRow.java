@@ -18,4 +18,9 @@ public record ReadRow(
         double cpuMicros,
         double messages,
         double hitShare,
-        long errors) {}
+        long errors) {
+
+    ReadRow withErrors(long count) {
+        return new ReadRow(nodes, connections, read, readsPerSecond, cpuMicros, messages, hitShare, count);
+    }
+}

@@ -46,10 +46,12 @@ final class ReadModelTest {
 
     @Test
     void reportPlotsEachLoadAndEstimatesAHundredNodes() {
-        ReadReport report = new ReadReport(List.of(
-                new ReadRow(3, 32, RepeatedRead.NAME, 1_000, 20, 0, 0, 0),
-                new ReadRow(9, 32, RepeatedRead.NAME, 1_000, 60, 0.5, 0.9, 0),
-                new ReadRow(9, 288, RepeatedRead.NAME, 1_000, 40, 0.3, 0.9, 0)));
+        ReadReport report = new ReadReport(
+                List.of(
+                        new ReadRow(3, 32, RepeatedRead.NAME, 1_000, 20, 0, 0, 0),
+                        new ReadRow(9, 32, RepeatedRead.NAME, 1_000, 60, 0.5, 0.9, 0),
+                        new ReadRow(9, 288, RepeatedRead.NAME, 1_000, 40, 0.3, 0.9, 0)),
+                3);
 
         assertThat(report.table()).hasSize(4);
         assertThat(report.plots().get("cpu")).containsPattern("(?s)<circle.*<circle");
@@ -60,7 +62,7 @@ final class ReadModelTest {
 
     @Test
     void durationsMustBeWholeSeconds() {
-        assertThatThrownBy(() -> new ReadBench(List.of(3), Duration.ofMillis(1_500), Duration.ZERO))
+        assertThatThrownBy(() -> new ReadBench(List.of(3), 3, 1, Duration.ofMillis(1_500), Duration.ZERO))
                 .hasMessageContaining("duration");
     }
 }

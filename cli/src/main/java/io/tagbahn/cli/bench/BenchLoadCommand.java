@@ -11,6 +11,7 @@ import io.tagbahn.cli.console.Environment;
 import io.tagbahn.cli.console.ExitCode;
 import io.tagbahn.cli.console.UsageError;
 import io.tagbahn.model.HostPort;
+import io.tagbahn.server.ring.Placement;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
@@ -59,7 +60,8 @@ final class BenchLoadCommand implements Callable<Integer> {
             names = "--replicas",
             paramLabel = "K",
             defaultValue = "3",
-            description = "Store each entry on this many nodes. Default: 3.")
+            converter = ReplicasConverter.class,
+            description = "Store each entry on this many nodes, or on 'all'. Default: 3.")
     private int replicas;
 
     @Option(
@@ -169,6 +171,9 @@ final class BenchLoadCommand implements Callable<Integer> {
 
     private LoadPlan plan() {
         requireBetween("--nodes", nodes, 1, 100);
+        if (replicas == Placement.ALL) {
+            replicas = nodes;
+        }
         requireBetween("--replicas", replicas, 1, 64);
         requireBetween("--tags", tags, 1, COUNT_MAX);
         requireBetween("--tags-per-call", tagsPerCall, 1, Math.min(tags, 10_000));

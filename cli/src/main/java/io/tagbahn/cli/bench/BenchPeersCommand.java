@@ -10,6 +10,7 @@ import io.tagbahn.bench.peers.PeersPlan;
 import io.tagbahn.bench.process.Launcher;
 import io.tagbahn.cli.console.Environment;
 import io.tagbahn.cli.console.ExitCode;
+import io.tagbahn.cli.console.UsageError;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -35,7 +36,8 @@ import picocli.CommandLine.Option;
         footer = {
             "",
             "A round lasts 1s and the warm-up 6s by default. The memory row includes the http row.",
-            "The consul-api row uses only the first cluster size.",
+            "The consul-api and deployment rows use only the first cluster size.",
+            "A round of the deployment row is three times as long as the others.",
             "",
             "Examples:",
             "  tagbahn bench peers --out results",
@@ -51,8 +53,8 @@ final class BenchPeersCommand implements Callable<Integer> {
             names = "--row",
             paramLabel = "ROW",
             split = ",",
-            description = "Measure these rows (comma-separated): dns, http, memory, consul-api, watch, register. "
-                    + "Default: all.")
+            description = "Measure these rows (comma-separated): dns, http, memory, consul-api, watch, deployment, "
+                    + "register. Default: all.")
     private List<String> rows = List.of();
 
     @Option(
@@ -76,6 +78,18 @@ final class BenchPeersCommand implements Callable<Integer> {
     private int services = 1_000;
 
     @Option(
+            names = "--instances",
+            paramLabel = "N",
+            description = "In the deployment row, give the service this many instances. Default: 1000.")
+    private @Nullable Integer instances;
+
+    @Option(
+            names = "--watchers",
+            paramLabel = "N",
+            description = "In the deployment row, connect this many watchers. Default: 500, or 20 with --quick.")
+    private @Nullable Integer watchers;
+
+    @Option(
             names = "--build",
             paramLabel = "DIR",
             description = "Also measure this unpacked distribution, under the name 'other'.")
@@ -95,12 +109,14 @@ final class BenchPeersCommand implements Callable<Integer> {
     public Integer call() {
         List<Integer> sizes = nodes != null ? nodes : rounds.isQuick() ? List.of(1) : List.of(1, 3);
         sizes.forEach(size -> RoundOptions.requireBetween("--nodes", size, 1, 7));
+        Set<PeerRow> selected = Set.copyOf(Choices.select("--row", rows, List.of(PeerRow.values())));
         PeersPlan plan = new PeersPlan(
                 Choices.selectOrNone("--peer", peers, List.of(Program.CONSUL, Program.ETCD)),
-                Set.copyOf(Choices.select("--row", rows, List.of(PeerRow.values()))),
+                selected,
                 sizes.stream().distinct().toList(),
                 RoundOptions.requireBetween("--services", services, 10, 10_000),
                 rounds.connections(),
+                deployment(selected),
                 rounds.rounds(FULL),
                 launchers());
         ComparisonReport report =
@@ -108,6 +124,16 @@ final class BenchPeersCommand implements Callable<Integer> {
         resultFiles.noteQuickRun(rounds.isQuick(), RoundOptions.QUICK_NOTE);
         resultFiles.publish("peers", report, environment);
         return ExitCode.DONE;
+    }
+
+    private PeersPlan.Deployment deployment(Set<PeerRow> selected) {
+        if ((instances != null || watchers != null) && !selected.contains(PeerRow.DEPLOYMENT)) {
+            throw new UsageError("--instances and --watchers apply only to the deployment row; add it to --row");
+        }
+        int watchersDefault = rounds.isQuick() ? 20 : 500;
+        return new PeersPlan.Deployment(
+                RoundOptions.requireBetween("--instances", instances == null ? 1_000 : instances, 10, 5_000),
+                RoundOptions.requireBetween("--watchers", watchers == null ? watchersDefault : watchers, 1, 4_000));
     }
 
     private Map<String, Path> launchers() {

@@ -11,8 +11,10 @@ import io.tagbahn.bench.scale.ScaleResults;
 import io.tagbahn.cli.console.Environment;
 import io.tagbahn.cli.console.ExitCode;
 import io.tagbahn.cli.console.UsageError;
+import io.tagbahn.server.ring.Placement;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -70,7 +72,8 @@ final class BenchScaleCommand implements Callable<Integer> {
             names = "--replicas",
             paramLabel = "K",
             split = ",",
-            description = "Test these replica counts (comma-separated). Default: 1,2,3,5.")
+            converter = ReplicasConverter.class,
+            description = "Test these replica counts (comma-separated), or 'all'. Default: 1,2,3,5.")
     private List<Integer> replicas = List.of();
 
     @Option(names = "--duration", paramLabel = "DURATION", description = "Run each load for this long. Default: 2s.")
@@ -91,7 +94,8 @@ final class BenchScaleCommand implements Callable<Integer> {
     @Option(
             names = "--reads",
             description = "Measure repeated HTTP reads by cluster size instead, with wrk. The warm-up is repeated once "
-                    + "per node. Defaults: --nodes 1,3,5,9 --duration 10s --warm-up 10s.")
+                    + "per node, and the clusters then take turns for five rounds. "
+                    + "Defaults: --nodes 1,3,5,9 --replicas 3 --duration 2s --warm-up 10s.")
     private boolean reads;
 
     @Option(names = "--quick", description = "Use fewer, shorter runs and finish in about two minutes.")
@@ -128,18 +132,23 @@ final class BenchScaleCommand implements Callable<Integer> {
                 (children, progress) ->
                         bench.run(children, InstantSource.system().millis(), environment.nanos(), progress));
         resultFiles.noteQuickRun(quick, "the nodes have not warmed up, so their CPU includes much JIT compilation");
-        resultFiles.publish("scale-reads", new ReadReport(rows), environment);
+        resultFiles.publish("scale-reads", new ReadReport(rows, bench.replicas()), environment);
         return ExitCode.DONE;
     }
 
     private ReadBench readBench() {
-        if (!tags.isEmpty() || !instances.isEmpty() || !replicas.isEmpty() || heartbeatDuration != null) {
-            throw new UsageError("--tags, --instances, --replicas and --heartbeats do not apply to --reads; omit them");
+        if (!tags.isEmpty() || !instances.isEmpty() || heartbeatDuration != null) {
+            throw new UsageError("--tags, --instances and --heartbeats do not apply to --reads; omit them");
+        }
+        if (replicas.size() > 1) {
+            throw new UsageError("--replicas takes only one value with --reads");
         }
         ReadBench defaults = quick ? ReadBench.quick() : ReadBench.full();
         try {
             return new ReadBench(
                     nodes.isEmpty() ? defaults.nodes() : nodes,
+                    replicas.isEmpty() ? defaults.replicas() : replicas.get(0),
+                    defaults.rounds(),
                     length == null ? defaults.length() : length,
                     warmUp == null ? defaults.warmUp() : warmUp);
         } catch (IllegalArgumentException e) {
@@ -149,12 +158,17 @@ final class BenchScaleCommand implements Callable<Integer> {
 
     private ScalePlan plan() {
         ScalePlan defaults = quick ? ScalePlan.quick() : ScalePlan.full();
+        int largest = Collections.max(nodes.isEmpty() ? defaults.nodes() : nodes);
+        List<Integer> counts = replicas.stream()
+                .map(count -> count == Placement.ALL ? largest : count)
+                .distinct()
+                .toList();
         try {
             return new ScalePlan(
                     tags.isEmpty() ? defaults.tags() : tags,
                     instances.isEmpty() ? defaults.instances() : instances,
                     nodes.isEmpty() ? defaults.nodes() : nodes,
-                    replicas.isEmpty() ? defaults.replicas() : replicas,
+                    counts.isEmpty() ? defaults.replicas() : counts,
                     length == null ? defaults.length() : length,
                     warmUp == null ? defaults.warmUp() : warmUp,
                     heartbeatDuration == null ? defaults.beatLength() : heartbeatDuration);

@@ -74,7 +74,10 @@ public final class ClusterCommand implements Callable<Integer> {
     @Option(names = "--nodes", paramLabel = "N", required = true, description = "Start this many nodes.")
     private int count;
 
-    @Option(names = "--replicas", paramLabel = "K", description = "Store each entry on this many nodes. Default: 3.")
+    @Option(
+            names = "--replicas",
+            paramLabel = "K",
+            description = "Store each entry on this many nodes, or on 'all'. Default: 3.")
     private @Nullable String replicas;
 
     @Option(

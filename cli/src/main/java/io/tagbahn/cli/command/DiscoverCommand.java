@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.cli.command;
 
+import com.google.gson.JsonObject;
 import io.tagbahn.cli.command.DiscoveryReport.Found;
 import io.tagbahn.cli.console.Environment;
 import io.tagbahn.cli.console.HelpGroup;
@@ -25,6 +26,7 @@ import io.tagbahn.model.RankedInstance;
 import io.tagbahn.model.ServiceName;
 import io.tagbahn.model.Tag;
 import io.tagbahn.model.TagPeers;
+import io.tagbahn.semantics.Lookup;
 import io.tagbahn.semantics.MatchQuery;
 import io.tagbahn.semantics.Ontology;
 import io.tagbahn.semantics.Reasoning;
@@ -55,12 +57,13 @@ import picocli.CommandLine.Parameters;
         },
         footer = {
             "",
-            "Exits with 1 if nothing is found.",
+            "If nothing is found, says why and exits with 1.",
             "",
             "Examples:",
             "  tagbahn discover cards",
             "  tagbahn discover --all payment --not deprecated --where zone=eu-1",
             "  tagbahn discover --concept payment --explain",
+            "  tagbahn discover --concept payment --why cards",
             "  tagbahn discover --concept :euro-payment --reasoner owl \\",
             "      --prefix =https://shop.example/ns#"
         })
@@ -170,6 +173,9 @@ public final class DiscoverCommand implements Callable<Integer> {
     @Option(names = "--explain", description = "Show the axioms that make each tag match.")
     private boolean explain;
 
+    @Mixin
+    private WhyOption why = new WhyOption();
+
     @Option(
             names = "--near",
             paramLabel = "PLACE",
@@ -206,7 +212,15 @@ public final class DiscoverCommand implements Callable<Integer> {
         List<Ontology> documents = OntologyLoader.read(ontologies);
         documents.forEach(document -> document.warnings().forEach(environment::printWarning));
         Optional<Reasoning> reasoning = reasoner.reasoning();
+        // The registry cannot explain a result that rests on other ontologies or on a reasoner.
+        boolean isExplainable = documents.isEmpty() && reasoning.isEmpty();
+        List<Lookup> lookups = lookups(exact, isExplainable ? queries : List.of());
+        if (why.isGiven() && (lookups.size() > 1 || !isExplainable)) {
+            throw new UsageError("--why explains one lookup with the registry's ontologies: give only one of --name,"
+                    + " --tag, --concept and --statement, and neither --ontology nor --reasoner");
+        }
         DiscoveryReport found;
+        List<String> explanation;
         Optional<String> hint;
         try (RegistryClient client = scope.connect(registry, environment)) {
             found = byName(client).and(byTags(client, exact));
@@ -214,12 +228,32 @@ public final class DiscoverCommand implements Callable<Integer> {
                 found = found.and(semantic(client, queries, localIndex(client, documents, reasoning), here));
             }
             found = ordered(found, client, here);
-            hint = found.matches().isEmpty() && !json.isEnabled() ? hint(client, exact) : Optional.empty();
+            explanation = why.explain(client, lookups, found.count() == 0 || explain);
+            hint = found.count() == 0 && !json.isEnabled() ? hint(client, exact, explanation) : Optional.empty();
         }
+        return print(found, explanation, hint, terms);
+    }
+
+    private List<Lookup> lookups(List<Tag> exact, List<MatchQuery> queries) {
+        List<Lookup> lookups = new ArrayList<>();
+        if (name != null) {
+            lookups.add(new Lookup.ByName(new ServiceName(name)));
+        }
+        if (!exact.isEmpty()) {
+            lookups.add(new Lookup.ByTags(exact));
+        }
+        queries.forEach(query -> lookups.add(new Lookup.ByPattern(query)));
+        return lookups;
+    }
+
+    private int print(LookupReport found, List<String> explanation, Optional<String> hint, TermExpander terms) {
         if (json.isEnabled()) {
-            environment.out().json(found.json());
+            JsonObject document = found.json();
+            explanation.forEach(document.getAsJsonArray("diagnostics")::add);
+            environment.out().json(document);
         } else {
             found.print(environment, terms, scope.requested(environment));
+            why.print(environment, explanation);
             hint.ifPresent(environment::printHint);
         }
         return found.exitCode();
@@ -238,23 +272,23 @@ public final class DiscoverCommand implements Callable<Integer> {
             queryOptions.requireService(name);
         }
         InstanceQuery query = queryOptions.query(required, terms, mode.mode(), explain, here);
-        LookupReport found;
+        QueryResult result;
+        List<String> explanation;
         Optional<String> hint;
         try (RegistryClient client = scope.connect(registry, environment)) {
-            found = new QueryReport(client.query(query));
-            hint = found.count() == 0 && !json.isEnabled() ? NameHint.of(client, query) : Optional.empty();
+            result = client.query(query);
+            // With --explain, the result's diagnostics already have the explanation.
+            boolean isWanted = !explain
+                    && (result.instances().isEmpty()
+                            || result.instances().get(0).substitute());
+            explanation = why.explain(client, List.of(new Lookup.ByQuery(query)), isWanted);
+            hint = result.instances().isEmpty() && !json.isEnabled() ? NameHint.of(client, query) : Optional.empty();
         }
-        if (json.isEnabled()) {
-            environment.out().json(found.json());
-        } else {
-            found.print(environment, terms, scope.requested(environment));
-            hint.ifPresent(environment::printHint);
-        }
-        return found.exitCode();
+        return print(new QueryReport(result), explanation, hint, terms);
     }
 
     /** Explains an empty result for the first service name in the query. */
-    private Optional<String> hint(RegistryClient client, List<Tag> exact) {
+    private Optional<String> hint(RegistryClient client, List<Tag> exact, List<String> explanation) {
         if (name != null && underName(client, name).isPresent()) {
             return Optional.of("'" + name + "' is a tag of other services; use --tag " + name);
         }
@@ -262,7 +296,7 @@ public final class DiscoverCommand implements Callable<Integer> {
                         Stream.ofNullable(name),
                         exact.stream().filter(ServiceName.class::isInstance).map(Tag::spelling))
                 .findFirst()
-                .flatMap(missing -> NameHint.of(client, missing));
+                .flatMap(missing -> NameHint.of(client, missing, !explanation.isEmpty()));
     }
 
     /** The index for inference in the client; empty if the registry infers. */

@@ -6,13 +6,13 @@ import com.google.gson.JsonObject;
 import io.tagbahn.cli.console.Environment;
 import io.tagbahn.cli.console.Output;
 import io.tagbahn.cli.console.Table;
-import io.tagbahn.cli.terms.Reasons;
 import io.tagbahn.cli.terms.TermExpander;
 import io.tagbahn.model.DegradedReason;
 import io.tagbahn.model.Degree;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.Match;
 import io.tagbahn.model.Namespace;
+import io.tagbahn.semantics.Reasons;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -103,7 +103,8 @@ record DiscoveryReport(List<Found> matches, DegradedReason degradedReason, List<
         if (reason == DegradedReason.INCOMPLETE) {
             environment.printStatus("the result may be incomplete: some nodes did not respond or are not up to date");
         } else if (reason == DegradedReason.EXPIRY_PAUSED) {
-            environment.printStatus("the result may include dead instances: self-preservation has paused lease expiry");
+            environment.printStatus("the result may include dead instances: self-preservation has paused lease expiry,"
+                    + " or an importer has lost contact with its source");
         }
     }
 
@@ -122,23 +123,34 @@ record DiscoveryReport(List<Found> matches, DegradedReason degradedReason, List<
         return terms.abbreviate(tag.startsWith("<") || tag.indexOf(':') < 0 ? tag : "<" + tag + ">");
     }
 
+    /** Says how a tag relates to a term, in the console's words. */
+    static String relation(Degree degree) {
+        return switch (degree) {
+            case EXACT -> "same";
+            case SPECIALISES -> "narrower";
+            case GENERALISES -> "broader";
+            case OVERLAP -> "overlapping";
+        };
+    }
+
     static String steps(int distance) {
         return distance == 0 ? "" : distance == 1 ? ", 1 step" : ", " + distance + " steps";
     }
 
     private static void print(Found found, Output out, TermExpander terms, Namespace requested) {
         Match match = found.match();
-        out.line(shown(match.tag(), terms));
-        out.line("  " + match.degree() + steps(match.distance()));
-        Reasons.of(match.explanation(), terms).forEach(reason -> out.line("  because " + reason));
+        boolean isIdentical = match.degree() == Degree.EXACT && match.distance() == 0;
+        out.line(shown(match.tag(), terms)
+                + (isIdentical ? "" : " (" + relation(match.degree()) + steps(match.distance()) + ")"));
         List<List<String>> rows = new ArrayList<>();
         for (Instance instance : found.instances()) {
             rows.add(List.of(
-                    "  at " + instance.address(),
+                    "  " + instance.address(),
                     instance.id().value(),
                     instance.locality().zone().map(zone -> "zone " + zone).orElse(""),
                     instance.namespace().equals(requested) ? "" : "namespace " + instance.namespace()));
         }
         Table.print(out, rows);
+        Reasons.of(match.explanation(), terms::abbreviate).forEach(reason -> out.line("  because " + reason));
     }
 }

@@ -53,6 +53,8 @@ final class JsonOutput {
                                         .stripTrailingZeros())
                         : JsonNull.INSTANCE);
         document.add("commit", text(member.commit()));
+        document.add("replicas", text(member.replicas()));
+        document.add("requestedReplicas", text(member.requestedReplicas()));
         return document;
     }
 

@@ -22,7 +22,8 @@ import picocli.CommandLine.Mixin;
         description = {
             "List the cluster's members, as one node sees them.",
             "",
-            "Durable changes need a majority of the voters, which include nodes that are down."
+            "Durable changes need a majority of the voters, which include nodes that are down. "
+                    + "REPLICAS shows 3->all for a member that uses 3 and asks for all."
         },
         footer = {"", "Example:", "  tagbahn members --json"})
 public final class MembersCommand implements Callable<Integer> {
@@ -57,7 +58,7 @@ public final class MembersCommand implements Callable<Integer> {
             environment.out().json(document);
         } else {
             List<List<String>> rows = new ArrayList<>();
-            rows.add(List.of("ID", "ADDRESS", "STATE", "INCARNATION", "ZONE", "RING", "COMMIT", "VOTER"));
+            rows.add(List.of("ID", "ADDRESS", "STATE", "INCARNATION", "ZONE", "RING", "COMMIT", "VOTER", "REPLICAS"));
             members.forEach(member -> rows.add(row(member, voters)));
             Table.print(environment.out(), rows);
         }
@@ -82,6 +83,13 @@ public final class MembersCommand implements Callable<Integer> {
                 member.locality().zone().orElse("-"),
                 share,
                 member.commit().orElse("-"),
-                voters.isEmpty() ? "-" : votes);
+                voters.isEmpty() ? "-" : votes,
+                replicas(member));
+    }
+
+    private static String replicas(Member member) {
+        String used = member.replicas().orElse("-");
+        String requested = member.requestedReplicas().orElse(used);
+        return requested.equals(used) ? used : used + "->" + requested;
     }
 }

@@ -22,11 +22,17 @@ final class NameHint {
 
     private NameHint() {}
 
-    /** Explains an exact lookup. */
-    static Optional<String> of(RegistryClient client, String name) {
+    /**
+     * Explains an exact lookup.
+     *
+     * @param isExplained false if the registry runs a release that does not say which instances are not up
+     */
+    static Optional<String> of(RegistryClient client, String name, boolean isExplained) {
         List<String> names = namesLike(client, name);
         if (names.contains(name)) {
-            return Optional.of("'" + name + "' is registered, but none of its instances is up and healthy");
+            return isExplained
+                    ? Optional.empty()
+                    : Optional.of("'" + name + "' is registered, but none of its instances is up and healthy");
         }
         return concepts(client).contains(name)
                 ? Optional.of("'" + name + "' is a concept; use --concept " + name)

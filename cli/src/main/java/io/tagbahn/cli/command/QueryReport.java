@@ -5,13 +5,13 @@ import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import io.tagbahn.cli.console.Environment;
 import io.tagbahn.cli.console.Output;
-import io.tagbahn.cli.terms.Reasons;
 import io.tagbahn.cli.terms.TermExpander;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.Namespace;
 import io.tagbahn.model.QueryResult;
 import io.tagbahn.model.RankedInstance;
 import io.tagbahn.model.TermMatch;
+import io.tagbahn.semantics.Reasons;
 import java.util.Locale;
 import java.util.OptionalDouble;
 
@@ -67,10 +67,10 @@ record QueryReport(QueryResult result) implements LookupReport {
             for (TermMatch match : each.matches()) {
                 String relation = match.ancestor()
                         .map(ancestor -> "substitute under " + DiscoveryReport.shown(ancestor, terms))
-                        .orElse(match.degree().name());
+                        .orElse(DiscoveryReport.relation(match.degree()));
                 out.line("  " + terms.abbreviate(match.term()) + ": " + DiscoveryReport.shown(match.tag(), terms) + ", "
                         + relation + DiscoveryReport.steps(match.distance()) + labelled(", adds ", match.share()));
-                Reasons.of(match.explanation(), terms).forEach(reason -> out.line("    because " + reason));
+                Reasons.of(match.explanation(), terms::abbreviate).forEach(reason -> out.line("    because " + reason));
             }
         }
     }

@@ -46,13 +46,22 @@ public final class RouterOptions {
         }
     }
 
-    @Option(names = "--node", paramLabel = "NODE", description = "Prefer this machine. Default: NODE_HOSTNAME.")
+    @Option(
+            names = "--node",
+            paramLabel = "NODE",
+            description = "Prefer this machine. Default: TAGBAHN_NODE or NODE_HOSTNAME.")
     private @Nullable String node;
 
-    @Option(names = "--zone", paramLabel = "ZONE", description = "Then prefer this zone. Default: NODE_ZONE.")
+    @Option(
+            names = "--zone",
+            paramLabel = "ZONE",
+            description = "Then prefer this zone. Default: TAGBAHN_ZONE or NODE_ZONE.")
     private @Nullable String zone;
 
-    @Option(names = "--region", paramLabel = "REGION", description = "Then prefer this region. Default: NODE_REGION.")
+    @Option(
+            names = "--region",
+            paramLabel = "REGION",
+            description = "Then prefer this region. Default: TAGBAHN_REGION or NODE_REGION.")
     private @Nullable String region;
 
     @Option(

@@ -79,7 +79,8 @@ public final class ServeCommand implements Callable<Integer> {
     @Option(
             names = "--replicas",
             paramLabel = "K",
-            description = "Store each entry on this many nodes. Must be the same on all nodes. Default: 3.")
+            description =
+                    "Store each entry on this many nodes, or on 'all'. A new value applies once every node has it. Default: 3.")
     private @Nullable String replicas;
 
     @Option(

@@ -9,10 +9,13 @@ import io.tagbahn.cli.console.JsonOption;
 import io.tagbahn.cli.console.Table;
 import io.tagbahn.model.DegradedReason;
 import io.tagbahn.model.InstanceCounts;
+import io.tagbahn.model.Loss;
 import io.tagbahn.model.Namespace;
 import io.tagbahn.model.ServiceSummary;
 import io.tagbahn.model.ServicesPage;
 import io.tagbahn.model.ServicesQuery;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -29,7 +32,11 @@ import picocli.CommandLine.Parameters;
 /** {@code tagbahn services}. */
 @Command(
         name = "services",
-        description = "List services with their numbers of instances by health, failing ones first.",
+        description = {
+            "List services with their numbers of instances by health, those that are down first.",
+            "",
+            "A service whose last instance expired stays listed for an hour, with the cause. The exit code is 1 if no listed service has instances."
+        },
         footer = {"", "Examples:", "  tagbahn services", "  tagbahn services pay --json"})
 public final class ServicesCommand implements Callable<Integer> {
 
@@ -87,10 +94,20 @@ public final class ServicesCommand implements Callable<Integer> {
             rows.add(scope.header("SERVICE", "HEALTH", "INSTANCES", "UP", "FAILING", "DRAINING", "OUT-OF-SERVICE"));
             services.forEach((service, summary) -> rows.add(ListingScope.row(service.namespace(), toRow(summary))));
             Table.print(environment.out(), rows);
+            services.forEach((service, summary) -> summary.lost().ifPresent(loss -> printLoss(service, loss)));
         }
         DiscoveryReport.warnIfDegraded(
                 environment, reasons.stream().reduce(DegradedReason.NONE, DegradedReason::worst));
-        return services.isEmpty() ? ExitCode.NOTHING_FOUND : ExitCode.DONE;
+        boolean hasInstances =
+                services.values().stream().anyMatch(summary -> summary.lost().isEmpty());
+        return hasInstances ? ExitCode.DONE : ExitCode.NOTHING_FOUND;
+    }
+
+    private void printLoss(Service service, Loss loss) {
+        String namespace =
+                service.namespace().map(name -> " in the namespace " + name).orElse("");
+        Instant at = loss.at().truncatedTo(ChronoUnit.SECONDS);
+        environment.printStatus(service.name() + namespace + " was lost at " + at + ": " + loss.cause());
     }
 
     private static List<String> toRow(ServiceSummary service) {
@@ -119,6 +136,12 @@ public final class ServicesCommand implements Callable<Integer> {
         document.addProperty("name", service.name());
         document.addProperty("health", service.health().name());
         document.add("counts", counts);
+        service.lost().ifPresent(loss -> {
+            JsonObject lost = new JsonObject();
+            lost.addProperty("at", loss.at().toString());
+            lost.addProperty("cause", loss.cause());
+            document.add("lost", lost);
+        });
         return document;
     }
 }

@@ -19,6 +19,7 @@ import io.tagbahn.model.TokenInfo;
 import io.tagbahn.model.TokenLimits;
 import io.tagbahn.model.TokenRequest;
 import io.tagbahn.model.TokenRule;
+import io.tagbahn.model.TokenUsage;
 import io.tagbahn.server.access.RuleWarnings;
 import io.tagbahn.server.access.Token;
 import io.tagbahn.server.access.TokenText;
@@ -37,6 +38,7 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.HashMap;
@@ -91,6 +93,8 @@ public final class TokenCommand implements Callable<Integer> {
         json.addProperty("expires", info.expires().map(Instant::toString).orElse(null));
         json.addProperty("revoked", info.revoked().map(Instant::toString).orElse(null));
         json.addProperty("note", info.note().orElse(null));
+        info.usage().lastUsed().ifPresent(at -> json.addProperty("lastUsed", at.toString()));
+        info.usage().knownSince().ifPresent(at -> json.addProperty("usageKnownSince", at.toString()));
         return json;
     }
 
@@ -431,7 +435,8 @@ public final class TokenCommand implements Callable<Integer> {
     /** {@code tagbahn token list}. */
     @Command(
             name = "list",
-            description = "List tokens without their secrets, including recently revoked or expired ones.",
+            description =
+                    "List tokens and their last use, including recently revoked or expired ones. Secrets are not shown.",
             footer = {"", "Example:", "  tagbahn token list --json"})
     public static final class ListTokens implements Callable<Integer> {
 
@@ -478,7 +483,19 @@ public final class TokenCommand implements Callable<Integer> {
                             : info.rules().stream().map(TokenRule::toString).collect(Collectors.joining("; ")),
                     state,
                     "by " + info.createdBy(),
-                    info.note().orElse(""));
+                    info.note().orElse(""),
+                    describe(info.usage()));
+        }
+
+        /** A node that has restarted or does not respond may have accepted the token later than the others. */
+        private static String describe(TokenUsage usage) {
+            Optional<Instant> knownSince = usage.knownSince().map(since -> since.truncatedTo(ChronoUnit.SECONDS));
+            if (usage.lastUsed().isEmpty()) {
+                return knownSince.map(since -> "unused since " + since).orElse("last use unknown");
+            }
+            Instant last = usage.lastUsed().get();
+            boolean isCertain = knownSince.isPresent() && !last.isBefore(knownSince.get());
+            return "last used " + last + (isCertain ? "" : " or later");
         }
 
         private static String limits(TokenLimits limits) {

@@ -33,8 +33,8 @@ public final class MetricsPage {
                 .add("""
                         # Metrics
 
-                        A node serves these metrics at `/metrics`. [Monitoring](../guides/monitoring.md) describes how to scrape them, suggests
-                        alerts, and lists the metrics of the JVM. The [router](../guides/router.md) has its own metrics.
+                        A node serves these metrics at `/metrics`. [Monitoring](../guides/monitoring.md) describes how to scrape them, and lists
+                        the alerts and the metrics of services and of the JVM. The [router](../guides/router.md) has its own metrics.
                         """)
                 .table(List.of("Name", "Type", "Labels", "Description"), rows)
                 .toString();

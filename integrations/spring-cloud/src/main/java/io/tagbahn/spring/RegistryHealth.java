@@ -66,8 +66,12 @@ final class RegistryHealth implements AutoCloseable {
         for (Registration registration : own == null ? List.<Registration>of() : own.kept()) {
             RegistrationState state = registration.state();
             details.put(registration.id().toString(), state.name());
+            Map<String, String> pending = registration.pendingConcepts();
+            pending.forEach((concept, reason) -> details.put("concept " + concept, reason));
             if (state == RegistrationState.SUPERSEDED || state == RegistrationState.REFUSED) {
                 status = "DOWN";
+            } else if ((state == RegistrationState.LOST || !pending.isEmpty()) && status.equals("UP")) {
+                status = "UNKNOWN";
             }
         }
         return new Report(status, details);

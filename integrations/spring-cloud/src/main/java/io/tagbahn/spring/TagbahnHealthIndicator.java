@@ -8,7 +8,8 @@ import org.springframework.boot.actuate.health.Health;
  * Reports the registry connection and this application's registrations to the Actuator of Spring Boot 3.
  *
  * <p>An unreachable registry is {@code UNKNOWN}, not {@code DOWN}: the last results remain usable, and restarting the
- * application would not help. {@code DOWN} means that a registration was superseded or rejected.
+ * application would not help. A lost lease and a concept that is not offered yet are {@code UNKNOWN} too, because the
+ * client keeps trying. {@code DOWN} means that a registration was superseded or rejected.
  */
 public final class TagbahnHealthIndicator extends AbstractHealthIndicator {
 

@@ -49,10 +49,6 @@ public final class TagbahnServiceRegistry implements ServiceRegistry {
     private static final RegistrationListener LOGGING = new RegistrationListener() {
         @Override
         public void onRegistered(Registration registration, LeaseGrant grant) {
-            log.info(
-                    "registered {} with {} tags",
-                    registration.id(),
-                    registration.tags().size());
             grant.warnings()
                     .forEach(warning -> log.warn("{}: {}: {}", registration.id(), warning.tag(), warning.message()));
         }

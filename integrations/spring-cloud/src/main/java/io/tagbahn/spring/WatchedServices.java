@@ -70,7 +70,7 @@ public final class WatchedServices implements AutoCloseable {
 
         private final InstanceWatch watch;
         private volatile Seen seen = new Seen(List.of(), List.of());
-        private volatile boolean requestFailed;
+        private volatile Optional<RegistryException> lastFailure = Optional.empty();
         /** Whether a lookup has waited in vain for an unavailable registry. Later ones do not wait again. */
         private volatile boolean gaveUp;
 
@@ -87,7 +87,7 @@ public final class WatchedServices implements AutoCloseable {
 
                 @Override
                 public void failed(RegistryException why) {
-                    requestFailed = true;
+                    lastFailure = Optional.of(why);
                     if (why instanceof Unauthorized) {
                         firstUpdate.completeExceptionally(why);
                     }
@@ -234,8 +234,15 @@ public final class WatchedServices implements AutoCloseable {
                 .thenApply(service::asSpring)
                 .orTimeout(service.gaveUp ? 0 : timeout.toNanos(), TimeUnit.NANOSECONDS)
                 .exceptionallyCompose(error -> {
-                    service.gaveUp = service.requestFailed;
-                    return CompletableFuture.failedFuture(failure("the instances of " + serviceId, error));
+                    Optional<RegistryException> lastFailure = service.lastFailure;
+                    service.gaveUp = lastFailure.isPresent();
+                    String what = "the instances of " + serviceId;
+                    return CompletableFuture.failedFuture(
+                            lastFailure.isPresent() && error instanceof TimeoutException
+                                    ? notReady(
+                                            what,
+                                            String.valueOf(lastFailure.get().getMessage()))
+                                    : failure(what, error));
                 });
     }
 
@@ -272,6 +279,10 @@ public final class WatchedServices implements AutoCloseable {
         String why = cause instanceof TimeoutException
                 ? "no response within " + timeout.toMillis() + " ms"
                 : String.valueOf(cause);
+        return notReady(what, why);
+    }
+
+    private static NotReady notReady(String what, String why) {
         return new NotReady("cannot get " + what + " from the registry: " + why, Optional.empty());
     }
 

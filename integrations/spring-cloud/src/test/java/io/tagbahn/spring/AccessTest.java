@@ -129,6 +129,30 @@ class AccessTest {
         }
     }
 
+    @Test
+    void healthIsUnknownWhileARevokedTokenKeepsTheApplicationUnregistered(@TempDir Path folder) throws IOException {
+        NewToken token = registry.tokenFor("shop");
+        Path file = Files.writeString(folder.resolve("token"), token.token());
+        try (ConfigurableApplicationContext provider = Shop.provider(
+                registry.address(),
+                "b",
+                authorities(),
+                "--tagbahn.token-file=" + file,
+                "--tagbahn.registration.lease=3s",
+                "--tagbahn.discovery.heartbeat-interval=500ms")) {
+            RegistryHealth health = provider.getBean(RegistryHealth.class);
+            await().atMost(PATIENCE).until(() -> health.report().details().containsValue("REGISTERED"));
+
+            registry.revoke(token);
+            RegistryHealth.Report lost = await().atMost(PATIENCE)
+                    .until(health::report, report -> report.details().containsValue("LOST"));
+            assertThat(lost.status()).isEqualTo("UNKNOWN");
+
+            Files.writeString(file, registry.tokenFor("shop").token());
+            await().atMost(PATIENCE).until(() -> health.report().status().equals("UP"));
+        }
+    }
+
     /** Captures the client's watch log, one line per failure. Create it after the application, which resets logging. */
     private static final class FeedLog extends AppenderBase<ILoggingEvent> implements AutoCloseable {
         private final Queue<ILoggingEvent> events = new ConcurrentLinkedQueue<>();

@@ -264,6 +264,38 @@ class SpringCloudTest {
     }
 
     @Test
+    void unknownConceptIsNamedInsteadOfATimeout() {
+        DiscoveryClient client = consumer(
+                        "--tagbahn.discovery.timeout=300ms", "--tagbahn.discovery.meanings.typo=paymnt")
+                .getBean(DiscoveryClient.class);
+        await().atMost(PATIENCE)
+                .untilAsserted(() -> assertThatThrownBy(() -> client.getInstances("typo"))
+                        .isInstanceOf(NotReady.class)
+                        .hasMessageContaining("'paymnt'"));
+    }
+
+    @Test
+    void healthNamesAConceptUntilItIsOffered() throws Exception {
+        TagbahnHealthIndicator health =
+                provider("a", "--tagbahn.registration.concepts=Kiosk").getBean(TagbahnHealthIndicator.class);
+        await().atMost(PATIENCE)
+                .untilAsserted(() -> assertThat(health.health().getDetails())
+                        .containsKey("node")
+                        .hasEntrySatisfying(
+                                "concept Kiosk",
+                                reason -> assertThat(reason).asString().contains("'Kiosk'")));
+        assertThat(health.health().getStatus()).isEqualTo(Status.UNKNOWN);
+
+        Path stalls = Files.writeString(
+                folder.resolve("stalls.ttl"),
+                "<http://example.org/Kiosk> <http://www.w3.org/2000/01/rdf-schema#subClassOf> <http://example.org/Stall> .",
+                StandardCharsets.UTF_8);
+        registry.ontologies().put(OntologyFile.read(new Iri("http://example.org/stalls"), stalls));
+
+        await().atMost(PATIENCE).until(() -> health.health().getStatus().equals(Status.UP));
+    }
+
+    @Test
     void healthChecksDoNotCallTheRegistry() {
         ConfigurableApplicationContext provider = provider("a", "--tagbahn.discovery.heartbeat-interval=1h");
         RegistryClient client = provider.getBean(RegistryClient.class);

@@ -11,9 +11,10 @@ import java.util.Optional;
  *
  * @param timeout deadline of a call, including all attempts; 1 ms to 1 h, default 1 s
  * @param attemptTimeout timeout of each attempt except the last; 1 ms to 1 h. If empty (the default), an attempt may
- *     use all the remaining time
+ *     use all the remaining time. Set it just above your slowest good response, to leave time for a retry
  * @param retry attempts, backoff and retry budget
- * @param bulkhead concurrency limits; empty for none
+ * @param bulkhead concurrency limits; empty for none. You need rate times latency slots: 100 for 1,000 calls a second at
+ *     100 ms
  * @param breaker per-host circuit breakers; empty to disable them
  * @param ejection outlier ejection; empty to disable it
  * @param spread load balancing

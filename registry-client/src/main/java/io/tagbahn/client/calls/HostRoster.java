@@ -9,12 +9,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
@@ -51,6 +51,10 @@ final class HostRoster {
 
     // Guarded by this.
     private Map<InstanceId, TrackedHost> tracked = new LinkedHashMap<>();
+
+    private final HostGroups groups = new HostGroups(host -> tierOf(host.instance()));
+    /** The list whose instances are exactly the tracked ones, or an empty list. */
+    private List<Instance> applied = List.of();
 
     private final Map<InstanceId, Gone> gone = new LinkedHashMap<>(); // at most HOSTS_MAX, oldest first
     private Optional<Long> emptyAtNanos = Optional.empty();
@@ -109,6 +113,7 @@ final class HostRoster {
     synchronized void ranked(List<RankedInstance> instances, boolean complete) {
         if (!instances.isEmpty()) {
             preferred = preferredById(instances);
+            applied = List.of(); // any host may be in another tier now
         }
         listed(instances.stream().map(RankedInstance::instance).toList(), complete);
     }
@@ -166,8 +171,44 @@ final class HostRoster {
     }
 
     private void replace(Collection<Instance> instances, boolean complete, long now) {
+        gone.values().removeIf(each -> now - each.atNanos() >= REMEMBERED_FOR.toNanos());
+        List<Instance> list = List.copyOf(instances);
+        Optional<InstanceChanges> changes =
+                complete && list.size() <= HOSTS_MAX ? InstanceChanges.between(applied, list) : Optional.empty();
+        int before = tracked.size();
+        int added = changes.isPresent() ? apply(changes.get(), now) : rebuild(list, complete, now);
+        int removed = before - (tracked.size() - added);
+        applied = complete && tracked.size() == list.size() ? list : List.of();
+        if (added > 0 || removed > 0) {
+            counters.publishLater(new CallEvent.HostsChanged(tracked.size(), added, removed));
+        }
+        log.debug("{} hosts known, {} listed, {} new", tracked.size(), list.size(), added);
+    }
+
+    /** Updates only the hosts that have changed, and returns the number of new ones. */
+    private int apply(InstanceChanges changes, long now) {
+        Map<InstanceId, TrackedHost> unlisted = new HashMap<>();
+        changes.removed().forEach(instance -> unlisted.put(instance.id(), tracked.remove(instance.id())));
+        unlisted.values().forEach(groups::remove);
+        int added = 0;
+        for (Instance instance : changes.added()) {
+            TrackedHost host = unlisted.remove(instance.id());
+            if (host == null || !isAt(host, instance)) {
+                host = admit(instance, now);
+                added++;
+            }
+            host.update(instance, here.distanceTo(instance.locality()));
+            Optional.ofNullable(tracked.put(instance.id(), host)).ifPresent(groups::remove); // an id listed twice
+            groups.add(host);
+        }
+        unlisted.values().forEach(host -> remember(host, now));
+        publish();
+        return added;
+    }
+
+    /** Goes through a whole list, and returns the number of new hosts. */
+    private int rebuild(List<Instance> instances, boolean complete, long now) {
         Map<InstanceId, TrackedHost> next = new LinkedHashMap<>();
-        boolean begun = hosts.known();
         int added = 0;
         for (Instance instance : instances) {
             if (next.size() == HOSTS_MAX) {
@@ -176,16 +217,12 @@ final class HostRoster {
             }
             TrackedHost host = tracked.get(instance.id());
             if (host == null || !isAt(host, instance)) {
-                Gone before = gone.remove(instance.id());
-                host = before != null && isAt(before.host(), instance)
-                        ? before.host()
-                        : track(instance, begun && !tracked.isEmpty(), now);
+                host = admit(instance, now);
                 added++;
             }
             host.update(instance, here.distanceTo(instance.locality()));
             next.put(instance.id(), host);
         }
-        int named = next.size();
         if (!complete
                 && !Origins.differ(
                         tracked.values().stream()
@@ -195,14 +232,22 @@ final class HostRoster {
                         instances)) {
             tracked.forEach(next::putIfAbsent);
         }
-        int removed = tracked.size() - (next.size() - added);
-        remember(next, now);
+        tracked.forEach((id, host) -> {
+            if (!next.containsKey(id)) {
+                remember(host, now);
+            }
+        });
         tracked = next;
-        publish();
-        if (added > 0 || removed > 0) {
-            counters.publishLater(new CallEvent.HostsChanged(next.size(), added, removed));
-        }
-        log.debug("{} hosts known, {} listed, {} new", next.size(), named, added);
+        regroup();
+        return added;
+    }
+
+    /** Returns the host of an instance that is not tracked: one that was removed a moment ago, or else a new one. */
+    private TrackedHost admit(Instance instance, long now) {
+        Gone before = gone.remove(instance.id());
+        return before != null && isAt(before.host(), instance)
+                ? before.host()
+                : track(instance, hosts.known() && !tracked.isEmpty(), now);
     }
 
     private static boolean isAt(TrackedHost host, Instance instance) {
@@ -210,13 +255,10 @@ final class HostRoster {
                 && host.instance().namespace().equals(instance.namespace());
     }
 
-    private void remember(Map<InstanceId, TrackedHost> next, long now) {
-        gone.values().removeIf(each -> now - each.atNanos() >= REMEMBERED_FOR.toNanos());
-        tracked.forEach((id, host) -> {
-            if (!next.containsKey(id) && gone.size() < HOSTS_MAX) {
-                gone.put(id, new Gone(host, now));
-            }
-        });
+    private void remember(TrackedHost host, long now) {
+        if (gone.size() < HOSTS_MAX) {
+            gone.put(host.instance().id(), new Gone(host, now));
+        }
     }
 
     private TrackedHost track(Instance instance, boolean late, long now) {
@@ -290,38 +332,20 @@ final class HostRoster {
             }
         }
         if (changed) {
-            publish();
+            regroup();
         }
+    }
+
+    private void regroup() {
+        groups.clear();
+        tracked.values().forEach(groups::add);
+        publish();
     }
 
     private void publish() {
-        List<TrackedHost> all = new ArrayList<>();
-        List<TrackedHost> ejected = new ArrayList<>();
-        Map<Integer, List<TrackedHost>> byTier = new TreeMap<>();
-        // If only ejected hosts are left, a bad host is better than none.
-        boolean noneBetter = tracked.values().stream()
-                .allMatch(each -> each.isEjected() || each.instance().weight() == 0);
-        for (TrackedHost host : tracked.values()) {
-            if (host.instance().weight() == 0) {
-                continue;
-            }
-            if (noneBetter || !host.isEjected()) {
-                all.add(host);
-                byTier.computeIfAbsent(tierOf(host.instance()), first -> new ArrayList<>())
-                        .add(host);
-            } else {
-                ejected.add(host);
-            }
-        }
-        List<HostSet.Tier> tiers = new ArrayList<>();
-        byTier.forEach((tier, members) -> tiers.add(tier(members, turnOf(tier))));
-        HostSet now = new HostSet(true, tiers, tier(all, turnOfAll), tier(ejected, turnOfAll));
+        HostSet now = groups.snapshot(this::turnOf, turnOfAll);
         hosts = now;
         first.complete(now);
-    }
-
-    private static HostSet.Tier tier(List<TrackedHost> hosts, AtomicLong turn) {
-        return new HostSet.Tier(hosts.toArray(TrackedHost[]::new), turn);
     }
 
     /** Returns a snapshot of all known hosts. */

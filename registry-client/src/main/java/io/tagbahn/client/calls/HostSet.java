@@ -25,23 +25,23 @@ record HostSet(boolean known, List<Tier> tiers, Tier all, Tier ejected) {
 
     /** Hosts that are equally preferred and equally near. */
     static final class Tier {
-        static final Tier NONE = new Tier(new TrackedHost[0], new AtomicLong());
+        static final Tier NONE = new Tier(List.of(), new AtomicLong());
 
-        private final TrackedHost[] hosts;
+        private final List<TrackedHost> hosts;
         /** The turn of the host that got the last call. Carries over when the hosts change. */
         private final AtomicLong turn;
 
-        Tier(TrackedHost[] hosts, AtomicLong turn) {
-            this.hosts = hosts.clone();
+        Tier(List<TrackedHost> hosts, AtomicLong turn) {
+            this.hosts = List.copyOf(hosts);
             this.turn = turn;
         }
 
         int size() {
-            return hosts.length;
+            return hosts.size();
         }
 
         TrackedHost host(int place) {
-            return hosts[place];
+            return hosts.get(place);
         }
 
         AtomicLong turn() {

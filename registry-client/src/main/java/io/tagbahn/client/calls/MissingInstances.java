@@ -7,7 +7,6 @@ import io.tagbahn.concurrent.Futures;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.Namespace;
-import io.tagbahn.model.NotFound;
 import io.tagbahn.model.RegistryFault;
 import io.tagbahn.model.Unauthorized;
 import java.time.Duration;
@@ -132,10 +131,12 @@ final class MissingInstances {
         }
     }
 
-    /** A node of an earlier release cannot tell, and a token need not be allowed to read a fallback directly. */
+    /**
+     * A node of an earlier release cannot tell, and a token need not be allowed to read a fallback directly. An unknown token
+     * or namespace is not final, because a restore brings both back.
+     */
     private static boolean isFinal(Throwable error) {
-        return error instanceof Unauthorized
-                || error instanceof NotFound
+        return (error instanceof Unauthorized denied && denied.reason() != Unauthorized.Reason.BAD_TOKEN)
                 || (error instanceof RegistryFault fault && fault.isUnknownMethod());
     }
 

@@ -2,6 +2,7 @@
 package io.tagbahn.client.calls;
 
 import io.tagbahn.client.RegistryClient;
+import io.tagbahn.client.SemanticAnswer;
 import io.tagbahn.client.Watch;
 import io.tagbahn.client.WatchListener;
 import io.tagbahn.concurrent.SerialExecutor;
@@ -69,7 +70,7 @@ final class RegistryFeed implements HostFeed {
             filter = new ServiceFilter(registry, named.name(), sink);
             watch = tags(List.of(named.name().toString()), sink, filter::listed);
         } else if (target instanceof CallTarget.Tagged tagged) {
-            watch = tags(tagged.tags(), sink, (peers, complete) -> sink.listed(peers.allInstances(), complete));
+            watch = tags(tagged.tags(), sink, (peers, complete) -> sink.listed(instancesOf(peers), complete));
         } else if (target instanceof CallTarget.Meant meant) {
             watch = semantic(meant.query(), sink);
         } else if (target instanceof CallTarget.Queried queried) {
@@ -114,6 +115,17 @@ final class RegistryFeed implements HostFeed {
         }
     }
 
+    /** Returns each instance once. One tag lists no instance twice, which saves a pass over a long list. */
+    static List<Instance> instancesOf(TagPeers peers) {
+        return peers.instances().size() == 1
+                ? peers.instances().values().iterator().next()
+                : peers.allInstances();
+    }
+
+    private static List<Instance> instancesOf(SemanticAnswer answer) {
+        return answer.matches().size() == 1 ? answer.matches().get(0).instances() : answer.instances();
+    }
+
     private Watch tags(List<String> tags, Sink sink, BiConsumer<TagPeers, Boolean> deliver) {
         return registry.watch(tags, listener(sink, deliver, () -> registry.tagDiscoverAsync(tags)));
     }
@@ -125,7 +137,7 @@ final class RegistryFeed implements HostFeed {
                         sink,
                         (answer, complete) -> {
                             report(answer.diagnostics(), sink);
-                            sink.listed(answer.instances(), complete);
+                            sink.listed(instancesOf(answer), complete);
                         },
                         () -> registry.semanticDiscoverAsync(query)));
     }

@@ -28,6 +28,8 @@ final class ServiceFilter implements AutoCloseable {
     private final HostFeed.Sink sink;
     private volatile @Nullable ServiceQuery query;
     private volatile boolean closed;
+    /** The service's instances in the last result, which need not be checked again. */
+    private volatile List<Instance> previous = List.of();
 
     /** @param registry must run its callbacks one at a time */
     ServiceFilter(RegistryClient registry, ServiceName name, HostFeed.Sink sink) {
@@ -38,16 +40,23 @@ final class ServiceFilter implements AutoCloseable {
 
     /** Receives a result of the watch of the name. */
     void listed(TagPeers peers, boolean complete) {
-        List<Instance> found = peers.allInstances();
-        List<Instance> own = found.stream()
-                .filter(instance -> instance.serviceName().equals(name))
-                .toList();
+        List<Instance> found = RegistryFeed.instancesOf(peers);
+        boolean allAreOwn = InstanceChanges.between(previous, found)
+                .filter(changes -> changes.added().stream().allMatch(this::isOwn))
+                .isPresent();
+        List<Instance> own =
+                allAreOwn ? found : found.stream().filter(this::isOwn).toList();
+        previous = own;
         if (own.isEmpty() && !found.isEmpty()) {
             startQuery();
         } else {
             stopQuery();
             sink.listed(own, complete);
         }
+    }
+
+    private boolean isOwn(Instance instance) {
+        return instance.serviceName().equals(name);
     }
 
     private void startQuery() {

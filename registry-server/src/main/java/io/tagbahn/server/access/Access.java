@@ -19,7 +19,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Authenticates callers. Each call costs one hash and one map lookup, regardless of the number of tokens. */
+/** Authenticates callers. Each call costs one hash and two map lookups, regardless of the number of tokens. */
 public final class Access {
 
     /** The id of a caller that presents no token while tokens are required. */
@@ -142,11 +142,18 @@ public final class Access {
             }
             throw badToken("unknown token");
         }
-        String invalidReason = invalidReason(token, clock.instant());
+        accept(token);
+        return withAnonymous(found);
+    }
+
+    /** Records the use of a token, or throws {@link Unauthorized} if it is revoked or expired. */
+    private void accept(Token token) {
+        Instant now = clock.instant();
+        String invalidReason = invalidReason(token, now);
         if (invalidReason != null) {
             throw badToken(invalidReason);
         }
-        return withAnonymous(found);
+        sync.get().markUsed(token.id(), now);
     }
 
     private Principal withAnonymous(Principal caller) {
@@ -185,6 +192,13 @@ public final class Access {
                 .map(this::withAnonymous);
     }
 
+    /** Returns the default namespace of the presented token, even if it is expired or revoked. */
+    public Namespace namespace(Optional<String> presented) {
+        return Optional.ofNullable(tokens.get().find(holder(presented)))
+                .map(Principal::namespace)
+                .orElse(Namespace.DEFAULT);
+    }
+
     private static @Nullable String invalidReason(Token token, Instant now) {
         if (token.info().revoked().isPresent()) {
             return token + " was revoked at " + token.info().revoked().get();
@@ -205,10 +219,10 @@ public final class Access {
         }
         Principal now = tokens.get().find(caller.id());
         Token token = now == null ? null : now.token();
-        String invalidReason = token == null ? "token no longer exists" : invalidReason(token, clock.instant());
-        if (invalidReason != null) {
-            throw badToken(invalidReason);
+        if (token == null) {
+            throw badToken("token no longer exists");
         }
+        accept(token);
     }
 
     private static Unauthorized badToken(String why) {

@@ -367,7 +367,7 @@ public final class Permissions {
     public static Unauthorized renewalDenial(Principal caller, PartialHeartbeat leases, int sent) {
         int renewed = leases.renewed().size();
         Unauthorized denial = caller.limitDenial(
-                "may not modify instance " + leases.denied().get(0).instanceId());
+                REGISTERING, "may not modify instance " + leases.denied().get(0).instanceId());
         return new Unauthorized(
                 denial.getMessage() + "; " + renewed + " of the " + sent + " leases " + (renewed == 1 ? "was" : "were")
                         + " renewed",

@@ -252,7 +252,7 @@ public final class Principal {
             }
         }
         if (remaining.isEmpty()) {
-            throw objections.isEmpty() ? scopeDenial(scopes) : limitDenial(objections.get(0));
+            throw objections.isEmpty() ? scopeDenial(scopes) : limitDenial(scopes, objections.get(0));
         }
         return remaining;
     }
@@ -279,9 +279,14 @@ public final class Principal {
                                 .toList());
     }
 
-    /** @param refused what the limits do not allow, such as "may not read 'cards'" */
-    Unauthorized limitDenial(String refused) {
+    /**
+     * Returns a denial that lists the limits of the rules with one of the scopes.
+     *
+     * @param refused what the limits do not allow, such as "may not read 'cards'"
+     */
+    Unauthorized limitDenial(List<Scope> scopes, String refused) {
         List<String> limits = allowing.stream()
+                .filter(rule -> hasAny(rule, scopes))
                 .map(rule -> Permissions.describe(rule.limits()))
                 .filter(text -> !text.isEmpty())
                 .distinct()

@@ -20,8 +20,10 @@ import io.tagbahn.server.cluster.read.EntryPage;
 import io.tagbahn.server.cluster.read.HedgeDelay;
 import io.tagbahn.server.cluster.read.HedgedLookup;
 import io.tagbahn.server.cluster.read.HotKeys;
+import io.tagbahn.server.cluster.read.ImportSampler;
 import io.tagbahn.server.cluster.read.LogFollower;
 import io.tagbahn.server.cluster.read.LookupResult;
+import io.tagbahn.server.cluster.read.LostInstances;
 import io.tagbahn.server.cluster.read.RecordList;
 import io.tagbahn.server.cluster.read.RecordMirror;
 import io.tagbahn.server.cluster.read.RecordReader;
@@ -161,6 +163,7 @@ public final class Cluster implements AutoCloseable {
         persistent.start();
         handoff.start();
         antiEntropy.start();
+        ImportSampler.start(local.imported(), context);
     }
 
     public ClusterStats stats() {
@@ -299,6 +302,11 @@ public final class Cluster implements AutoCloseable {
     /** Returns a counter of the instances of all services in a namespace. */
     public ServiceCensus census(Namespace namespace, long deadlineNanos) {
         return new ServiceCensus(ownership, peers, namespace, deadlineNanos);
+    }
+
+    /** See {@link LostInstances#read}. */
+    public CompletionStage<List<LostInstances.Lost>> lost(Namespace namespace, long deadlineNanos) {
+        return LostInstances.read(view(), peers, namespace, deadlineNanos);
     }
 
     /** Counts the registered instances of every namespace that has any. */

@@ -9,7 +9,7 @@ import java.util.Set;
  * Replication settings of a node.
  *
  * @param name of the cluster; nodes of other clusters are rejected
- * @param replicas owners of each entry (k)
+ * @param replicas the owners of each entry (k) that this node asks for, or {@link Placement#ALL}
  * @param peerTimeout how long another node may take to respond to a call
  * @param settle how long after a ring change nodes may still use the previous ring
  * @param repairInterval mean time between anti-entropy rounds
@@ -43,10 +43,7 @@ public record ClusterConfig(
     public static final Duration STALE_READ_MAX = Duration.ofSeconds(1);
 
     public ClusterConfig {
-        if (replicas < 1 || replicas > Placement.REPLICAS_MAX) {
-            throw new IllegalArgumentException(
-                    "replicas must be between 1 and " + Placement.REPLICAS_MAX + ", got " + replicas);
-        }
+        Placement.checkReplicas(replicas);
         if (name.isEmpty() || name.length() > 128) {
             throw new IllegalArgumentException("name must have between 1 and 128 characters, got '" + name + "'");
         }

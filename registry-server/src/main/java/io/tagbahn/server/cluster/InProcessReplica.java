@@ -27,6 +27,7 @@ import io.tagbahn.server.protocol.CopyPage;
 import io.tagbahn.server.protocol.CountPage;
 import io.tagbahn.server.protocol.EntryList;
 import io.tagbahn.server.protocol.InstanceDigest;
+import io.tagbahn.server.protocol.LeaseEventPage;
 import io.tagbahn.server.protocol.LeaseTtlResponse;
 import io.tagbahn.server.protocol.LogPosition;
 import io.tagbahn.server.protocol.LoggedChanges;
@@ -45,6 +46,7 @@ import io.tagbahn.server.protocol.WriteResponse;
 import io.tagbahn.server.replication.BatchLimits;
 import io.tagbahn.server.replication.Digests;
 import io.tagbahn.server.replication.ExpectedCopies;
+import io.tagbahn.server.ring.Placement;
 import io.tagbahn.server.store.Buckets;
 import io.tagbahn.server.store.DeregisterResult;
 import io.tagbahn.server.store.InstanceSnapshot;
@@ -234,6 +236,11 @@ final class InProcessReplica implements Replica {
     }
 
     @Override
+    public CompletionStage<LeaseEventPage> leaseEvents(Namespace namespace, long after, long deadlineNanos) {
+        return CompletableFuture.completedFuture(local.leaseEvents().page(namespace, after, copyBytesMax));
+    }
+
+    @Override
     public CompletionStage<CountPage> countNamespaces(int bucket, Set<String> among, long deadlineNanos) {
         ReplicaStatus node = ownership.status();
         BucketCounter counter = BucketCounter.byNamespace(ownership.view(), among, bucket, copyBytesMax);
@@ -285,13 +292,16 @@ final class InProcessReplica implements Replica {
     }
 
     @Override
-    public CompletionStage<CopyPage> copies(String requester, ScanCursor cursor, long deadlineNanos) {
+    public CompletionStage<CopyPage> copies(
+            String requester, ScanCursor cursor, OptionalLong held, long deadlineNanos) {
         Optional<InvalidArgument> error = invalid(cursor);
         if (error.isPresent()) {
             return CompletableFuture.failedFuture(error.get());
         }
         CopyPages.Request pageRequest = copyRequest(requester);
-        return local.write(deadlineNanos, (store, now) -> CopyPages.page(pageRequest, cursor, store, now));
+        Optional<Placement> heldHomes =
+                held.isPresent() ? pageRequest.view().homesOn(held.getAsLong()) : Optional.empty();
+        return local.write(deadlineNanos, (store, now) -> CopyPages.page(pageRequest, cursor, heldHomes, store, now));
     }
 
     private CopyPages.Request copyRequest(String requester) {

@@ -44,6 +44,7 @@ public enum Operation {
     FIND_WITHDRAWN("findWithdrawn", Criticality.SHEDDABLE, false),
     SEMANTIC_DISCOVER("semanticDiscover", Criticality.SHEDDABLE, false),
     QUERY("query", Criticality.SHEDDABLE, false),
+    EXPLAIN("explain", Criticality.SHEDDABLE, false),
     CONCEPTS("concepts", Criticality.SHEDDABLE, false),
     CATALOG("catalog", Criticality.SHEDDABLE, false),
     WATCH("watch", Criticality.SHEDDABLE, false),

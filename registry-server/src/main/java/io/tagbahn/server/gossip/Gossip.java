@@ -14,6 +14,7 @@ import io.tagbahn.model.Unauthorized;
 import io.tagbahn.server.cluster.view.ClusterMember;
 import io.tagbahn.server.cluster.view.Membership;
 import io.tagbahn.server.cluster.view.NodeStage;
+import io.tagbahn.server.cluster.view.ReplicaPlan;
 import io.tagbahn.server.security.PacketCipher;
 import io.tagbahn.server.swim.ClusterId;
 import io.tagbahn.server.swim.NodeRecord;
@@ -88,7 +89,7 @@ public final class Gossip implements Membership {
                 random.nextLong(RUN_MAX),
                 self.weight(),
                 self.locality(),
-                roster.ownMetadata(self.stage()));
+                roster.ownMetadata());
         try {
             this.driver = new MachineDriver(
                     config,
@@ -271,11 +272,21 @@ public final class Gossip implements Membership {
     @Override
     public void announce(NodeStage stage) {
         roster.announce(stage);
+        spreadOwnMetadata();
+    }
+
+    @Override
+    public void announce(ReplicaPlan plan) {
+        roster.announce(plan);
+        spreadOwnMetadata();
+    }
+
+    private void spreadOwnMetadata() {
         notifyListeners();
         try {
-            loop.execute(() -> driver.announce(roster.ownMetadata(stage)));
+            loop.execute(() -> driver.announce(roster.ownMetadata()));
         } catch (RejectedExecutionException e) {
-            log.debug("gossip has stopped; not announcing stage {}", stage);
+            log.debug("gossip has stopped; not announcing {}", roster.ownMetadata());
         }
     }
 

@@ -4,6 +4,7 @@ package io.tagbahn.server.gossip;
 import io.tagbahn.server.cluster.view.ClusterMember;
 import io.tagbahn.server.cluster.view.MemberSettings;
 import io.tagbahn.server.cluster.view.NodeStage;
+import io.tagbahn.server.cluster.view.ReplicaPlan;
 import io.tagbahn.server.swim.MemberView;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -12,29 +13,29 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.function.Function;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** The latest member list and this node's own stage. Thread-safe. */
+/** The latest member list and this node's own stage and settings. Thread-safe. */
 public final class Roster {
 
     private static final String STAGE = "stage";
     private static final String COMMIT = "commit";
     private static final String REPLICAS = "replicas";
     private static final String SETTINGS = "settings";
-    private static final Pattern COUNT = Pattern.compile("[1-9][0-9]{0,8}");
+    private static final String PLAN = "plan";
     private static final Map<String, NodeStage> STAGES = Arrays.stream(NodeStage.values())
             .collect(Collectors.toUnmodifiableMap(Roster::encode, Function.identity()));
 
     private final ClusterMember self;
     private List<ClusterMember> members;
     private NodeStage stage;
+    private MemberSettings settings;
 
     public Roster(ClusterMember self) {
         this.self = self;
         this.stage = self.stage();
+        this.settings = self.settings();
         this.members = List.of(self);
     }
 
@@ -42,17 +43,12 @@ public final class Roster {
         return stage.name().toLowerCase(Locale.ROOT);
     }
 
-    /** Encodes a stage as gossip metadata. */
-    public static Map<String, String> metadata(NodeStage stage) {
-        return Map.of(STAGE, encode(stage));
-    }
-
-    /** Returns this node's gossip metadata at a stage, which includes its commit and its settings. */
-    Map<String, String> ownMetadata(NodeStage announced) {
-        Map<String, String> metadata = new HashMap<>(metadata(announced));
+    /** Returns this node's gossip metadata: its stage, its commit and its settings. */
+    public synchronized Map<String, String> ownMetadata() {
+        Map<String, String> metadata = new HashMap<>(Map.of(STAGE, encode(stage), SETTINGS, settings.digests()));
         self.commit().ifPresent(commit -> metadata.put(COMMIT, commit));
-        self.settings().replicas().ifPresent(replicas -> metadata.put(REPLICAS, Integer.toString(replicas)));
-        metadata.put(SETTINGS, self.settings().digests());
+        settings.replicas().ifPresent(replicas -> metadata.put(REPLICAS, ReplicaPlan.formatNumber(replicas)));
+        settings.plan().ifPresent(plan -> metadata.put(PLAN, plan.format()));
         return metadata;
     }
 
@@ -64,6 +60,13 @@ public final class Roster {
         stage = newStage;
         members = members.stream()
                 .map(member -> member.id().equals(self.id()) ? member.withStage(newStage) : member)
+                .toList();
+    }
+
+    public synchronized void announce(ReplicaPlan plan) {
+        settings = settings.withPlan(plan);
+        members = members.stream()
+                .map(member -> member.id().equals(self.id()) ? member.withSettings(settings) : member)
                 .toList();
     }
 
@@ -81,15 +84,15 @@ public final class Roster {
                     view.state(),
                     view.incarnation(),
                     Optional.ofNullable(view.record().metadata().get(COMMIT)),
-                    settings(view.record().metadata())));
+                    me ? settings : settings(view.record().metadata())));
         }
         members = List.copyOf(seen);
     }
 
     private static MemberSettings settings(Map<String, String> metadata) {
-        String replicas = metadata.getOrDefault(REPLICAS, "");
         return new MemberSettings(
-                COUNT.matcher(replicas).matches() ? OptionalInt.of(Integer.parseInt(replicas)) : OptionalInt.empty(),
+                ReplicaPlan.parseNumber(metadata.getOrDefault(REPLICAS, "")),
+                ReplicaPlan.parse(metadata.getOrDefault(PLAN, "")),
                 metadata.getOrDefault(SETTINGS, ""));
     }
 

@@ -258,6 +258,11 @@ public final class ClusterInference {
                                 : error));
     }
 
+    /** Starts the explanation of a lookup's outcome. */
+    public CompletionStage<Inquiry> inquiry(Inquiry.Question question, Outcome outcome, long deadlineNanos) {
+        return engine.submit(deadlineNanos, () -> new Inquiry(this, engine, question, outcome, deadlineNanos));
+    }
+
     /** Looks up plain entries without inference. */
     CompletionStage<LookupResult> find(Namespace namespace, List<String> entries, long deadlineNanos) {
         return cache.find(namespace, entries, mode, deadlineNanos);

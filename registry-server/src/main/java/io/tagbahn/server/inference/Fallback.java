@@ -2,9 +2,12 @@
 package io.tagbahn.server.inference;
 
 import io.tagbahn.model.DegradedReason;
+import io.tagbahn.model.ImportMetadata;
+import io.tagbahn.model.Instance;
 import io.tagbahn.model.Namespace;
 import io.tagbahn.model.NotReady;
 import io.tagbahn.model.QueryResult;
+import io.tagbahn.model.RankedInstance;
 import io.tagbahn.model.Where;
 import io.tagbahn.server.cluster.read.LookupResult;
 import io.tagbahn.server.store.InstanceView;
@@ -16,11 +19,14 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BinaryOperator;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * Runs a lookup in the caller's namespace and then in its fallback namespaces, until one of them has an instance.
+ * {@linkplain ImportMetadata#UNCONFIRMED Unconfirmed copies} are the last resort, and degrade the result that has them.
  *
  * <p>Instances are never merged. The result does account for every namespace that was tried: it is incomplete if one of
  * them may have had an instance after all, and it names all nodes whose changes can affect it.
@@ -61,7 +67,26 @@ public final class Fallback {
             Visibility visibility,
             Predicate<LookupResult> isMiss,
             Function<Visibility, CompletionStage<LookupResult>> lookup) {
-        return first(visibility, lookup, isMiss, Fallback::including);
+        Function<LookupResult, Yield> yieldOf =
+                found -> Yield.of(isMiss.test(found), () -> !isMiss.test(confirmedPart(found)));
+        return first(visibility, lookup, yieldOf, Fallback::including)
+                .thenApply(found -> hasUnconfirmed(found)
+                        ? new LookupResult(found.peers(), found.gap(), true, found.answered(), found.by())
+                        : found);
+    }
+
+    private static boolean hasUnconfirmed(LookupResult found) {
+        return found.peers().stream().anyMatch(InstanceView::anyUnconfirmed);
+    }
+
+    private static LookupResult confirmedPart(LookupResult found) {
+        return hasUnconfirmed(found)
+                ? found.withPeers(found.peers().stream()
+                        .map(peers -> peers.stream()
+                                .filter(peer -> !peer.isUnconfirmed())
+                                .toList())
+                        .toList())
+                : found;
     }
 
     /** Returns a test of whether a result has no wanted instance under any of its entries. */
@@ -72,25 +97,57 @@ public final class Fallback {
     /** Runs a semantic query. */
     public static CompletionStage<SemanticLookupResult> matches(
             Visibility visibility, Function<Visibility, CompletionStage<SemanticLookupResult>> lookup) {
-        return first(visibility, lookup, result -> result.found().isEmpty(), Fallback::including);
+        Function<SemanticLookupResult, Yield> yieldOf = result ->
+                Yield.of(result.found().isEmpty(), () -> peers(result).anyMatch(peer -> !peer.isUnconfirmed()));
+        return first(visibility, lookup, yieldOf, Fallback::including)
+                .thenApply(result -> peers(result).anyMatch(InstanceView::isUnconfirmed)
+                        ? with(result, result.degradedReason().worst(DegradedReason.EXPIRY_PAUSED), result.by())
+                        : result);
+    }
+
+    private static Stream<InstanceView> peers(SemanticLookupResult result) {
+        return result.found().stream().flatMap(found -> found.peers().stream());
     }
 
     /** Runs a query over several terms. */
     public static CompletionStage<QueryLookupResult> query(
             Visibility visibility, Function<Visibility, CompletionStage<QueryLookupResult>> lookup) {
-        return first(visibility, lookup, found -> found.result().instances().isEmpty(), Fallback::including);
+        Function<QueryLookupResult, Yield> yieldOf = found -> Yield.of(
+                found.result().instances().isEmpty(), () -> !instances(found).allMatch(ImportMetadata::isUnconfirmed));
+        return first(visibility, lookup, yieldOf, Fallback::including)
+                .thenApply(found -> instances(found).anyMatch(ImportMetadata::isUnconfirmed)
+                        ? with(found, found.result().degradedReason().worst(DegradedReason.EXPIRY_PAUSED), found.by())
+                        : found);
     }
 
-    /** @param including returns its first argument, extended by what an empty result of another namespace implies */
+    private static Stream<Instance> instances(QueryLookupResult found) {
+        return found.result().instances().stream().map(RankedInstance::instance);
+    }
+
+    /** What a namespace has for a lookup, worst first. */
+    private enum Yield {
+        NOTHING,
+        UNCONFIRMED,
+        CONFIRMED;
+
+        static Yield of(boolean isMiss, BooleanSupplier hasConfirmed) {
+            if (isMiss) {
+                return NOTHING;
+            }
+            return hasConfirmed.getAsBoolean() ? CONFIRMED : UNCONFIRMED;
+        }
+    }
+
+    /** @param including returns its first argument, extended by what the result of a namespace that was passed over implies */
     private static <T> CompletionStage<T> first(
             Visibility visibility,
             Function<Visibility, CompletionStage<T>> lookup,
-            Predicate<T> isEmpty,
+            Function<T, Yield> yieldOf,
             BinaryOperator<T> including) {
         CompletionStage<T> result = lookup.apply(visibility);
         if (visibility instanceof Chain chain && !chain.confirmed()) {
             return result.thenApply(own -> {
-                if (isEmpty.test(own)) {
+                if (yieldOf.apply(own) == Yield.NOTHING) {
                     throw new NotReady(
                             "the fallback list of namespace '" + chain.namespace()
                                     + "' may be outdated, because this node has not caught up with a majority",
@@ -100,9 +157,9 @@ public final class Fallback {
             });
         }
         for (Visibility next : visibility.fallback()) {
-            result = result.thenCompose(earlier -> isEmpty.test(earlier)
+            result = result.thenCompose(earlier -> yieldOf.apply(earlier) != Yield.CONFIRMED
                     ? lookup.apply(next)
-                            .thenApply(later -> isEmpty.test(later)
+                            .thenApply(later -> yieldOf.apply(later).compareTo(yieldOf.apply(earlier)) <= 0
                                     ? including.apply(earlier, later)
                                     : including.apply(later, earlier))
                     : CompletableFuture.completedFuture(earlier));
@@ -120,15 +177,21 @@ public final class Fallback {
     }
 
     private static SemanticLookupResult including(SemanticLookupResult result, SemanticLookupResult empty) {
-        return new SemanticLookupResult(
-                result.found(),
-                result.ontologyVersion(),
-                worst(result.degradedReason(), empty.degradedReason()),
-                result.diagnostics(),
-                union(result.by(), empty.by()));
+        return with(result, worst(result.degradedReason(), empty.degradedReason()), union(result.by(), empty.by()));
+    }
+
+    private static SemanticLookupResult with(SemanticLookupResult result, DegradedReason reason, Set<String> by) {
+        return new SemanticLookupResult(result.found(), result.ontologyVersion(), reason, result.diagnostics(), by);
     }
 
     private static QueryLookupResult including(QueryLookupResult found, QueryLookupResult empty) {
+        return with(
+                found,
+                worst(found.result().degradedReason(), empty.result().degradedReason()),
+                union(found.by(), empty.by()));
+    }
+
+    private static QueryLookupResult with(QueryLookupResult found, DegradedReason reason, Set<String> by) {
         QueryResult result = found.result();
         return new QueryLookupResult(
                 new QueryResult(
@@ -136,9 +199,9 @@ public final class Fallback {
                         result.total(),
                         result.ontologyVersion(),
                         result.diagnostics(),
-                        worst(result.degradedReason(), empty.result().degradedReason()),
+                        reason,
                         result.freshness()),
-                union(found.by(), empty.by()),
+                by,
                 found.bytes());
     }
 

@@ -116,6 +116,21 @@ record ResolvedTerm(
                 Optional.empty());
     }
 
+    /** Returns the pattern of a semantic query as a term. */
+    static ResolvedTerm of(MatchQuery query, Closure closure) {
+        Optional<Iri> concept = closure.concepts().resolve(query.pattern()).get(0) instanceof TagPattern.Concept meant
+                ? Optional.of(meant.concept())
+                : Optional.empty();
+        MatchQuery unexplained = new MatchQuery(query.pattern(), query.mode(), query.subjects(), false, query.limit());
+        return new ResolvedTerm(
+                "pattern",
+                query.pattern().spelling(),
+                Optional.empty(),
+                List.of(unexplained),
+                concept,
+                Optional.empty());
+    }
+
     /**
      * Returns a term with the meaning that it had before it became unknown or ambiguous.
      *

@@ -19,7 +19,6 @@ import io.tagbahn.server.store.ContentHash;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
@@ -99,16 +98,13 @@ record AgreedSettings(int replicas, List<Value> others) {
     }
 
     MemberSettings announced() {
-        return new MemberSettings(
-                OptionalInt.of(replicas), others.stream().map(Value::digest).collect(Collectors.joining()));
+        return MemberSettings.starting(
+                replicas, others.stream().map(Value::digest).collect(Collectors.joining()));
     }
 
-    /** Returns the keys of the settings in which a member is known to differ. */
+    /** Returns the keys of the other settings in which a member is known to differ. */
     List<String> differences(MemberSettings member) {
         List<String> keys = new ArrayList<>();
-        if (member.replicas().orElse(replicas) != replicas) {
-            keys.add(ClusterSettings.REPLICAS.key());
-        }
         for (int i = 0; i < Math.min(others.size(), member.digests().length() / DIGEST_CHARS); i++) {
             String own = others.get(i).digest();
             String theirs = member.digests().substring(i * DIGEST_CHARS, (i + 1) * DIGEST_CHARS);

@@ -8,6 +8,7 @@ import io.tagbahn.server.cluster.view.ClusterMember;
 import io.tagbahn.server.cluster.view.MemberSettings;
 import io.tagbahn.server.cluster.view.Membership;
 import io.tagbahn.server.cluster.view.NodeStage;
+import io.tagbahn.server.cluster.view.ReplicaPlan;
 import io.tagbahn.server.node.config.ClusterSettings;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -15,22 +16,23 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Function;
-import java.util.stream.Collectors;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * The member list, checked against the settings on which nodes must agree. It logs every difference. Thread-safe.
  *
- * <p>A node with another number of replicas would read from nodes that get no writes, so it refuses to start. An earlier
- * release neither announces the number nor compares it. This node therefore asks such a member, and takes it for dead while
- * it tries to join with another number, which keeps it from becoming ready.
+ * <p>An earlier release neither announces its number of replicas nor adopts the cluster's, so it would read from nodes that
+ * get no writes. This node therefore asks such a member, and takes it for dead while it tries to join with another number or
+ * during a change, which keeps it from becoming ready.
  */
 final class CheckedMembership implements Membership {
 
@@ -59,6 +61,7 @@ final class CheckedMembership implements Membership {
     // Guarded by this. The keys are the ids of members.
     private final Map<String, Inquiry> inquiries = new HashMap<>();
     private Map<String, List<String>> reported = Map.of();
+    private ReplicaPlan plan;
 
     private CheckedMembership(
             Membership gossip,
@@ -71,13 +74,13 @@ final class CheckedMembership implements Membership {
         this.settings = settings;
         this.ask = ask;
         this.timer = timer;
+        this.plan = ReplicaPlan.initial(settings.replicas());
     }
 
     /**
      * Checks the cluster that this node has just found.
      *
      * @param ask gets the number of replicas from a member that does not announce it, within a time limit
-     * @throws InvalidConfig if the cluster uses another number of replicas; the node has then left it
      */
     static Membership join(
             Membership gossip,
@@ -88,7 +91,6 @@ final class CheckedMembership implements Membership {
         CheckedMembership checked = new CheckedMembership(gossip, self, settings, ask, timer);
         gossip.onChange(checked::changed);
         checked.awaitInquiries();
-        checked.refuseOtherReplicas();
         checked.report();
         return checked;
     }
@@ -102,44 +104,25 @@ final class CheckedMembership implements Membership {
         begun.forEach(inquiry -> inquiry.tried.join());
     }
 
-    private void refuseOtherReplicas() {
-        List<ClusterMember> others = described().stream()
-                .filter(member -> member.isReachable() && !member.id().equals(self))
-                .toList();
-        List<ClusterMember> serving =
-                others.stream().filter(ClusterMember::isServing).toList();
-        // Beside a running cluster, another node that is joining says nothing about the right number.
-        List<ClusterMember> compared = serving.isEmpty() ? others : serving;
-        String conflicts = compared.stream()
-                .filter(member -> member.settings().placesOtherwise(settings.replicas(), compared.size() + 1))
-                .map(member ->
-                        member.id() + " uses " + member.settings().replicas().orElseThrow())
-                .sorted()
-                .collect(Collectors.joining(", "));
-        if (!conflicts.isEmpty()) {
-            gossip.close();
-            throw ClusterSettings.REPLICAS.invalid(
-                    Integer.toString(settings.replicas()),
-                    "must be the same on all nodes, but " + conflicts
-                            + "; use the cluster's value, or stop all nodes to change it");
-        }
-    }
-
     @Override
     public synchronized List<ClusterMember> members() {
         List<ClusterMember> members = described();
-        long serving = members.stream().filter(ClusterMember::isServing).count();
+        Predicate<ClusterMember> placesOtherwise = placesOtherwise(members);
         return members.stream()
-                .map(member -> isKeptOut(member, serving) ? member.withState(MemberState.DEAD) : member)
+                .map(member -> isKeptOut(member, placesOtherwise) ? member.withState(MemberState.DEAD) : member)
                 .toList();
     }
 
-    private boolean isKeptOut(ClusterMember member, long serving) {
+    private boolean isKeptOut(ClusterMember member, Predicate<ClusterMember> placesOtherwise) {
         Inquiry inquiry = inquiries.get(member.id());
-        return member.isReachable()
-                && !member.isServing()
-                && ((inquiry != null && !inquiry.tried.isDone())
-                        || member.settings().placesOtherwise(settings.replicas(), serving + 1));
+        return inquiry != null && !member.isServing() && (!inquiry.tried.isDone() || placesOtherwise.test(member));
+    }
+
+    /** Tests for a member of an earlier release that chooses other owners than this node, or will once it has joined. */
+    private Predicate<ClusterMember> placesOtherwise(List<ClusterMember> members) {
+        long serving = members.stream().filter(ClusterMember::isServing).count();
+        return member -> member.settings().plan().isEmpty()
+                && member.settings().placesOtherwise(plan, member.isServing() ? serving : serving + 1);
     }
 
     /** Returns the members with the numbers of replicas that are known, and asks for the others. */
@@ -148,9 +131,9 @@ final class CheckedMembership implements Membership {
         Set<String> unannounced = new HashSet<>();
         List<ClusterMember> described = new ArrayList<>(members.size());
         for (ClusterMember member : members) {
-            if (member.isReachable() && member.settings().replicas().isEmpty()) {
+            if (member.isReachable() && member.settings().plan().isEmpty()) {
                 unannounced.add(member.id());
-                described.add(member.withSettings(new MemberSettings(inquiry(member).replicas, "")));
+                described.add(member.withSettings(new MemberSettings(inquiry(member).replicas, Optional.empty(), "")));
             } else {
                 described.add(member);
             }
@@ -181,10 +164,9 @@ final class CheckedMembership implements Membership {
                         } else if (inquiries.get(member.id()) == inquiry) {
                             if (!inquiry.tried.isDone() && inquiry.replicas.isEmpty()) {
                                 log.warn(
-                                        "cannot ask node {} at {} for its cluster.replicas, which must be {}: {}",
+                                        "cannot ask node {} at {} for its cluster.replicas, which must be the cluster's: {}",
                                         member.id(),
                                         member.address(),
-                                        settings.replicas(),
                                         Futures.cause(error).getMessage());
                             }
                             timer.after(RETRY, () -> inquire(member, inquiry));
@@ -202,8 +184,18 @@ final class CheckedMembership implements Membership {
 
     private synchronized void report() {
         Map<String, List<String>> differences = new HashMap<>();
-        for (ClusterMember member : described()) {
-            List<String> keys = member.isReachable() ? settings.differences(member.settings()) : List.of();
+        List<ClusterMember> members = described();
+        // A joining node has yet to adopt the cluster's number of replicas.
+        boolean serving = members.stream().anyMatch(member -> member.id().equals(self) && member.isServing());
+        Predicate<ClusterMember> placesOtherwise = placesOtherwise(members);
+        for (ClusterMember member : members) {
+            if (!member.isReachable()) {
+                continue;
+            }
+            List<String> keys = new ArrayList<>(settings.differences(member.settings()));
+            if (serving && placesOtherwise.test(member)) {
+                keys.add(ClusterSettings.REPLICAS.key());
+            }
             if (!keys.isEmpty() && !keys.equals(reported.get(member.id()))) {
                 log.warn(
                         "node {} differs from this node in {}, which must be the same on all nodes",
@@ -228,6 +220,14 @@ final class CheckedMembership implements Membership {
     @Override
     public void announce(NodeStage stage) {
         gossip.announce(stage);
+    }
+
+    @Override
+    public void announce(ReplicaPlan newPlan) {
+        synchronized (this) {
+            plan = newPlan;
+        }
+        gossip.announce(newPlan);
     }
 
     @Override

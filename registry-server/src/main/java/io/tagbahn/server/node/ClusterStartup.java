@@ -95,6 +95,12 @@ record ClusterStartup(
     private static final int PEER_CALLS_MAX = 4_096;
 
     /**
+     * A connection may take this many peer timeouts to open, or stay silent for as long. A node that is short of CPU would
+     * otherwise get one TLS handshake after another, each of which makes it slower still.
+     */
+    private static final int CONNECT_TIMEOUT_FACTOR = 5;
+
+    /**
      * Joins a cluster, or starts a new one.
      *
      * @param joining replaces gossip as the source of the membership, if present
@@ -202,7 +208,7 @@ record ClusterStartup(
                 .compact(true)
                 .frameBytesMax(config.rpc().limits().frameBytesMax())
                 .callsPendingMax(PEER_CALLS_MAX)
-                .connectTimeout(config.cluster().peerTimeout())
+                .connectTimeout(config.cluster().peerTimeout().multipliedBy(CONNECT_TIMEOUT_FACTOR))
                 .whileDisconnected(RpcClientConfig.WhileDisconnected.FAIL)
                 .build();
     }

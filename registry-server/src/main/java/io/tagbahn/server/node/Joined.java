@@ -6,10 +6,12 @@ import io.tagbahn.model.Unauthorized;
 import io.tagbahn.server.cache.ReadCache;
 import io.tagbahn.server.cache.ReadCacheStats;
 import io.tagbahn.server.cluster.Cluster;
+import io.tagbahn.server.cluster.view.ClusterView;
 import io.tagbahn.server.health.cluster.HealthChecker;
 import io.tagbahn.server.inference.ClusterInference;
 import io.tagbahn.server.namespace.cluster.NamespaceReplicator;
 import io.tagbahn.server.ontology.cluster.OntologyReplicator;
+import io.tagbahn.server.ring.Placement;
 import io.tagbahn.server.watch.WatchHub;
 import java.util.Optional;
 
@@ -115,6 +117,15 @@ final class Joined {
     boolean hasQuota(String caller) {
         Optional<ClusterParts> parts = state.parts();
         return parts.isEmpty() || parts.get().quotas().take(caller);
+    }
+
+    /** Returns the number of replicas in use, or the configured one before this node has joined. */
+    int replicas(int configured) {
+        Optional<ClusterView> view = state.parts().map(parts -> parts.cluster().view());
+        int replicas = view.map(ClusterView::replicas).orElse(configured);
+        return replicas == Placement.ALL
+                ? view.map(joined -> joined.currentRing().size()).orElse(1)
+                : replicas;
     }
 
     boolean hasOtherNodes() {

@@ -21,6 +21,7 @@ import io.tagbahn.server.edge.dns.DnsServer;
 import io.tagbahn.server.edge.dns.DnsTerms;
 import io.tagbahn.server.edge.http.WebResource;
 import io.tagbahn.server.edge.metrics.MetricsResource;
+import io.tagbahn.server.edge.metrics.ServiceMetrics;
 import io.tagbahn.server.edge.peer.GossipEdge;
 import io.tagbahn.server.edge.sparql.SparqlResource;
 import io.tagbahn.server.edge.sparql.VocabularyResource;
@@ -159,8 +160,12 @@ public final class Node implements AutoCloseable {
             inference.start();
             store.start();
             this.guard = new RequestGuard(access.access(), data(store), inference::closure, id, sources.ticker());
-            NodeInfo info =
-                    new NodeInfo(id, version(), startedNanos, config.cluster().replicas(), joined::clusterId);
+            NodeInfo info = new NodeInfo(
+                    id,
+                    version(),
+                    startedNanos,
+                    () -> joined.replicas(config.cluster().replicas()),
+                    joined::clusterId);
             this.services = services(info, config.limits().service());
             Audit audit = new AuditRouter(
                     opened.add(new AuditFile(directory.file("audit.log"), directory.writer())),
@@ -179,6 +184,7 @@ public final class Node implements AutoCloseable {
             this.compat = new CompatApis(config, services, joined, this::advertised, directory, sources, opened);
             CallMeters meters = new CallMeters();
             this.metrics = new NodeMetrics(parts(store, inference, meters, directory.writer()));
+            CredentialMetrics.register(metrics.metrics(), access, keys, sources.clock());
             ThriftAdmission thriftAdmission = new ThriftAdmission(admission);
 
             ConnectionBudget connections = connections(config);
@@ -280,7 +286,9 @@ public final class Node implements AutoCloseable {
     /** Creates the resources that are mounted on the HTTP port. */
     private List<WebResource> webResources(NodeConfig config, Sources sources) {
         List<WebResource> resources = new ArrayList<>();
-        resources.add(opened.add(new MetricsResource(metrics.metrics(), guard::checkReadMetrics, metrics::refresh)));
+        ServiceMetrics ofServices = opened.add(new ServiceMetrics(services.registrations()));
+        resources.add(opened.add(
+                new MetricsResource(metrics.metrics(), ofServices::scrape, guard::checkReadMetrics, metrics::refresh)));
         resources.add(new VocabularyResource());
         config.sparql()
                 .ifPresent(settings -> resources.add(

@@ -15,6 +15,7 @@ import io.tagbahn.server.cache.ReadCacheStats;
 import io.tagbahn.server.cluster.Cluster;
 import io.tagbahn.server.cluster.ClusterStats;
 import io.tagbahn.server.cluster.replica.LocalStore;
+import io.tagbahn.server.cluster.view.Quorum;
 import io.tagbahn.server.edge.AdmissionController;
 import io.tagbahn.server.edge.CallMeters;
 import io.tagbahn.server.edge.dns.DnsStats;
@@ -279,6 +280,14 @@ final class NodeMetrics {
                     "state",
                     lower(state));
         }
+        metrics.gauge(
+                "tagbahn_voters",
+                "Nodes of which a majority must store a durable write.",
+                () -> quorum().map(quorum -> quorum.voters().size()).orElse(0));
+        metrics.gauge(
+                "tagbahn_voters_absent",
+                "Voters that this node does not reach.",
+                () -> quorum().map(quorum -> quorum.absent().size()).orElse(0));
         String rounds = "Anti-entropy rounds, by outcome.";
         clusterCounter("tagbahn_repair_rounds", rounds, ClusterStats::repairs, "outcome", "done");
         clusterCounter("tagbahn_repair_rounds", rounds, ClusterStats::repairsFailed, "outcome", "failed");
@@ -286,6 +295,10 @@ final class NodeMetrics {
                 "tagbahn_repair_copies",
                 "Copies sent, removed or moved by anti-entropy.",
                 ClusterStats::repairedCopies);
+    }
+
+    private Optional<Quorum> quorum() {
+        return parts.cluster().get().map(cluster -> cluster.context().quorum());
     }
 
     private ClusterStats clusterStats() {

@@ -83,6 +83,14 @@ public final class HeapBudget implements MemoryBudget {
         makeRoom(bytes, Math.min(reserveBytesMax, chargedBytes + bytes));
     }
 
+    /**
+     * Checks that there is room for large arrays. Each needs contiguous memory, and the collector does not move others to
+     * make room, so they get the reserve of an upload in every budget.
+     */
+    void requireArrays(long bytes) {
+        makeRoom(bytes, Math.min(heapBytes / RESERVE_DIVISOR, chargedBytes + bytes));
+    }
+
     /** Checks that a later, {@linkplain #forStored accepted} change will find this much memory. */
     void requireForLater(long bytes) {
         makeRoom(bytes, Math.min(heapBytes / STORED_RESERVE_DIVISOR, bytes));

@@ -365,9 +365,9 @@ public final class OntologyRepository {
         return submit(() -> stored(head, HeapBudget.forCopy()));
     }
 
-    private byte[] stored(OntologyHead head, MemoryBudget memory) {
+    private byte[] stored(OntologyHead head, HeapBudget memory) {
         // Reading the file takes a second copy of the document for a moment.
-        memory.require(2L * head.bytes());
+        memory.requireArrays(2L * head.bytes());
         memory.charge(head.bytes());
         try {
             return files.read(head)

@@ -84,6 +84,10 @@ public sealed interface Change {
                     StoreKeys.plain(instance), plain, generation, leaseMillis, leftMillis, override, origin, verdict);
         }
 
+        public RecordCopy withInstance(Instance newInstance) {
+            return new RecordCopy(newInstance, entries, generation, leaseMillis, leftMillis, override, origin, verdict);
+        }
+
         public RecordCopy withVerdict(HealthVerdict newVerdict) {
             return new RecordCopy(instance, entries, generation, leaseMillis, leftMillis, override, origin, newVerdict);
         }

@@ -21,8 +21,11 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Placement {
 
-    /** Highest replication factor. */
+    /** Highest replication factor, apart from {@link #ALL}. */
     public static final int REPLICAS_MAX = 64;
+
+    /** The replication factor that makes every member an owner of every key, however many there are. */
+    public static final int ALL = Integer.MAX_VALUE;
 
     private final Ring ring;
     private final int replicas;
@@ -41,11 +44,21 @@ public final class Placement {
      * @param replicas owners per key; a ring with fewer members uses all of them
      */
     public Placement(Ring ring, int replicas) {
-        if (replicas < 1 || replicas > REPLICAS_MAX) {
-            throw new IllegalArgumentException("replicas must be between 1 and " + REPLICAS_MAX + ", got " + replicas);
-        }
+        checkReplicas(replicas);
         this.ring = ring;
         this.replicas = replicas;
+    }
+
+    /** @throws IllegalArgumentException if the number is not a replication factor */
+    public static void checkReplicas(int replicas) {
+        if (replicas != ALL && (replicas < 1 || replicas > REPLICAS_MAX)) {
+            throw new IllegalArgumentException("replicas must be between 1 and " + REPLICAS_MAX + ", got " + replicas);
+        }
+    }
+
+    /** Returns a replication factor as users write it. */
+    public static String format(int replicas) {
+        return replicas == ALL ? "all" : Integer.toString(replicas);
     }
 
     @SuppressWarnings({"unchecked", "rawtypes"}) // generic array creation
@@ -92,6 +105,13 @@ public final class Placement {
     /** Returns whether every member owns every key, as in small clusters. */
     public boolean isAllOwnAll() {
         return replicas >= ring.size();
+    }
+
+    /** Returns whether a member owns here every key that it owns in the other placement. */
+    public boolean includesShare(String id, Placement other) {
+        return ring.contains(id)
+                && (replicas >= other.replicas || isAllOwnAll())
+                && other.ring.members().containsAll(ring.members());
     }
 
     /** Returns whether a member is among the owners of a key. */
@@ -153,6 +173,9 @@ public final class Placement {
 
     /** Returns whether every key has an owner among these members. */
     public boolean coversAll(Set<String> usable) {
+        if (isAllOwnAll()) {
+            return ring.isEmpty() || usable.stream().anyMatch(ring::contains);
+        }
         for (int point = 0; point < ring.pointCount(); point++) {
             boolean covered = false;
             for (int place : places(point)) {
@@ -178,9 +201,13 @@ public final class Placement {
         for (int i = 0; i < owned.length; i++) {
             owned[i] = new BitSet(points);
         }
-        for (int point = 0; point < points; point++) {
-            for (int place : places(point)) {
-                owned[place].set(point);
+        if (isAllOwnAll()) {
+            Arrays.stream(owned).forEach(all -> all.set(0, points));
+        } else {
+            for (int point = 0; point < points; point++) {
+                for (int place : places(point)) {
+                    owned[place].set(point);
+                }
             }
         }
         BitSet missing = new BitSet(points);
@@ -222,5 +249,23 @@ public final class Placement {
             }
         }
         return best;
+    }
+
+    @Override
+    public boolean equals(Object other) {
+        return this == other
+                || (other instanceof Placement placement
+                        && replicas == placement.replicas
+                        && ring.equals(placement.ring));
+    }
+
+    @Override
+    public int hashCode() {
+        return 31 * replicas + ring.hashCode();
+    }
+
+    @Override
+    public String toString() {
+        return format(replicas) + " of " + ring;
     }
 }

@@ -163,6 +163,11 @@ public final class ClusterKeys implements AutoCloseable {
         return reloadsFailed.sum();
     }
 
+    /** Returns when the node's certificate expires. */
+    public Instant expiresAt() {
+        return keys.certificate().getNotAfter().toInstant();
+    }
+
     @Override
     public void close() {
         watch.shutdownNow();

@@ -6,6 +6,7 @@ import io.tagbahn.server.service.admin.BackupService;
 import io.tagbahn.server.service.admin.NamespaceService;
 import io.tagbahn.server.service.gateway.RequestGuard;
 import io.tagbahn.server.service.lookup.DiscoveryService;
+import io.tagbahn.server.service.lookup.ExplanationService;
 import io.tagbahn.server.service.lookup.QueryService;
 import io.tagbahn.server.service.lookup.RegistrationsService;
 import io.tagbahn.server.service.lookup.WatchService;
@@ -23,4 +24,10 @@ public record Services(
         OntologyService ontologies,
         WatchService watches,
         AccessService access,
-        NamespaceService namespaces) {}
+        NamespaceService namespaces) {
+
+    /** Returns the service that explains lookups, which has no state of its own. */
+    public ExplanationService explanations() {
+        return new ExplanationService(guard, discovery, queries);
+    }
+}

@@ -76,7 +76,8 @@ public final class ContentHash {
         return Long.compareUnsigned(origin, otherOrigin);
     }
 
-    private static long of(Locality locality) {
+    /** Hashes a locality. */
+    public static long of(Locality locality) {
         return mixed(mixed(of(locality.node()), of(locality.zone())), of(locality.region()));
     }
 

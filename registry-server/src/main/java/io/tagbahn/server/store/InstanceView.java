@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.store;
 
+import io.tagbahn.model.ImportMetadata;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.Locality;
 import io.tagbahn.model.StoreKeys;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
@@ -22,12 +24,29 @@ public final class InstanceView {
 
     private final Instance instance;
     private final int encodedBytesMax;
+    private final boolean unconfirmed;
     private volatile @Nullable Object form;
     private volatile @Nullable InstanceView plain;
 
     public InstanceView(Instance instance) {
         this.instance = instance;
         this.encodedBytesMax = encodedBytesMax(instance);
+        this.unconfirmed = ImportMetadata.isUnconfirmed(instance);
+    }
+
+    /** See {@link ImportMetadata#isUnconfirmed}. */
+    public boolean isUnconfirmed() {
+        return unconfirmed;
+    }
+
+    /** Returns true if any of the instances is an unconfirmed copy. */
+    public static boolean anyUnconfirmed(List<InstanceView> peers) {
+        for (InstanceView peer : peers) {
+            if (peer.unconfirmed) {
+                return true;
+            }
+        }
+        return false;
     }
 
     public Instance instance() {

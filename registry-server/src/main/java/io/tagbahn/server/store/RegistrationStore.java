@@ -70,6 +70,11 @@ public final class RegistrationStore {
         state.postings.listener(listener);
     }
 
+    /** Sets the listener for instances that end. Call before the first write. */
+    public void onDeparture(DepartureListener listener) {
+        state.onDeparture(listener);
+    }
+
     // Local writes
 
     /**
@@ -224,6 +229,7 @@ public final class RegistrationStore {
         boolean home = stored.isHome();
         List<String> removed = Arrays.asList(home ? stored.entries() : stored.posted());
         long generation = Math.max(stored.generation(), lease.generation());
+        state.departs(stored, false, now);
         state.drop(stored, generation, false, now);
         persistent.supersede(id, now);
         return new DeregisterResult(home, generation, removed);
@@ -308,15 +314,20 @@ public final class RegistrationStore {
                 stored.ending(true);
             } else {
                 ended.add(state.snapshot(stored, now));
+                state.departs(stored, true, now);
                 state.drop(stored, stored.generation(), true, now);
             }
         }
-        boolean more = due.size() == EXPIRED_PER_TICK_MAX;
+        boolean more = state.showImported(EXPIRED_PER_TICK_MAX) || due.size() == EXPIRED_PER_TICK_MAX;
         if (!more) {
             state.tombstones.forget(now.nanos());
             persistent.purge(now);
         }
         return new Expiry(ended, ending, more);
+    }
+
+    public ImportedCopies imported() {
+        return state.imported;
     }
 
     public PersistentRegistrations persistent() {

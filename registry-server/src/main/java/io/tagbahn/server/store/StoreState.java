@@ -12,6 +12,7 @@ import io.tagbahn.server.protocol.HealthVerdict;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.ObjLongConsumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -34,6 +35,7 @@ final class StoreState {
     final PersistentTable persistent;
     final HybridClock clock = new HybridClock();
     final CheckedInstances checked = new CheckedInstances();
+    final ImportedCopies imported = new ImportedCopies();
 
     private final InstanceTable instances = new InstanceTable();
     private final long[] changesByBucket = new long[Buckets.COUNT];
@@ -41,6 +43,7 @@ final class StoreState {
     private final SharedLimit instanceLimit;
     private final SharedLimit entryLimit;
     private Predicate<String> owned = ALL;
+    private DepartureListener departures = DepartureListener.NONE;
     private volatile int instanceCount;
     /** Incremented each time all instances are marked unconfirmed. */
     private int confirmationEpoch;
@@ -217,6 +220,9 @@ final class StoreState {
         if (other || verdict.supersedes(stored.verdict())) {
             stored.verdict(verdict);
         }
+        if (known == null) {
+            imported.add(instance);
+        }
         change(stored, instance);
         confirm(stored);
         if (known == null) {
@@ -231,10 +237,21 @@ final class StoreState {
     /** Updates an instance's fields and effective status, and notifies the listener if lookups are affected. */
     void change(StoredInstance stored, Instance instance) {
         changed(stored);
-        if (stored.change(instance, effectiveStatus(instance))) {
+        show(stored, instance);
+        checked.update(stored);
+    }
+
+    private void show(StoredInstance stored, Instance instance) {
+        if (stored.change(instance, effectiveStatus(instance), imported)) {
             postings.touched(Arrays.asList(stored.posted()));
         }
-        checked.update(stored);
+    }
+
+    /** Lets lookups see that copies have become unconfirmed, or confirmed again. Returns true if there may be more. */
+    boolean showImported(int max) {
+        List<InstanceId> outdated = imported.takeOutdated(max);
+        outdated.stream().map(this::find).filter(Objects::nonNull).forEach(stored -> show(stored, stored.instance()));
+        return outdated.size() == max;
     }
 
     /** Stores a health verdict for the instance's current check, if it supersedes the stored one. */
@@ -330,6 +347,22 @@ final class StoreState {
         }
     }
 
+    void onDeparture(DepartureListener listener) {
+        departures = listener;
+    }
+
+    /** Reports that an instance has ended, if this node has its record. Call before the record is removed. */
+    void departs(StoredInstance stored, boolean leaseEnded, Now now) {
+        if (!stored.isHome()) {
+            return;
+        }
+        if (leaseEnded) {
+            departures.expired(snapshot(stored, now), clock.millis(now));
+        } else {
+            departures.deregistered(stored.instance(), stored.generation(), clock.millis(now));
+        }
+    }
+
     /** Removes an instance and writes a tombstone. */
     void drop(StoredInstance stored, long generation, boolean leaseEnded, Now now) {
         forget(stored, now);
@@ -351,6 +384,7 @@ final class StoreState {
     /** Removes an instance without writing a tombstone. */
     void forget(StoredInstance stored, Now now) {
         stored.withdraw();
+        imported.remove(stored.instance());
         dropRecord(stored);
         postings.remove(Arrays.asList(stored.posted()), stored);
         stored.entries(new String[0], new String[0]);

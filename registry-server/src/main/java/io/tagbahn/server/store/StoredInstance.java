@@ -86,8 +86,9 @@ final class StoredInstance implements Posting {
      *
      * @return whether readers see a change
      */
-    boolean change(Instance newInstance, InstanceStatus effective) {
+    boolean change(Instance newInstance, InstanceStatus effective, ImportedCopies imported) {
         if (!instance.equals(newInstance)) {
+            imported.replace(instance, newInstance);
             instance = newInstance; // only if it differs, or the view and the slot would retain two equal copies
         }
         InstanceView present = view;
@@ -96,9 +97,10 @@ final class StoredInstance implements Posting {
             return present != null;
         }
         // The view caches an encoded form, so keep it if nothing changed.
-        boolean changed = present == null || !present.instance().equals(newInstance);
+        Instance shown = imported.shown(instance);
+        boolean changed = present == null || !present.instance().equals(shown);
         if (changed) {
-            view = new InstanceView(instance);
+            view = new InstanceView(shown);
         }
         return changed;
     }

@@ -5,6 +5,9 @@
  * <p>{@link io.tagbahn.server.swim.SwimMachine} takes messages, times and I/O results and returns
  * {@link io.tagbahn.server.swim.Effect effects}. It is confined to one thread.
  *
+ * <p>Of the Java libraries, scalecube-cluster 2.7.10 deserializes untrusted input and accepts forged deaths, and JGroups
+ * and Pekko detect failures no faster.
+ *
  * <p>Differences from the papers:
  *
  * <ul>

@@ -24,6 +24,10 @@ final class Subscription {
     @Nullable
     WatchAnswer result;
 
+    /** The encoder for {@link #result}, once a reader has asked for deltas. */
+    @Nullable
+    DeltaEncoder encoder;
+
     boolean running;
 
     /** The {@linkplain Cluster#epoch epoch} in which the last query started. */
@@ -56,6 +60,17 @@ final class Subscription {
         this.target = target;
     }
 
+    /** Returns the encoder for the current result, unless that result is held back or does not fit in memory. */
+    Optional<DeltaEncoder> encoder() {
+        if (stale || result == null) {
+            return Optional.empty();
+        }
+        if (encoder == null) {
+            encoder = new DeltaEncoder(result);
+        }
+        return Optional.of(encoder);
+    }
+
     void remember(WatchAnswer delivered) {
         if (recent[latest] != delivered.token().hashCode()) {
             latest = (latest + 1) % RECENT_RESULTS;
@@ -69,6 +84,7 @@ final class Subscription {
      */
     boolean hasServed(Reader reader) {
         return reader.token
+                .map(DeltaTokens::ofResult)
                 .filter(token -> !token.isEmpty() && Arrays.stream(recent).anyMatch(hash -> hash == token.hashCode()))
                 .isPresent();
     }
@@ -82,6 +98,7 @@ final class Subscription {
 
         final Watcher watcher;
         final Optional<String> token;
+        final Optional<DeltaRequest> delta;
         final CompletableFuture<WatchHub.Update> response = new CompletableFuture<>();
         final Duration wait;
         /** Total time limit for obtaining any result. */
@@ -95,11 +112,17 @@ final class Subscription {
         /** Whether the wait has elapsed, so that the next result completes the poll even if it is unchanged. */
         boolean waitElapsed;
 
-        Reader(Watcher watcher, Optional<String> token, Duration wait, Duration timeout) {
+        Reader(Watcher watcher, Optional<String> token, Optional<DeltaRequest> delta, Duration wait, Duration timeout) {
             this.watcher = watcher;
             this.token = token.map(text -> text.length() > TOKEN_CHARS_MAX ? UNKNOWN : text);
+            this.delta = delta;
             this.wait = wait;
             this.timeout = timeout;
+        }
+
+        /** Returns whether the reader has a result, though perhaps in another order. */
+        boolean has(WatchAnswer result) {
+            return token.isPresent() && DeltaTokens.ofResult(token.get()).equals(result.token());
         }
     }
 }

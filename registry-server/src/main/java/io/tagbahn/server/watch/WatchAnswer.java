@@ -3,11 +3,9 @@ package io.tagbahn.server.watch;
 
 import io.tagbahn.model.Degradable;
 import io.tagbahn.model.DegradedReason;
-import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceQuery;
-import io.tagbahn.model.Match;
+import io.tagbahn.model.QueryResult;
 import io.tagbahn.model.RankedInstance;
-import io.tagbahn.model.TermMatch;
 import io.tagbahn.server.cluster.read.LookupResult;
 import io.tagbahn.server.cluster.read.ReadGap;
 import io.tagbahn.server.inference.QueryLookupResult;
@@ -16,10 +14,12 @@ import io.tagbahn.server.store.ContentHash;
 import io.tagbahn.server.store.InstanceView;
 import io.tagbahn.text.TermWarnings;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 
 /** A result of a watched query, with the watch token that identifies it. */
 public sealed interface WatchAnswer extends Degradable {
@@ -39,13 +39,45 @@ public sealed interface WatchAnswer extends Degradable {
     /** Returns true if the result has no instance. */
     boolean isEmpty();
 
+    /** Passes each row to an action, in the order of the result. */
+    void forEachRow(Consumer<ResultRows.Row> action);
+
+    /** Returns this result with only the rows at some positions. */
+    WatchAnswer only(BitSet positions);
+
     /** Returns why the result says nothing and cannot be delivered; empty if it can. */
     default Optional<ReadGap> unknownBecause() {
         return Optional.empty();
     }
 
-    /** The result of an exact lookup. */
-    record Exact(LookupResult found, String token) implements WatchAnswer {
+    /**
+     * The result of an exact lookup.
+     *
+     * @param encodedBytesMax an upper bound on the size of its instances in a response
+     */
+    record Exact(LookupResult found, String token, long encodedBytesMax) implements WatchAnswer {
+
+        Exact(LookupResult found, String token) {
+            this(
+                    found,
+                    token,
+                    found.peers().stream()
+                            .flatMap(List::stream)
+                            .mapToLong(InstanceView::encodedBytesMax)
+                            .sum());
+        }
+
+        @Override
+        public void forEachRow(Consumer<ResultRows.Row> action) {
+            for (int group = 0; group < found.peers().size(); group++) {
+                rows(group, group, found.peers().get(group), action);
+            }
+        }
+
+        @Override
+        public WatchAnswer only(BitSet positions) {
+            return new Exact(found.withPeers(selected(found.peers(), positions)), token);
+        }
 
         @Override
         public boolean isEmpty() {
@@ -81,6 +113,34 @@ public sealed interface WatchAnswer extends Degradable {
     record Semantic(SemanticLookupResult found, String token) implements WatchAnswer {
 
         @Override
+        public void forEachRow(Consumer<ResultRows.Row> action) {
+            for (int group = 0; group < found.found().size(); group++) {
+                SemanticLookupResult.Found each = found.found().get(group);
+                rows(group, RowHash.mixed(0, each.match()), each.peers(), action);
+            }
+        }
+
+        @Override
+        public WatchAnswer only(BitSet positions) {
+            List<List<InstanceView>> peers = selected(
+                    found.found().stream()
+                            .map(SemanticLookupResult.Found::peers)
+                            .toList(),
+                    positions);
+            List<SemanticLookupResult.Found> matches = new ArrayList<>();
+            for (int group = 0; group < peers.size(); group++) {
+                if (!peers.get(group).isEmpty()) {
+                    matches.add(new SemanticLookupResult.Found(
+                            found.found().get(group).match(), peers.get(group)));
+                }
+            }
+            return new Semantic(
+                    new SemanticLookupResult(
+                            matches, found.ontologyVersion(), found.degradedReason(), found.diagnostics(), found.by()),
+                    token);
+        }
+
+        @Override
         public boolean isEmpty() {
             return found.found().isEmpty();
         }
@@ -110,6 +170,22 @@ public sealed interface WatchAnswer extends Degradable {
 
     /** The result of a query over several terms. */
     record Ranked(QueryLookupResult found, String token) implements WatchAnswer {
+
+        @Override
+        public void forEachRow(Consumer<ResultRows.Row> action) {
+            found.result()
+                    .instances()
+                    .forEach(each -> action.accept(new ResultRows.Row(0, RowHash.of(each), each.instance())));
+        }
+
+        @Override
+        public WatchAnswer only(BitSet positions) {
+            QueryResult whole = found.result();
+            QueryResult part = whole.withInstances(
+                    positions.stream().mapToObj(whole.instances()::get).toList());
+            return new Ranked(new QueryLookupResult(part, found.by(), found.bytes()), token);
+        }
+
         @Override
         public boolean isEmpty() {
             return found.result().instances().isEmpty();
@@ -137,15 +213,7 @@ public sealed interface WatchAnswer extends Degradable {
         // notices.
         long hash = query.hasModeOrRank() ? 4 : 3;
         for (RankedInstance each : found.result().instances()) {
-            hash = ContentHash.mixed(hash, hash(each.instance()));
-            if (each.score().isPresent()) {
-                hash = ContentHash.mixed(
-                        hash, Double.doubleToLongBits(each.score().getAsDouble()));
-            }
-            for (TermMatch match : each.matches()) {
-                hash = ContentHash.mixed(hash, ContentHash.of(match.term()));
-                hash = hash(hash, new Match(match.tag(), match.degree(), match.distance(), match.explanation()));
-            }
+            hash = RowHash.mixed(hash, each);
         }
         return new Ranked(found, token(withWarnings(hash, found.result().diagnostics())));
     }
@@ -162,7 +230,7 @@ public sealed interface WatchAnswer extends Degradable {
     static WatchAnswer of(SemanticLookupResult found) {
         long hash = 2;
         for (SemanticLookupResult.Found each : found.found()) {
-            hash = ContentHash.mixed(hash(hash, each.match()), hash(each.peers()));
+            hash = ContentHash.mixed(RowHash.mixed(hash, each.match()), hash(each.peers()));
         }
         return new Semantic(found, token(withWarnings(hash, found.diagnostics())));
     }
@@ -176,6 +244,26 @@ public sealed interface WatchAnswer extends Degradable {
         return hash;
     }
 
+    private static void rows(int group, long groupHash, List<InstanceView> peers, Consumer<ResultRows.Row> action) {
+        for (InstanceView peer : peers) {
+            long hash = ContentHash.mixed(groupHash, RowHash.of(peer.instance()));
+            action.accept(new ResultRows.Row(group, hash, peer.instance()));
+        }
+    }
+
+    /** Keeps the instances at some positions, which are counted across all groups. */
+    private static List<List<InstanceView>> selected(List<List<InstanceView>> groups, BitSet positions) {
+        List<List<InstanceView>> selected = new ArrayList<>();
+        int first = 0;
+        for (List<InstanceView> peers : groups) {
+            selected.add(positions.get(first, first + peers.size()).stream()
+                    .mapToObj(peers::get)
+                    .toList());
+            first += peers.size();
+        }
+        return selected;
+    }
+
     private static long bytes(List<InstanceView> peers) {
         long bytes = FIXED_BYTES;
         for (InstanceView peer : peers) {
@@ -184,27 +272,10 @@ public sealed interface WatchAnswer extends Degradable {
         return bytes;
     }
 
-    private static long hash(long before, Match match) {
-        long hash = ContentHash.mixed(before, ContentHash.of(match.tag()));
-        hash = ContentHash.mixed(hash, ContentHash.of(match.degree().name()));
-        hash = ContentHash.mixed(hash, match.distance());
-        for (String axiom : match.explanation()) {
-            hash = ContentHash.mixed(hash, ContentHash.of(axiom));
-        }
-        return hash;
-    }
-
-    private static long hash(Instance instance) {
-        long hash = ContentHash.of(instance);
-        return instance.namespace().isDefault()
-                ? hash
-                : ContentHash.mixed(hash, ContentHash.of(instance.namespace().name()));
-    }
-
     /** Hashes instances independently of their order. */
     private static long hash(List<InstanceView> peers) {
         List<Long> hashes = new ArrayList<>(peers.size());
-        peers.forEach(peer -> hashes.add(hash(peer.instance())));
+        peers.forEach(peer -> hashes.add(RowHash.of(peer.instance())));
         Collections.sort(hashes);
         long hash = peers.size();
         for (long each : hashes) {

@@ -41,7 +41,8 @@ import org.slf4j.LoggerFactory;
  * <p>Each distinct query runs once for all of its readers, and again only after a change that may affect it. One
  * {@link ChangeFeed} follows the changes on all nodes that hold the queried data. A watch token is a hash of the
  * result. There is therefore no state for a reader that is not waiting, any node can continue a watch, and all changes
- * between two polls are delivered as one result.
+ * between two polls are delivered as one result. A reader may ask for a {@link Delta}, which it gets if its result is
+ * still in the {@link ResultHistory}.
  *
  * <p>All work runs on one thread, and queries use the same read path as other requests.
  */
@@ -85,6 +86,7 @@ public final class WatchHub implements WatchPeer, AutoCloseable {
     private final Map<WatchTarget, Subscription> subscriptions = new HashMap<>();
     private final WatchDependencies index = new WatchDependencies();
     private final LinkedHashSet<Subscription> due = new LinkedHashSet<>();
+    private final ResultHistory history = new ResultHistory();
     private String closureVersion = "";
     private int runningQueries;
     private int readers;
@@ -163,8 +165,19 @@ public final class WatchHub implements WatchPeer, AutoCloseable {
         }
     }
 
-    /** The response to a long poll: the current token, and the result if it changed. */
-    public record Update(String token, Optional<WatchAnswer> answer) {}
+    /**
+     * The response to a long poll: the current token, and the result if it changed.
+     *
+     * @param change what to send instead of the whole result
+     */
+    public record Update(String token, Optional<WatchAnswer> answer, Optional<Change> change) {
+        public Update(String token, Optional<WatchAnswer> answer) {
+            this(token, answer, Optional.empty());
+        }
+    }
+
+    /** A delta, and the result with only its new and changed rows. */
+    public record Change(Delta delta, WatchAnswer rows) {}
 
     // ------------------------------------------------------------ readers
 
@@ -172,13 +185,19 @@ public final class WatchHub implements WatchPeer, AutoCloseable {
      * Waits until the result of a query differs from the one that the reader has.
      *
      * @param token the token of the reader's current result
+     * @param delta present if the reader can apply a delta to that result
      * @param wait how long to wait for a change; the current result is checked even if this is zero
      * @param timeout total time limit
      * @return an update, without a result if nothing changed in time; the caller may fail it to end the poll
      */
     public CompletableFuture<Update> watch(
-            WatchTarget target, Watcher watcher, Optional<String> token, Duration wait, Duration timeout) {
-        Subscription.Reader reader = new Subscription.Reader(watcher, token, wait, timeout);
+            WatchTarget target,
+            Watcher watcher,
+            Optional<String> token,
+            Optional<DeltaRequest> delta,
+            Duration wait,
+            Duration timeout) {
+        Subscription.Reader reader = new Subscription.Reader(watcher, token, delta, wait, timeout);
         thread.submit(reader.response, () -> arrive(target, reader));
         return reader.response;
     }
@@ -205,7 +224,9 @@ public final class WatchHub implements WatchPeer, AutoCloseable {
     public CompletionStage<WatchStats> stats() {
         CompletableFuture<WatchStats> stats = new CompletableFuture<>();
         thread.submit(
-                stats, () -> stats.complete(new WatchStats(subscriptions.size(), readers, bytes(), index.outdated())));
+                stats,
+                () -> stats.complete(
+                        new WatchStats(subscriptions.size(), readers, bytes() + history.bytes(), index.outdated())));
         return stats;
     }
 
@@ -310,6 +331,12 @@ public final class WatchHub implements WatchPeer, AutoCloseable {
         while (resultBytes > 0 && bytes() > config.bytesMax() && each.hasNext()) {
             cache(each.next(), null);
         }
+        trimHistory();
+    }
+
+    /** Earlier results get only the memory that is left, because a reader can always take a whole result. */
+    private void trimHistory() {
+        history.shrinkTo(config.bytesMax() - bytes());
     }
 
     private boolean hasCapacityFor(WatchTarget target) {
@@ -323,12 +350,17 @@ public final class WatchHub implements WatchPeer, AutoCloseable {
 
     private void deliver(Subscription subscription, Subscription.Reader reader, WatchAnswer result) {
         reader.compared = true;
-        if (!reader.token.equals(Optional.of(result.token()))) {
+        if (reader.has(result)) {
+            history.expect(subscription, reader);
+            if (reader.waitElapsed) {
+                timeOut(subscription, reader);
+            }
+        } else {
+            Update update = history.update(subscription, reader, result);
             leave(subscription, reader);
-            reader.response.complete(new Update(result.token(), Optional.of(result)));
-        } else if (reader.waitElapsed) {
-            timeOut(subscription, reader);
+            reader.response.complete(update);
         }
+        trimHistory();
     }
 
     private void timeOut(Subscription subscription, Subscription.Reader reader) {
@@ -419,6 +451,7 @@ public final class WatchHub implements WatchPeer, AutoCloseable {
                     && nowNanos - subscription.idleSinceNanos > IDLE_RETENTION.toNanos()) {
                 each.remove();
                 cache(subscription, null);
+                history.forget(subscription);
                 count(subscription.target, -1);
                 index.remove(subscription.target);
                 due.remove(subscription);
@@ -518,6 +551,8 @@ public final class WatchHub implements WatchPeer, AutoCloseable {
         resultBytes -= subscription.result == null ? 0 : subscription.result.bytes();
         subscription.result = result != null && bytes() + result.bytes() <= config.bytesMax() ? result : null;
         resultBytes += subscription.result == null ? 0 : subscription.result.bytes();
+        subscription.encoder = null;
+        trimHistory();
     }
 
     /** A briefly incomplete result would look like a removal to a reader that has a complete one. */

@@ -6,7 +6,9 @@ import io.tagbahn.history.Partition;
 import io.tagbahn.history.Report;
 import io.tagbahn.server.cluster.SimulatedCluster.SimulatedNode;
 import io.tagbahn.server.cluster.view.ClusterView;
+import io.tagbahn.server.cluster.view.ReplicaPlan;
 import io.tagbahn.server.node.NodeConfig;
+import io.tagbahn.server.ring.Placement;
 import io.tagbahn.server.sim.SwimCluster;
 import io.tagbahn.server.store.LeaseTerms;
 import java.time.Duration;
@@ -15,6 +17,8 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 
 /**
  * A seeded mix of faults under a {@link HistoryWorkload}.
@@ -99,7 +103,7 @@ final class HistoryScenario {
         return history.check();
     }
 
-    private void episode() {
+    void episode() {
         cluster.run(upTo(random.nextBoolean() ? 1_000 : 7_000));
         if (random.nextInt(3) == 0) {
             skewClock();
@@ -114,6 +118,59 @@ final class HistoryScenario {
         }
         awaitRecovery();
         cluster.fullDisks.clear();
+    }
+
+    /** Restarts each node with another number of replicas. Faults strike in between, and while the number changes. */
+    void changeReplicas(int replicas) {
+        history.event("ask for " + Placement.format(replicas) + " replicas");
+        cluster.replicas = replicas;
+        List<SimulatedNode> outdated = cluster.running();
+        for (SimulatedNode node : outdated) {
+            awaitRecovery();
+            if (node.isRunning()) {
+                stopAndRestart(node);
+                if (node != outdated.get(outdated.size() - 1) && random.nextInt(3) == 0) {
+                    after(upTo(2_000), this::killOrPause);
+                }
+            }
+        }
+        await("begin", () -> plans().anyMatch(plan -> plan.to() == replicas));
+        after(upTo(500), this::killOrPause);
+        awaitRecovery();
+        await("end", () -> plans().allMatch(plan -> !plan.isChanging() && plan.to() == replicas));
+    }
+
+    private void stopAndRestart(SimulatedNode node) {
+        if (random.nextBoolean()) {
+            kill(node);
+        } else {
+            history.event("stop " + node.id);
+            cluster.leave(node.id);
+            expected--;
+            cluster.runUntil(() -> !node.isRunning(), RECOVERY_MAX);
+        }
+        cluster.run(upTo(2_000));
+        restart(node);
+    }
+
+    private Stream<ReplicaPlan> plans() {
+        return cluster.running().stream().map(node -> node.cluster.view().plan());
+    }
+
+    private void await(String step, BooleanSupplier condition) {
+        if (!cluster.runUntil(condition, RECOVERY_MAX)) {
+            throw new AssertionError(cluster.members.seedText() + ": the change of replicas did not " + step);
+        }
+    }
+
+    private void killOrPause() {
+        if (random.nextInt(3) == 0) {
+            pause();
+        } else {
+            SimulatedNode node = anyNode();
+            kill(node);
+            after(upTo(3_000), () -> restart(node));
+        }
     }
 
     private void mixedFaults() {

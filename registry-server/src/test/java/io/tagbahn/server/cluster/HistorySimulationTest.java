@@ -5,7 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tagbahn.history.Report;
 import io.tagbahn.server.cluster.SimulatedCluster.SimulatedNode;
+import io.tagbahn.server.ring.Placement;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Random;
+import java.util.SplittableRandom;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -75,6 +81,33 @@ class HistorySimulationTest {
         assertThat(report.violations()).isEmpty();
         assertThat(report.mustHold()).isPositive();
         assertThat(report.mustLack()).isPositive();
+    }
+
+    static LongStream replicaSeeds() {
+        long first = Long.getLong("cluster.seed", FIRST_SEED);
+        return LongStream.range(first, first + Long.getLong("cluster.seeds", 2));
+    }
+
+    @Tag("slow")
+    @ParameterizedTest(name = "seed {0}")
+    @MethodSource("replicaSeeds")
+    void changesOfTheNumberOfReplicasCauseNoViolation(long seed) {
+        List<Integer> numbers = new ArrayList<>(List.of(1, 2, 3, 4, Placement.ALL));
+        Collections.shuffle(numbers, new Random(new SplittableRandom(seed).nextLong()));
+        if (seed == FIRST_SEED) {
+            numbers = List.of(3, Placement.ALL, 3); // from the default to the recommended setting, and back
+        }
+        HistoryScenario scenario = new HistoryScenario(seed, numbers.get(0));
+        scenario.start();
+
+        scenario.changeReplicas(numbers.get(1));
+        scenario.episode();
+        scenario.changeReplicas(numbers.get(2));
+
+        Report report = scenario.finish();
+        assertThat(report.violations()).as("replicas %s", numbers.subList(0, 3)).isEmpty();
+        assertThat(report.mustHold()).isGreaterThan(1_000);
+        assertThat(report.mustLack()).isGreaterThan(1_000);
     }
 
     /** In this seed, a write reaches a node that still takes its sender for dead. */

@@ -364,6 +364,7 @@ final class HistoryWorkload {
                                     target,
                                     io.tagbahn.server.watch.Watcher.UNKNOWN,
                                     token,
+                                    Optional.empty(),
                                     Duration.ofSeconds(2),
                                     SimulatedCluster.CLIENT_TIMEOUT))
                     .whenComplete((update, error) -> {

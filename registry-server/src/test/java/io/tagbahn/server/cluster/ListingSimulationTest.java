@@ -12,10 +12,12 @@ import io.tagbahn.model.InstanceCounts;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InstanceSelector;
 import io.tagbahn.model.InstanceStatus;
+import io.tagbahn.model.LeaseRef;
 import io.tagbahn.model.Namespace;
 import io.tagbahn.model.ServiceName;
 import io.tagbahn.model.StoreKeys;
 import io.tagbahn.server.cluster.SimulatedCluster.SimulatedNode;
+import io.tagbahn.server.cluster.read.LostInstances;
 import io.tagbahn.server.cluster.read.RecordList;
 import io.tagbahn.server.cluster.read.ServiceCensus;
 import io.tagbahn.server.protocol.Change;
@@ -85,6 +87,47 @@ final class ListingSimulationTest {
                         new InstanceSelector(
                                 Optional.of(new ServiceName("s0")), Optional.of(InstanceStatus.DRAINING), false)))
                 .containsExactlyInAnyOrderElementsOf(drainingOfFirstService);
+    }
+
+    @ParameterizedTest(name = "seed {0}, {1} nodes, old: {2}")
+    @CsvSource({"1, 5, ''", "2, 4, n3"})
+    void everyNodeFindsTheSameLostInstances(long seed, int nodes, String old) {
+        SimulatedCluster cluster = new SimulatedCluster(seed, 2);
+        cluster.frameBytesMax = 8 * 1024; // so that the events take several pages
+        cluster.withoutListings.add(old);
+        cluster.startAll(nodes);
+        for (int i = 0; i < 40; i++) {
+            store(cluster, "lost" + i, "a", 1_000 + 500 * i);
+            store(cluster, "retired" + i, "a", 1_000);
+            store(cluster, "retired" + i, "b", LEASE_MILLIS);
+        }
+        cluster.run(Duration.ofSeconds(90));
+        Cluster first = cluster.node("n0").cluster;
+        for (int i = 0; i < 40; i++) {
+            await(
+                    cluster,
+                    first.coordinator()
+                            .deregister(new LeaseRef(new InstanceId("retired" + i + "b"), 1), deadline(cluster)));
+        }
+
+        List<LostInstances.Lost> lost = await(cluster, first.lost(Namespace.DEFAULT, deadline(cluster)));
+
+        assertThat(lost).hasSize(40).allMatch(each -> each.record().id().value().startsWith("lost"));
+        assertThat(await(cluster, cluster.node("n1").cluster.lost(Namespace.DEFAULT, deadline(cluster))))
+                .isEqualTo(lost);
+    }
+
+    private static void store(SimulatedCluster cluster, String service, String suffix, int leaseMillis) {
+        InstanceId id = new InstanceId(service + suffix);
+        Instance instance = Instance.of(new ServiceName(service), HostPort.parse("10.0.0.1:80"))
+                .withId(id);
+        Change record =
+                new Change.RecordCopy(instance, List.of(service), 1, leaseMillis, leaseMillis, StatusOverride.NONE, 0);
+        cluster.node("n0")
+                .cluster
+                .view()
+                .homes(id)
+                .forEach(home -> cluster.node(home).store.apply(record, cluster.now()));
     }
 
     /** Stores instances, and makes them the expected ones. */

@@ -16,6 +16,7 @@ import io.tagbahn.server.edge.ConsulDirectory;
 import io.tagbahn.server.edge.http.WebResponse;
 import io.tagbahn.server.service.lookup.PeersByTag;
 import io.tagbahn.server.service.lookup.SemanticDiscoverResult;
+import io.tagbahn.server.service.lookup.WatchService;
 import io.tagbahn.server.store.InstanceView;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -129,12 +130,17 @@ enum ReadPath {
             case TAG_WATCH ->
                 at.services()
                         .watches()
-                        .watchTags(List.of(TAG), position, Optional.of(WAIT), context)
+                        .watchTags(List.of(TAG), new WatchService.Position(position, false), Optional.of(WAIT), context)
                         .thenApply(update -> polled(update.tags().map(ReadPath::answer), update.token()));
             case CONCEPT_WATCH ->
                 at.services()
                         .watches()
-                        .watchSemantic(concept, Optional.empty(), position, Optional.of(WAIT), context)
+                        .watchSemantic(
+                                concept,
+                                Optional.empty(),
+                                new WatchService.Position(position, false),
+                                Optional.of(WAIT),
+                                context)
                         .thenApply(update -> polled(update.semantic().map(ReadPath::answer), update.token()));
             case CATALOG ->
                 at.services()

@@ -2,6 +2,7 @@
 package io.tagbahn.server.cluster;
 
 import io.tagbahn.concurrent.Scheduler;
+import io.tagbahn.model.HostPort;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.Locality;
@@ -23,8 +24,10 @@ import io.tagbahn.server.cluster.replica.PeerLookup;
 import io.tagbahn.server.cluster.table.ReplicatedTable;
 import io.tagbahn.server.cluster.table.Tables;
 import io.tagbahn.server.cluster.view.ClusterMember;
+import io.tagbahn.server.cluster.view.MemberSettings;
 import io.tagbahn.server.cluster.view.Membership;
 import io.tagbahn.server.cluster.view.NodeStage;
+import io.tagbahn.server.cluster.view.ReplicaPlan;
 import io.tagbahn.server.gossip.Roster;
 import io.tagbahn.server.health.HealthChecks;
 import io.tagbahn.server.health.ProbeResult;
@@ -120,6 +123,12 @@ public final class SimulatedCluster {
     /** The number of first-page requests: one per source in each state transfer. */
     int firstPages;
 
+    /** The number of copies in all pages of state transfers. */
+    int copiesTransferred;
+
+    /** The setting of nodes started later. */
+    int replicas;
+
     /** The longest time that a write waits for the store's writer on nodes started later; 0 to write at once. */
     long writerDelayNanosMax;
 
@@ -161,7 +170,6 @@ public final class SimulatedCluster {
     /** The number of nodes started, which makes the epoch of each change log unique. */
     private long starts;
 
-    private final int replicas;
     private final LeaseTerms leases;
     private final VirtualTime time;
 
@@ -206,20 +214,12 @@ public final class SimulatedCluster {
         private final Set<String> unseen = new HashSet<>();
         private boolean told;
 
-        SimulatedNode(int number, SimProcess process) {
+        SimulatedNode(int number, SimProcess process, int replicas) {
             this.id = process.id();
             this.number = number;
             this.process = process;
             this.store = new RegistrationStore(limits, leases, SelfPreservationConfig.off());
-            this.roster = new Roster(new ClusterMember(
-                    id,
-                    process.node().api(),
-                    process.node().gossip(),
-                    Locality.UNKNOWN,
-                    RingMember.WEIGHT_DEFAULT,
-                    NodeStage.JOINING,
-                    MemberState.ALIVE,
-                    1));
+            this.roster = roster(number, replicas);
             roster.update(process.machine().members());
             LocalStore replica = new LocalStore(
                     store,
@@ -433,7 +433,17 @@ public final class SimulatedCluster {
             @Override
             public void announce(NodeStage stage) {
                 roster.announce(stage);
-                process.announce(Roster.metadata(stage));
+                spreadOwnMetadata();
+            }
+
+            @Override
+            public void announce(ReplicaPlan plan) {
+                roster.announce(plan);
+                spreadOwnMetadata();
+            }
+
+            private void spreadOwnMetadata() {
+                process.announce(roster.ownMetadata());
                 later(Duration.ZERO, SimulatedNode.this::tell);
             }
 
@@ -442,6 +452,20 @@ public final class SimulatedCluster {
                 process.leave();
             }
         }
+    }
+
+    private static Roster roster(int number, int replicas) {
+        HostPort address = SwimCluster.address(number);
+        return new Roster(new ClusterMember(
+                        SwimCluster.id(number),
+                        address,
+                        address,
+                        Locality.UNKNOWN,
+                        RingMember.WEIGHT_DEFAULT,
+                        NodeStage.JOINING,
+                        MemberState.ALIVE,
+                        1)
+                .withSettings(MemberSettings.starting(replicas, "")));
     }
 
     public SimulatedNode node(String id) {
@@ -499,10 +523,12 @@ public final class SimulatedCluster {
     }
 
     void start(int number, int[] seeds) {
+        int setting = replicas;
+        members.metadata(roster(number, setting).ownMetadata());
         SimProcess process = members.start(number, seeds);
         process.watch(effect -> {
             if (effect instanceof Effect.Joined) {
-                SimulatedNode node = new SimulatedNode(number, process);
+                SimulatedNode node = new SimulatedNode(number, process, setting);
                 nodes.put(node.id, node);
                 refused.remove(node.id);
                 node.start();

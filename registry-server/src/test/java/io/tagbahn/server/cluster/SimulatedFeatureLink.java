@@ -16,6 +16,7 @@ import io.tagbahn.server.protocol.MatchResponse;
 import io.tagbahn.server.protocol.OntologyHead;
 import io.tagbahn.server.protocol.OntologyHeads;
 import io.tagbahn.server.protocol.TokenPage;
+import io.tagbahn.server.protocol.TokenUses;
 import io.tagbahn.server.store.InstanceView;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -40,6 +41,11 @@ record SimulatedFeatureLink(SimulatedLink link)
     @Override
     public CompletionStage<TokenPage> tokens(String digest, String after, long deadlineNanos) {
         return link.callNode(deadlineNanos, node -> node.tokens.tokens(digest, after, deadlineNanos));
+    }
+
+    @Override
+    public CompletionStage<TokenUses> tokenUses(long deadlineNanos) {
+        return link.callNewMethodOfNode(deadlineNanos, node -> node.tokens.tokenUses(deadlineNanos));
     }
 
     @Override

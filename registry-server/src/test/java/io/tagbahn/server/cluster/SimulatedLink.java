@@ -21,6 +21,7 @@ import io.tagbahn.server.protocol.CompareResponse;
 import io.tagbahn.server.protocol.CopyPage;
 import io.tagbahn.server.protocol.CountPage;
 import io.tagbahn.server.protocol.EntryList;
+import io.tagbahn.server.protocol.LeaseEventPage;
 import io.tagbahn.server.protocol.LeaseTtlResponse;
 import io.tagbahn.server.protocol.LogPosition;
 import io.tagbahn.server.protocol.LoggedChanges;
@@ -241,6 +242,11 @@ final class SimulatedLink implements RemoteReplica {
     }
 
     @Override
+    public CompletionStage<LeaseEventPage> leaseEvents(Namespace namespace, long after, long deadlineNanos) {
+        return listing(deadlineNanos, node -> node.leaseEvents(namespace, after, deadlineNanos));
+    }
+
+    @Override
     public CompletionStage<CountPage> countNamespaces(int bucket, Set<String> among, long deadlineNanos) {
         return listing(deadlineNanos, node -> node.countNamespaces(bucket, among, deadlineNanos));
     }
@@ -255,9 +261,14 @@ final class SimulatedLink implements RemoteReplica {
     }
 
     @Override
-    public CompletionStage<CopyPage> copies(String asker, ScanCursor place, long deadlineNanos) {
+    public CompletionStage<CopyPage> copies(String asker, ScanCursor place, OptionalLong held, long deadlineNanos) {
         cluster.firstPages += place.equals(ScanCursor.START) ? 1 : 0;
-        return call(deadlineNanos, node -> fitting(node.copies(asker, place, deadlineNanos)));
+        return call(
+                deadlineNanos,
+                node -> fitting(node.copies(asker, place, held, deadlineNanos)).thenApply(page -> {
+                    cluster.copiesTransferred += page.changes().size();
+                    return page;
+                }));
     }
 
     @Override

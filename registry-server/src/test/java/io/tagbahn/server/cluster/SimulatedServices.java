@@ -46,8 +46,8 @@ record SimulatedServices(NamespaceReplicator replicator, WatchHub hub, Services 
         RequestGuard guard = new RequestGuard(access, data, node.inference::closure, node.id, context.ticker());
         guard.phase(Phase.READY);
         ServiceLimits limits = NodeConfig.defaults().limits().service();
-        NodeInfo info = new NodeInfo(
-                node.id, "simulated", context.nowNanos(), context.config().replicas(), Optional::empty);
+        NodeInfo info =
+                new NodeInfo(node.id, "simulated", context.nowNanos(), context.config()::replicas, Optional::empty);
         NamespaceReplicator replicator = new NamespaceReplicator(cluster, node.tables, guard.namespaces());
         SplittableRandom secrets = new SplittableRandom(context.nowNanos() + node.number);
         return new SimulatedServices(

@@ -116,10 +116,15 @@ final class SimulatedShop {
     }
 
     CompletionStage<LeaseGrant> register(String node, Namespace namespace, int number) {
+        return register(node, namespace, number, Map.of());
+    }
+
+    CompletionStage<LeaseGrant> register(String node, Namespace namespace, int number, Map<String, String> metadata) {
         String host = host(namespace, number);
         RegisterRequest request = new RegisterRequest(
                 Instance.of(new ServiceName(ReadPath.SERVICE), HostPort.parse(host + ".test:80"))
-                        .withId(new InstanceId(host)),
+                        .withId(new InstanceId(host))
+                        .withMetadata(metadata),
                 Tag.parseAll("tags", List.of(ReadPath.TAG)),
                 Optional.of(Duration.ofHours(1)),
                 RegisterMode.REPLACE,

@@ -10,8 +10,11 @@ import io.tagbahn.model.RegisterMode;
 import io.tagbahn.model.RegisterRequest;
 import io.tagbahn.model.ServiceName;
 import io.tagbahn.model.Tag;
+import io.tagbahn.server.cluster.view.ClusterView;
 import io.tagbahn.server.protocol.RegisterCommand;
+import io.tagbahn.server.ring.Placement;
 import io.tagbahn.server.sim.Seeds;
+import io.tagbahn.server.sim.SwimCluster;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,6 +22,10 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Responses of the surviving nodes while they take over from failed nodes. */
 class TakeoverTest {
@@ -67,6 +74,95 @@ class TakeoverTest {
 
         assertThat(wrong).as("seed %d", seed).isEmpty();
         assertThat(whole[0]).isPositive();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void survivorsThatOwnEverythingCopyOnlyTheRecordsOfTheDeparted(boolean crashes) {
+        SimulatedCluster cluster = new SimulatedCluster(1, Placement.ALL);
+        cluster.startAll(NODES);
+        for (int i = 0; i < INSTANCES; i++) {
+            register(cluster, i, new TreeSet<>());
+        }
+        cluster.run(Duration.ofSeconds(1));
+        int departedRecords = records(cluster, List.of(cluster.node("n1")));
+        cluster.copiesTransferred = 0;
+
+        if (crashes) {
+            cluster.kill("n1");
+        } else {
+            cluster.leave("n1");
+        }
+        assertThat(cluster.runUntil(
+                        () -> cluster.running().size() == NODES - 1 && cluster.allReady(), Duration.ofSeconds(60)))
+                .isTrue();
+
+        // The new home gets a record from each node that has it.
+        assertThat(cluster.copiesTransferred).isBetween(departedRecords, ClusterView.HOMES * departedRecords);
+        assertThat(records(cluster, cluster.running())).isEqualTo(ClusterView.HOMES * INSTANCES);
+    }
+
+    /** Postings whose record is gone are dropped, however many owners they have. */
+    @ParameterizedTest
+    @ValueSource(ints = {4, Placement.ALL})
+    void resultsAreMarkedOnceAllHomesOfAnInstanceAreLost(int replicas) {
+        SimulatedCluster cluster = new SimulatedCluster(1, replicas);
+        cluster.startAll(NODES);
+        TreeSet<String> registered = new TreeSet<>();
+        register(cluster, 0, registered);
+        cluster.run(Duration.ofSeconds(1));
+
+        cluster.node("n0").cluster.view().pendingHomes(new InstanceId("i0")).forEach(cluster::kill);
+
+        SimulatedCluster.SimulatedNode survivor = cluster.running().get(0);
+        assertThat(cluster.runUntil(
+                        () -> survivor.store
+                                .snapshot(new InstanceId("i0"), cluster.now())
+                                .isEmpty(),
+                        Duration.ofSeconds(20)))
+                .isTrue();
+        assertThat(cluster.running()).allMatch(node -> node.cluster.ownership().isDegraded());
+    }
+
+    /** The nodes start on two sides of a partition, so neither side can adopt the other's number. */
+    @Test
+    void nodesThatMeetWithDifferentNumbersOfReplicasAgreeOnOne() {
+        SimulatedCluster cluster = new SimulatedCluster(1, 1);
+        cluster.startAll(2);
+        cluster.members.network().side(SwimCluster.address(2), 1);
+        cluster.replicas = 2;
+        cluster.start(2);
+        assertThat(cluster.runUntil(
+                        () -> cluster.running().size() == 3
+                                && cluster.node("n2").cluster.isReady(),
+                        Duration.ofMinutes(2)))
+                .isTrue();
+        TreeSet<String> registered = new TreeSet<>();
+        for (int i = 0; i < 3; i++) {
+            register(cluster, i, registered);
+        }
+
+        cluster.members.network().heal();
+
+        assertThat(cluster.runUntil(cluster::allReady, Duration.ofMinutes(2))).isTrue();
+        cluster.run(Duration.ofSeconds(20));
+        for (SimulatedCluster.SimulatedNode node : cluster.running()) {
+            assertThat(node.cluster.view().replicas()).isEqualTo(2);
+            var listing = node.cluster
+                    .list("", Optional.empty(), 1_000, cluster.deadline())
+                    .toCompletableFuture();
+            cluster.run(Duration.ofSeconds(1));
+            assertThat(listing.join().degraded()).isFalse();
+            assertThat(listing.join().entries()).containsAll(registered);
+        }
+    }
+
+    private static int records(SimulatedCluster cluster, List<SimulatedCluster.SimulatedNode> nodes) {
+        return (int) nodes.stream()
+                .flatMap(node -> IntStream.range(0, INSTANCES)
+                        .mapToObj(i -> node.store.snapshot(new InstanceId("i" + i), cluster.now())))
+                .filter(stored -> stored.isPresent() && stored.get().home())
+                .count();
     }
 
     private static boolean isReadByAll(SimulatedCluster cluster) {

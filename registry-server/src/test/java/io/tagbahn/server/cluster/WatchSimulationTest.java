@@ -8,6 +8,7 @@ import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.LeaseRef;
+import io.tagbahn.model.Locality;
 import io.tagbahn.model.Namespace;
 import io.tagbahn.model.NotReady;
 import io.tagbahn.model.Overloaded;
@@ -24,14 +25,19 @@ import io.tagbahn.server.cluster.write.WriteCoordinator;
 import io.tagbahn.server.node.NodeConfig;
 import io.tagbahn.server.protocol.RegisterCommand;
 import io.tagbahn.server.sim.Seeds;
+import io.tagbahn.server.watch.Delta;
+import io.tagbahn.server.watch.DeltaRequest;
 import io.tagbahn.server.watch.WatchAnswer;
 import io.tagbahn.server.watch.WatchHub;
+import io.tagbahn.server.watch.WatchStats;
 import io.tagbahn.server.watch.WatchTarget;
 import io.tagbahn.server.watch.WatchTerms;
 import io.tagbahn.server.watch.Watcher;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -40,6 +46,8 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -101,7 +109,8 @@ class WatchSimulationTest {
 
     private static CompletableFuture<WatchHub.Update> watch(
             WatchHub hub, WatchTarget target, Optional<String> token, Duration wait) {
-        return hub.watch(target, Watcher.UNKNOWN, token, wait, PATIENCE).toCompletableFuture();
+        return hub.watch(target, Watcher.UNKNOWN, token, Optional.empty(), wait, PATIENCE)
+                .toCompletableFuture();
     }
 
     private static String first(SimulatedCluster cluster, WatchHub hub, WatchTarget target) {
@@ -384,6 +393,159 @@ class WatchSimulationTest {
         assertThat(done(told).token()).isNotIn(nobody, somebody);
     }
 
+    private static WatchHub.Update pollForDelta(
+            SimulatedCluster cluster, WatchHub hub, Optional<String> token, Optional<Locality> near) {
+        WatchTarget target = new WatchTarget.Semantic(MatchQuery.of(TagPattern.parse(tag(1))));
+        return pollForDelta(cluster, hub, target, token, near);
+    }
+
+    private static WatchHub.Update pollForDelta(
+            SimulatedCluster cluster,
+            WatchHub hub,
+            WatchTarget target,
+            Optional<String> token,
+            Optional<Locality> near) {
+        CompletableFuture<WatchHub.Update> update =
+                hub.watch(target, Watcher.UNKNOWN, token, Optional.of(new DeltaRequest(near)), Duration.ZERO, PATIENCE);
+        cluster.run(Duration.ofMillis(200));
+        return done(update);
+    }
+
+    /** Registers instances one by one, and returns the token that follows each. */
+    private static List<Optional<String>> tokens(SimulatedCluster cluster, WatchHub hub, int instances) {
+        List<Optional<String>> tokens = new ArrayList<>();
+        for (int i = 0; i < instances; i++) {
+            register(cluster, i, tag(1));
+            tokens.add(Optional.of(pollForDelta(cluster, hub, Optional.empty(), Optional.empty())
+                    .token()));
+        }
+        return tokens;
+    }
+
+    @Test
+    void deltaNeedsOneOfTheLast32ResultsInTheSameOrderAndIsComputedOnce() {
+        SimulatedCluster cluster = started(1, 1);
+        WatchHub hub = hub(cluster, cluster.node("n0"));
+        List<Optional<String>> tokens = tokens(cluster, hub, 33);
+        assertThat(pollForDelta(cluster, hub, tokens.get(0), Optional.empty()).change())
+                .isEmpty();
+        WatchHub.Change change = pollForDelta(cluster, hub, tokens.get(1), Optional.empty())
+                .change()
+                .orElseThrow();
+        assertThat(change.delta().baseRows()).isEqualTo(2);
+        assertThat(change.delta().ranges().stream().mapToInt(Delta.Range::count).sum())
+                .isEqualTo(33);
+        assertThat(pollForDelta(cluster, hub, tokens.get(31), Optional.empty())
+                        .change()
+                        .orElseThrow())
+                .isSameAs(pollForDelta(cluster, hub, tokens.get(31), Optional.empty())
+                        .change()
+                        .orElseThrow());
+        assertThat(pollForDelta(cluster, hub, tokens.get(31), Optional.of(Locality.UNKNOWN))
+                        .change())
+                .isEmpty();
+    }
+
+    @Test
+    void earlierResultsStayWithinTheMemoryLimitAndGoWithTheirQuery() {
+        SimulatedCluster cluster = started(1, 1);
+        WatchHub hub = hub(cluster, cluster.node("n0"), new WatchTerms(1_000, 10_000, 1_000, 1_000, 100_000));
+        List<Optional<String>> tokens = tokens(cluster, hub, 12);
+        assertThat(pollForDelta(cluster, hub, tokens.get(10), Optional.empty()).change())
+                .isPresent();
+        assertThat(pollForDelta(cluster, hub, tokens.get(5), Optional.empty()).change())
+                .isEmpty();
+        assertThat(bytes(cluster, hub)).isLessThanOrEqualTo(10_000);
+        cluster.run(Duration.ofSeconds(20));
+        assertThat(bytes(cluster, hub)).isZero();
+    }
+
+    @Test
+    void busyQueryDoesNotEvictTheOnlyBaseOfAQuietOne() {
+        SimulatedCluster cluster = started(1, 1);
+        WatchHub hub = hub(cluster, cluster.node("n0"), new WatchTerms(1_000, 20_000, 1_000, 1_000, 100_000));
+        WatchTarget quiet = new WatchTarget.Entries(List.of(Tag.parse(tag(2)).spelling()));
+        register(cluster, 100, tag(2));
+        WatchHub.Update base = pollForDelta(cluster, hub, quiet, Optional.empty(), Optional.empty());
+
+        tokens(cluster, hub, 20);
+        register(cluster, 101, tag(2));
+
+        WatchHub.Update next = pollForDelta(cluster, hub, quiet, Optional.of(base.token()), Optional.empty());
+        assertThat(next.change()).isPresent();
+        assertThat(bytes(cluster, hub)).isLessThanOrEqualTo(20_000);
+    }
+
+    @Test
+    void deltaSaysWhetherTheNewResultIsDegraded() {
+        SimulatedCluster cluster = started(1, 3);
+        List<String> tags = List.of(tagOwned(cluster, "n0", true), tagOwned(cluster, "n0", false));
+        register(cluster, 1, tags.get(0));
+        register(cluster, 2, tags.get(1));
+        WatchTarget target = new WatchTarget.Entries(tags);
+        WatchHub hub = hub(cluster, cluster.node("n0"));
+        WatchHub.Update update = pollForDelta(cluster, hub, target, Optional.empty(), Optional.empty());
+        Optional<DeltaRequest> delta = Optional.of(new DeltaRequest(Optional.empty()));
+        Duration wait = Duration.ofMinutes(1);
+
+        for (boolean isCutOff : List.of(true, false)) {
+            cluster.loss = isCutOff ? 1 : 0;
+            var poll = hub.watch(target, Watcher.UNKNOWN, Optional.of(update.token()), delta, wait, wait);
+            while (!poll.isDone()) {
+                cluster.run(Duration.ofSeconds(1));
+            }
+            update = done(poll);
+            WatchHub.Change change = update.change().orElseThrow();
+            assertThat(change.rows().degraded()).isEqualTo(isCutOff);
+            assertThat(change.delta().removed()).isEqualTo(isCutOff ? List.of("i2") : List.of());
+        }
+    }
+
+    @ParameterizedTest(name = "{0} instances")
+    @ValueSource(ints = {2, 200})
+    void deltaIsComputedOnceForEachHostUntilTheCacheIsFull(int instances) {
+        SimulatedCluster cluster = started(1, 1);
+        WatchHub hub = hub(cluster, cluster.node("n0"));
+        IntStream.range(0, instances).forEach(i -> register(cluster, i, tag(1)));
+        List<Supplier<WatchHub.Update>> hosts = new ArrayList<>();
+        for (int i = 0; i < 100; i++) {
+            var near = Optional.of(new Locality(Optional.of("host-" + i), Optional.empty(), Optional.empty()));
+            String token = pollForDelta(cluster, hub, Optional.empty(), near).token();
+            hosts.add(() -> pollForDelta(cluster, hub, Optional.of(token), near));
+        }
+        register(cluster, instances, tag(1));
+
+        Set<WatchHub.Change> computed = Collections.newSetFromMap(new IdentityHashMap<>());
+        for (int round = 0; round < 2; round++) {
+            hosts.forEach(host -> computed.add(host.get().change().orElseThrow()));
+        }
+
+        if (instances == 200) {
+            assertThat(computed.size()).isEqualTo(100);
+        } else {
+            assertThat(computed.size()).as("a small result has a small cache").isBetween(150, 184);
+        }
+    }
+
+    private static long bytes(SimulatedCluster cluster, WatchHub hub) {
+        CompletableFuture<WatchStats> stats = hub.stats().toCompletableFuture();
+        cluster.run(Duration.ofMillis(1));
+        return done(stats).bytes();
+    }
+
+    @Test
+    void readerFromAnotherNodeGetsADeltaOfTheNextChange() {
+        SimulatedCluster cluster = started(2, 2);
+        Optional<String> token =
+                tokens(cluster, hub(cluster, cluster.node("n0")), 3).get(2);
+        WatchHub other = hub(cluster, cluster.node("n1"));
+        assertThat(pollForDelta(cluster, other, token, Optional.empty()).answer())
+                .isEmpty();
+        register(cluster, 3, tag(1));
+        assertThat(pollForDelta(cluster, other, token, Optional.empty()).change())
+                .isPresent();
+    }
+
     @Test
     void watchStartedDuringShutdownIsRejected() {
         SimulatedCluster cluster = started(1, 1);
@@ -413,7 +575,8 @@ class WatchSimulationTest {
         }
 
         void read() {
-            CompletionStage<WatchHub.Update> call = hub.watch(target, Watcher.UNKNOWN, token, LONG, PATIENCE);
+            CompletionStage<WatchHub.Update> call =
+                    hub.watch(target, Watcher.UNKNOWN, token, Optional.empty(), LONG, PATIENCE);
             call.whenComplete((told, error) -> {
                 if (error == null) {
                     token = Optional.of(told.token());

@@ -12,6 +12,8 @@ import io.tagbahn.thrift.DeleteNamespaceQuery;
 import io.tagbahn.thrift.DeregisterQuery;
 import io.tagbahn.thrift.Discovery;
 import io.tagbahn.thrift.DiscoveryQuery;
+import io.tagbahn.thrift.ExplainQuery;
+import io.tagbahn.thrift.ExplainTarget;
 import io.tagbahn.thrift.HeartbeatQuery;
 import io.tagbahn.thrift.InstanceQuery;
 import io.tagbahn.thrift.InstanceStatus;
@@ -76,6 +78,7 @@ final class AccessCaller implements AutoCloseable {
         all.put("serviceNames", AccessCaller::names);
         all.put("semanticDiscover", caller -> caller.semantic(AccessTest.NS + "Book"));
         all.put("query", caller -> caller.query("svc"));
+        all.put("explain", caller -> caller.explain("svc"));
         all.put("catalog", AccessCaller::catalog);
         all.put("watch", caller -> caller.watch(null, 0, "svc"));
         all.put("putOntology", AccessCaller::putOntology);
@@ -357,6 +360,14 @@ final class AccessCaller implements AutoCloseable {
                 new Discovery.findWithdrawn_args(new WithdrawnQuery(List.of(ids)).setContext(context())),
                 Discovery.findWithdrawn_result::new,
                 Discovery.findWithdrawn_result::getSuccess);
+    }
+
+    void explain(String service) {
+        calls.call(
+                "explain",
+                new Discovery.explain_args(new ExplainQuery(ExplainTarget.serviceName(service)).setContext(context())),
+                Discovery.explain_result::new,
+                Discovery.explain_result::getSuccess);
     }
 
     void owners() {

@@ -7,6 +7,8 @@ import io.tagbahn.thrift.CallContext;
 import io.tagbahn.thrift.CatalogQuery;
 import io.tagbahn.thrift.Discovery;
 import io.tagbahn.thrift.DiscoveryQuery;
+import io.tagbahn.thrift.ExplainQuery;
+import io.tagbahn.thrift.ExplainTarget;
 import io.tagbahn.thrift.InstanceQuery;
 import io.tagbahn.thrift.InstanceSelection;
 import io.tagbahn.thrift.ListInstancesQuery;
@@ -83,6 +85,8 @@ final class AccessReads {
             http("services/%s/instances", Limits.CHECK_TERM),
             http("lookups?tag=%s", Limits.CHECK_TERM),
             http("query?all=%s", Limits.CHECK_TERM),
+            http("services/%s/instances?why=cards", Limits.CHECK_TERM),
+            http("lookups?tag=%s&why=web", Limits.CHECK_TERM),
             http("watch?tag=%s", Limits.CHECK_TERM),
             http("instances?service=%s", Limits.FILTER),
             http("sd?service=%s", Limits.CHECK_TERM),
@@ -107,6 +111,8 @@ final class AccessReads {
             http("matches?concept=%s", Limits.CHECK_TERM),
             http("matches?concept=%s&limit=100&explain=true", Limits.CHECK_TERM),
             http("query?all=%s", Limits.CHECK_TERM),
+            http("matches?concept=%s&why=adyen", Limits.CHECK_TERM),
+            http("query?all=%s&why=web", Limits.CHECK_TERM),
             http("watch?concept=%s", Limits.CHECK_TERM),
             http("watch?all=%s", Limits.CHECK_TERM),
             http("sd?concept=%s", Limits.CHECK_TERM),
@@ -143,8 +149,19 @@ final class AccessReads {
             http("entries", Limits.FILTER),
             http("services", Limits.FILTER),
             http("summary", Limits.FILTER),
+            http("summary?concepts=true", Limits.FILTER),
+            new Read("HTTP /metrics/services", Limits.FILTER, (client, name) -> client.metrics("/metrics/services")),
             http("catalog", Limits.DENY),
             consul("catalog/services"));
+
+    /** The explanations of a lookup of one service. They say that it is in the result, or that it has no zone. */
+    static final List<Read> OF_CAUSES = List.of(
+            explain("a name", ExplainTarget::serviceName),
+            explain("tags", name -> ExplainTarget.serviceTags(List.of(name))),
+            explain("a query", name -> ExplainTarget.query(new InstanceQuery().setAllOf(List.of(name)))),
+            http("services/%s/instances?zone=none&explain=true", Limits.CHECK_TERM),
+            http("lookups?tag=%s&zone=none&explain=true", Limits.CHECK_TERM),
+            http("query?all=%s&zone=none&explain=true", Limits.CHECK_TERM));
 
     /** The Thrift methods and HTTP GET routes that are in none of the lists above, by the reason. */
     static final Map<String, List<String>> EXEMPT = Map.of(
@@ -194,11 +211,13 @@ final class AccessReads {
 
     /** Returns the Thrift methods and the HTTP routes that have a row or are exempt. A path variable is written {@code {}}. */
     static Set<String> covered() {
-        Stream<String> rows = Stream.of(OF_ALL, OF_SERVICE, OF_CONCEPT, OF_NAMES)
+        Stream<String> rows = Stream.of(OF_ALL, OF_SERVICE, OF_CONCEPT, OF_NAMES, OF_CAUSES)
                 .flatMap(List::stream)
                 .map(read -> read.name().split("[ ?]", 3))
                 .filter(words -> words[0].equals("Thrift") || words[0].equals("HTTP"))
-                .map(words -> words[0].equals("Thrift") ? words[1] : "/v1/" + words[1].replace("%s", "{}"));
+                .map(words -> words[0].equals("Thrift") || words[1].startsWith("/")
+                        ? words[1]
+                        : "/v1/" + words[1].replace("%s", "{}"));
         return Stream.concat(rows, EXEMPT.values().stream().flatMap(List::stream))
                 .collect(Collectors.toSet());
     }
@@ -256,6 +275,18 @@ final class AccessReads {
                         context -> new Discovery.query_args(
                                 new InstanceQuery().setAllOf(List.of(name)).setContext(context)),
                         Discovery.query_result::new));
+    }
+
+    private static Read explain(String what, Function<String, ExplainTarget> target) {
+        return new Read(
+                "Thrift explain of " + what,
+                Limits.CHECK_TERM,
+                (client, name) -> client.thrift(
+                        "explain",
+                        context -> new Discovery.explain_args(new ExplainQuery(target.apply(name))
+                                .setWhy(name)
+                                .setContext(context)),
+                        Discovery.explain_result::new));
     }
 
     private static Read watch(String what, Function<String, WatchTarget> target) {

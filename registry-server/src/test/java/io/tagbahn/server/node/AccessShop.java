@@ -221,6 +221,11 @@ final class AccessShop implements AutoCloseable {
             return Reply.of(send(method, path, body));
         }
 
+        Reply metrics(String path) {
+            var request = web.request(namespace.isEmpty() ? path : path + "?ns=" + namespace);
+            return Reply.of(web.send(token.isEmpty() ? request : request.header("authorization", "Bearer " + token)));
+        }
+
         Reply register(String id, String service, int port, String tags) {
             String body = "{'service':'%s','host':'127.0.0.1','port':%d,'tags':[%s]}";
             return http("PUT", "instances/" + id, body.formatted(service, port, tags));

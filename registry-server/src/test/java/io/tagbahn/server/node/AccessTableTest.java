@@ -23,6 +23,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -35,6 +37,7 @@ import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
@@ -119,6 +122,132 @@ final class AccessTableTest {
         assertThat(AccessReads.covered())
                 .as("every operation needs a row in AccessReads, or a reason in AccessReads.EXEMPT")
                 .containsExactlyInAnyOrderElementsOf(served);
+    }
+
+    /** The metrics may show only what the summary and the concepts' counts show. */
+    @ParameterizedTest
+    @EnumSource(TokenKind.class)
+    void metricsOfServicesObeyTheToken(TokenKind kind) {
+        Client client = shopOf(kind).as(kind);
+        Reply metrics = client.metrics("/metrics/services");
+        TestingWeb.Answer summary = client.send("GET", "summary?ns=default", "");
+
+        if (Reply.of(summary).isDenied()) {
+            assertThat(metrics.text()).doesNotContain("namespace=\"default\"");
+            assertThat(client.metrics("/metrics/services?ns=default").isDenied())
+                    .isTrue();
+            return;
+        }
+        assertThat(labels(metrics, "service"))
+                .containsExactlyInAnyOrderElementsOf(
+                        summary.json().get("services").findValuesAsText("name"));
+        assertThat(labels(metrics, "concept"))
+                .containsExactlyInAnyOrderElementsOf(client.send("GET", "concepts?ns=default&offered=true", "")
+                        .json()
+                        .get("concepts")
+                        .findValuesAsText("name"));
+    }
+
+    private static List<String> labels(Reply metrics, String name) {
+        return Pattern.compile("namespace=\"default\"," + name + "=\"([^\"]*)")
+                .matcher(metrics.text())
+                .results()
+                .map(found -> found.group(1))
+                .distinct()
+                .toList();
+    }
+
+    @Test
+    void theConceptsOfAServiceRevealNoHiddenTag() {
+        assertThat(shop.full().http("GET", "summary?concept=audited", "").text())
+                .contains("cards", "web");
+        assertThat(shop.as(TokenKind.NAME)
+                        .http("GET", "summary?concepts=true", "")
+                        .text())
+                .contains("web")
+                .doesNotContain("audited");
+        assertThat(shop.as(TokenKind.CONCEPT)
+                        .http("GET", "summary?concept=audited", "")
+                        .text())
+                .doesNotContain("cards");
+    }
+
+    static Stream<Read> explanations() {
+        return AccessReads.OF_CAUSES.stream();
+    }
+
+    @Order(1)
+    @ParameterizedTest(name = "{0}")
+    @MethodSource("explanations")
+    void anExplanationNeedsThePermissionOfItsLookup(Read read) {
+        for (TokenKind kind : TokenKind.values()) {
+            for (String service : List.of("cards", "ledger")) {
+                Reply reply = read.send().apply(shopOf(kind).as(kind), service);
+                String description = kind + ": " + reply;
+                boolean isAllowed = kind.hasScope("read") && kind.looksUp(service);
+                assertThat(reply.isDenied()).as(description).isEqualTo(!isAllowed);
+                assertThat(Stream.of("'%s' is in the result", "'%s' (no zone)")
+                                .anyMatch(sentence -> reply.text().contains(sentence.formatted(service))))
+                        .as(description)
+                        .isEqualTo(isAllowed);
+            }
+        }
+    }
+
+    @Test
+    void anExplanationIsTheSameWhetherOrNotSomethingHiddenExists() {
+        Client full = shop.full();
+        Client limited = shop.as(TokenKind.CONCEPT);
+        Client confined = shop.as(TokenKind.READ);
+        Client vault = new Client(full.web(), full.thrift(), null, full.token(), "vault");
+        Function<Client, List<String>> explained = client -> Stream.of(
+                        "matches?concept=warning&explain=true",
+                        "matches?concept=warning&why=stash",
+                        "query?all=warning&explain=true&substitutes=true",
+                        "query?all=payment&zone=none&explain=true",
+                        "query?all=invoice-final-warning&mode=cover&zone=none&explain=true")
+                .map(path -> succeed(client.http("GET", path, "")).text())
+                .toList();
+        List<String> limitedBefore = explained.apply(limited);
+        List<String> confinedBefore = explained.apply(confined);
+        try {
+            succeed(full.http("PUT", "namespaces/vault", "{}"));
+            succeed(vault.register("stash-1", "stash", 7199, "'" + NS + "warning'"));
+            assertThat(explained.apply(full).get(0)).contains("the namespace 'vault', which has 'stash'");
+            assertThat(explained.apply(confined)).isEqualTo(confinedBefore);
+
+            // This concept is above the token's limit.
+            succeed(full.register("stash-2", "stash", 7198, "'" + NS + "money'"));
+            assertThat(explained.apply(full).get(4)).contains("'stash' (no zone)");
+            assertThat(explained.apply(limited)).isEqualTo(limitedBefore);
+
+            succeed(full.http("PUT", "instances/stash-2/status", "{'status':'draining'}"));
+            assertThat(explained.apply(full).get(1)).contains("'stash-2' is draining");
+            assertThat(explained.apply(limited)).isEqualTo(limitedBefore);
+        } finally {
+            full.http("PUT", "instances/stash-2/status", "{'status':'up'}");
+            full.http("DELETE", "instances/stash-2", "");
+            vault.http("DELETE", "instances/stash-1", "");
+            full.http("DELETE", "namespaces/vault", "");
+            shop.catchUp();
+        }
+    }
+
+    @Test
+    void aFallbackRevealsOnlyItsAvailableInstancesToATokenWithoutARuleForIt() {
+        Client full = shop.full();
+        Client shared = new Client(full.web(), full.thrift(), null, full.token(), "shared");
+        succeed(full.http("PUT", "namespaces/shared", "{}"));
+        succeed(full.http("PUT", "namespaces/branch", "{'fallback':['shared']}"));
+        succeed(shared.register("queue-1", "queue", 7197, ""));
+        Client team = shop.withToken(shop.createToken(AccessShop.rules("read namespace=branch")));
+        String path = "query?all=queue&why=queue&ns=branch";
+        assertThat(team.http("GET", path, "").text()).contains("its fallback 'shared' answered", "'queue-1' matches");
+
+        succeed(shared.http("PUT", "instances/queue-1/status", "{'status':'draining'}"));
+        assertThat(full.http("GET", path, "").text())
+                .contains("in the fallback 'shared', its instance 'queue-1' is draining");
+        assertThat(succeed(team.http("GET", path, "")).text()).doesNotContain("queue-1", "shared");
     }
 
     @Test
@@ -369,11 +498,12 @@ final class AccessTableTest {
         }
     }
 
-    /** Returns all that a write of this kind could change, except the time that the leases have left. */
+    /** Returns all that a write of this kind could change, except the time that leases have left and the last use of tokens. */
     private static String state(AccessShop at, Origin origin) {
         String path = origin == Origin.ONTOLOGY ? "ontologies" : origin == Origin.TOKEN ? "tokens" : "instances";
         JsonNode state = at.full().send("GET", path, "").json();
         state.findParents("leaseLeftMillis").forEach(instance -> ((ObjectNode) instance).remove("leaseLeftMillis"));
+        state.findParents("lastUsedMillis").forEach(token -> ((ObjectNode) token).remove("lastUsedMillis"));
         return state.toString();
     }
 

@@ -258,6 +258,7 @@ class AccessTest {
                         "serviceNames",
                         "semanticDiscover",
                         "query",
+                        "explain",
                         "catalog",
                         "watch",
                         "getOntology",
@@ -545,16 +546,32 @@ class AccessTest {
         assertThat(caller(b, made.getToken()).names()).isEmpty();
         assertCursorNamesNothingHidden(operator, b);
         NewToken kept = operator.create(Scope.READ);
+        // Only "b" has accepted the first token.
+        await().until(() -> listed(operator, made).isSetLastUsedMillis()
+                && listed(operator, kept).isSetUsageKnownSinceMillis());
+        assertThat(listed(operator, kept).isSetLastUsedMillis()).isFalse();
         nodes().kill("b");
+        assertThat(listed(operator, kept).isSetUsageKnownSinceMillis())
+                .as("known without b")
+                .isFalse();
         // After its restart, "b" learns the changes it missed and still has its earlier tokens.
         operator.revoke(made.getInfo().getId());
         Node again = node("b", nodes().address("a"));
         await().atMost(Duration.ofSeconds(30)).until(() -> again.status().ready());
         await().atMost(Duration.ofSeconds(10)).until(() -> !holds(caller(again, made.getToken())));
         assertThat(holds(caller(again, kept.getToken()))).isTrue();
+        await().until(() -> listed(operator, made).getUsageKnownSinceMillis()
+                > kept.getInfo().getCreatedMillis());
         // A bootstrap token given to "b" is valid at "a".
         AccessCaller late = caller(a, bootstrap("b"));
         await().atMost(Duration.ofSeconds(10)).until(() -> holds(late));
+    }
+
+    private static TokenInfo listed(AccessCaller operator, NewToken token) {
+        return operator.list().stream()
+                .filter(info -> info.getId().equals(token.getInfo().getId()))
+                .findFirst()
+                .orElseThrow();
     }
 
     private void assertCursorNamesNothingHidden(AccessCaller operator, Node node) {

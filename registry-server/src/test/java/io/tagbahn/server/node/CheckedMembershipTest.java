@@ -2,7 +2,6 @@
 package io.tagbahn.server.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.tagbahn.concurrent.ThreadScheduler;
@@ -15,7 +14,7 @@ import io.tagbahn.server.cluster.view.ClusterMember;
 import io.tagbahn.server.cluster.view.MemberSettings;
 import io.tagbahn.server.cluster.view.Membership;
 import io.tagbahn.server.cluster.view.NodeStage;
-import io.tagbahn.server.node.config.ClusterSettings;
+import io.tagbahn.server.cluster.view.ReplicaPlan;
 import io.tagbahn.server.node.config.Setting;
 import io.tagbahn.server.node.config.Settings;
 import io.tagbahn.server.ring.RingMember;
@@ -44,7 +43,6 @@ class CheckedMembershipTest {
 
     private static final class FixedMembership implements Membership {
         private final List<ClusterMember> members = new CopyOnWriteArrayList<>();
-        private boolean left;
 
         @Override
         public List<ClusterMember> members() {
@@ -58,9 +56,10 @@ class CheckedMembershipTest {
         public void announce(NodeStage stage) {}
 
         @Override
-        public void close() {
-            left = true;
-        }
+        public void announce(ReplicaPlan plan) {}
+
+        @Override
+        public void close() {}
     }
 
     private static AgreedSettings settings(Map<String, String> given) {
@@ -84,14 +83,24 @@ class CheckedMembershipTest {
     }
 
     @Test
-    void nodeLeavesAnEarlierClusterWithOtherReplicas() {
+    void joiningNodeLearnsTheReplicasOfAnEarlierCluster() {
         gossip.members.add(member("earlier", NodeStage.READY));
         reported.complete(3);
 
-        assertThatThrownBy(() -> join(NodeStage.JOINING))
-                .isInstanceOf(InvalidConfig.class)
-                .hasMessageContaining("earlier uses 3");
-        assertThat(gossip.left).isTrue();
+        assertThat(join(NodeStage.JOINING).members().get(1).settings().replicas())
+                .hasValue(3);
+    }
+
+    @Test
+    void earlierReleaseCannotJoinDuringAChange() {
+        gossip.members.add(member("earlier", NodeStage.JOINING));
+        reported.complete(1);
+        Membership checked = join(NodeStage.READY);
+        assertThat(checked.members().get(1).state()).isEqualTo(MemberState.ALIVE);
+
+        checked.announce(ReplicaPlan.initial(1).towards(2));
+
+        assertThat(checked.members().get(1).state()).isEqualTo(MemberState.DEAD);
     }
 
     @Test
@@ -136,17 +145,18 @@ class CheckedMembershipTest {
                         "shop."))
                 .announced();
 
-        assertThat(SETTINGS.differences(other))
-                .containsExactly("cluster.replicas", "ontology.scope", "lease.max", "dns.domain");
+        assertThat(SETTINGS.differences(other)).containsExactly("ontology.scope", "lease.max", "dns.domain");
         assertThat(SETTINGS.differences(new MemberSettings(
-                        OptionalInt.empty(), SETTINGS.announced().digests() + "later")))
+                        OptionalInt.empty(),
+                        Optional.empty(),
+                        SETTINGS.announced().digests() + "later")))
                 .isEmpty();
         assertThat(SETTINGS.differences(MemberSettings.UNKNOWN)).isEmpty();
     }
 
     @Test
     void everySettingThatMustBeTheSameOnAllNodesIsCompared() {
-        List<Setting<?>> compared = new ArrayList<>(List.of(ClusterSettings.REPLICAS));
+        List<Setting<?>> compared = new ArrayList<>();
         SETTINGS.others().forEach(value -> compared.add(value.setting()));
 
         assertThat(Settings.ALL)

@@ -15,7 +15,9 @@ import java.util.Map;
 final class ChurningNode {
 
     private static final int SERVICES = 100_000;
-    private static final int BATCH = 1_000;
+
+    /** Enough services to fill the log of lost services, which keeps the latest 4 MiB of departures for an hour. */
+    private static final int WARM_UP = 12_000;
 
     private ChurningNode() {}
 
@@ -29,9 +31,9 @@ final class ChurningNode {
                 "lease.default", "1s"));
         try (Node node = Node.start(config);
                 TestingCaller caller = new TestingCaller(node.address())) {
-            churn(caller, 0, 2 * BATCH); // the warm-up loads classes and allocates buffers
+            churn(caller, 0, WARM_UP); // the warm-up also loads classes and allocates buffers
             out.println("before " + heapBytes(caller));
-            churn(caller, 2 * BATCH, SERVICES);
+            churn(caller, WARM_UP, WARM_UP + SERVICES);
             out.println("after " + heapBytes(caller) + " "
                     + caller.allNames(100_000).size());
         }

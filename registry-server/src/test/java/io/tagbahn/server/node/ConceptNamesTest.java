@@ -154,6 +154,21 @@ final class ConceptNamesTest {
     }
 
     @Test
+    void tokenThatMayOnlyRegisterResolvesANameButCannotSearch() {
+        String token = send("POST", "/v1/tokens", "{'scopes':['register']}", operator)
+                .json()
+                .path("token")
+                .asText();
+
+        assertThat(concepts("concept=payment&counts=false", token)).containsExactly("payment ?");
+        for (String query : List.of("concept=payment", "search=pay&counts=false")) {
+            assertThat(web.send(request("/v1/concepts?" + query, token)).status())
+                    .as(query)
+                    .isEqualTo(403);
+        }
+    }
+
+    @Test
     void conceptsAreSearchedAndBrowsedWithDistinctInstanceCounts() {
         assertThat(concepts("search=PAY", operator)).containsExactly("payment 2", "wallet-payment 2", "card-payment 1");
         assertThat(concepts("search=money", operator)).containsExactly("payment 2");

@@ -147,7 +147,8 @@ final class HttpAccessTest {
                 new Call("GET /v1/sparql", "?query=ASK%7B%7D", "", 401, 403, 200),
                 new Call("POST /v1/sparql", "", "ASK {}", 401, 403, 200),
                 new Call("GET /v1/vocabulary", "", "", 200, 200, 200),
-                new Call("GET /metrics", "", "", 401, 200, 200));
+                new Call("GET /metrics", "", "", 401, 200, 200),
+                new Call("GET /metrics/services", "", "", 401, 200, 200));
     }
 
     @Test

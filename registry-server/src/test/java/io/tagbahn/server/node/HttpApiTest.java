@@ -518,6 +518,8 @@ final class HttpApiTest {
                 "/v1/namespaces?counts=true",
                 "/v1/vocabulary",
                 "/metrics",
+                "/metrics/services",
+                "/v1/summary?concepts=true",
                 "/v1/sparql?query=" + encoded("SELECT * { ?s ?p ?o } LIMIT 1"),
                 "/v1/matches?explain=true&concept=" + encoded(NS + "Obra"))) {
             check(factory, document, seen, "get", path.replaceAll("\\?.*", ""), web.get(path));

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.tagbahn.server.node.TestingWeb.Answer;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -17,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.regex.Pattern;
+import java.util.zip.GZIPInputStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -66,6 +68,28 @@ final class HttpStandardsTest {
             socket.shutdownOutput();
             return new String(socket.getInputStream().readAllBytes(), StandardCharsets.ISO_8859_1);
         }
+    }
+
+    @Test
+    void largeResponseIsCompressedForAClientThatAcceptsGzip() throws IOException {
+        String get = "GET /v1/openapi.json HTTP/1.1\r\n" + HOST;
+        String[] plain =
+                halfClosing(get + "Accept-Encoding: br, gzip;q=0\r\n\r\n").split("\r\n\r\n", 2);
+        String[] gzip = halfClosing(get + "Accept-Encoding: br, GZIP\r\n\r\n").split("\r\n\r\n", 2);
+
+        assertThat(plain[0]).contains("vary: accept-encoding").doesNotContain("content-encoding");
+        assertThat(gzip[0])
+                .contains("vary: accept-encoding", "content-encoding: gzip", "content-length: " + gzip[1].length());
+        assertThat(gzip[1].length()).isLessThan(plain[1].length() / 3);
+        assertThat(new GZIPInputStream(new ByteArrayInputStream(gzip[1].getBytes(StandardCharsets.ISO_8859_1)))
+                        .readAllBytes())
+                .isEqualTo(plain[1].getBytes(StandardCharsets.ISO_8859_1));
+        String tag = gzip[0].lines()
+                .filter(line -> line.startsWith("etag: W/"))
+                .findFirst()
+                .orElseThrow();
+        assertThat(statuses(halfClosing(get + tag.replace("etag", "If-None-Match") + "\r\n\r\n")))
+                .containsExactly(304);
     }
 
     private static List<Integer> statuses(String responses) {
@@ -239,6 +263,21 @@ final class HttpStandardsTest {
         assertThat(status("GET", path, "if-none-match", "unquoted")).isEqualTo(200);
         assertThat(status("HEAD", path, "if-match", tag)).isEqualTo(200);
         assertThat(status("GET", path, "if-match", "\"other\"")).isEqualTo(412);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"/v1/openapi.json,gzip,true", "/v1/openapi.json,identity,false", "/,gzip,false"})
+    void notModifiedHasTheEntityTagAndVaryOfTheFullResponse(String path, String encoding, boolean isWeak) {
+        HttpRequest.Builder request = web.request(path).header("accept-encoding", encoding);
+        Answer full = web.send(request);
+
+        Answer notModified = web.send(request.header("if-none-match", full.header("etag")));
+
+        assertThat(notModified.status()).isEqualTo(304);
+        assertThat(notModified.header("etag")).isEqualTo(full.header("etag")).startsWith(isWeak ? "W/" : "\"");
+        assertThat(notModified.response().headers().allValues("vary"))
+                .isEqualTo(full.response().headers().allValues("vary"));
+        assertThat(notModified.response().headers().map()).doesNotContainKey("content-encoding");
     }
 
     @Test

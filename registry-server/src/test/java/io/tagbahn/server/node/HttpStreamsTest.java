@@ -121,6 +121,24 @@ final class HttpStreamsTest {
     }
 
     @Test
+    void streamWithDeltasSendsOnlyWhatHasChangedEvenAfterItResumes() throws IOException {
+        register("a", "s");
+        register("b", "s");
+        String last;
+        try (Reader reader = new Reader("/v1/watch?tag=s&delta=true", "")) {
+            assertThat(reader.next("change")).contains("\"a\"", "\"b\"").doesNotContain("delta");
+            register("c", "s");
+            assertThat(instances(reader.next("change"))).isEqualTo(1);
+            last = reader.id;
+        }
+        web.delete("/v1/instances/a");
+        try (Reader reader = new Reader("/v1/watch?tag=s&delta=true", last)) {
+            assertThat(reader.next("change"))
+                    .contains("\"base\":\"" + last + "\"", "\"baseRows\":3", "\"removed\":[\"a\"]", "\"tags\":[]");
+        }
+    }
+
+    @Test
     void resumingFromTheLastEventMissesAndRepeatsNothing() throws IOException {
         register("a", "s");
         String last;

@@ -1,11 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.node;
 
+import static io.tagbahn.server.node.SmallHeapNode.PATIENCE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.tagbahn.model.InvalidArgument;
+import io.tagbahn.thrift.CallContext;
 import io.tagbahn.thrift.PutOntologyQuery;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -49,7 +51,6 @@ class LargeDocumentsIT {
     private static final String LOADED = "loaded";
     private static final String NO_MEMORY = "needs more memory than this node has free";
     private static final int THRIFT_BYTES_MAX = 16_000_000;
-    private static final Duration PATIENCE = Duration.ofMinutes(3);
 
     /** Processor time, which a busy machine does not stretch. Most documents take a small part of this. */
     private static final Duration PROCESSOR_TIME_MAX = Duration.ofSeconds(45);
@@ -185,7 +186,6 @@ class LargeDocumentsIT {
             return node.web()
                     .send(node.web()
                             .request(path)
-                            .timeout(PATIENCE)
                             .header("content-type", type)
                             .method(path.equals(PATH) ? "PUT" : "POST", HttpRequest.BodyPublishers.ofByteArray(body)))
                     .status();
@@ -284,7 +284,6 @@ class LargeDocumentsIT {
         TestingWeb.Answer answer = to.web()
                 .send(to.web()
                         .request(PATH + "?dryRun=" + dryRun)
-                        .timeout(PATIENCE)
                         .PUT(HttpRequest.BodyPublishers.ofByteArray(document)));
         assertThat(answer.status()).as(answer.response().body()).isIn(200, 400);
         return answer.status() == 200 ? LOADED : answer.json().get("detail").asText();
@@ -294,7 +293,8 @@ class LargeDocumentsIT {
         try (TestingCaller caller = new TestingCaller(node.address(), PATIENCE)) {
             caller.putOntology(
                     new PutOntologyQuery(LargeDocuments.IRI, ByteBuffer.wrap(document), "application/octet-stream")
-                            .setDryRun(dryRun));
+                            .setDryRun(dryRun)
+                            .setContext(new CallContext().setDeadlineMillis(PATIENCE.toMillis())));
             return LOADED;
         } catch (InvalidArgument e) {
             return String.valueOf(e.getMessage());

@@ -127,19 +127,30 @@ class MetricsTest {
     }
 
     @Test
-    void dashboardQueriesOnlyExistingSeries() throws IOException {
-        String dashboard = Files.readString(DOCS.resolve("grafana").resolve("tagbahn.json"));
+    void dashboardAndAlertsQueryOnlyExistingSeries() throws IOException {
+        Path alerts = DOCS.resolve("../cli/src/main/dist/share/helm/tagbahn/files/alerts.yaml");
+        String queries = Files.readString(DOCS.resolve("grafana").resolve("tagbahn.json")) + Files.readString(alerts);
         Set<String> asked = Pattern.compile("\\b(tagbahn|jvm|process|system)_[a-z0-9_]+")
-                .matcher(dashboard)
+                .matcher(queries)
                 .results()
                 .map(found -> found.group())
                 .collect(Collectors.toSet());
-        Set<String> there = names(scrape());
+        Set<String> there = names(scrape() + ask("GET", "/metrics/services").body());
 
         assertThat(asked).hasSizeGreaterThan(25);
         assertThat(asked)
                 .allSatisfy(name ->
                         assertThat(there).containsAnyOf(name, PART.matcher(name).replaceFirst("")));
+    }
+
+    @Test
+    void theConsolesFilesShareOneLabelValue() {
+        ask("GET", "/ui/main.js");
+        ask("GET", "/ui/console.css");
+
+        String series = "tagbahn_call_seconds_count{operation=\"GET /ui/\",protocol=\"http\"}";
+        await().untilAsserted(() -> assertThat(value(scrape(), series)).isEqualTo(2));
+        assertThat(scrape()).doesNotContain("main.js");
     }
 
     @Test

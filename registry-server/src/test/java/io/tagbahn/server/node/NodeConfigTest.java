@@ -279,7 +279,7 @@ class NodeConfigTest {
     @Test
     void errorNamesTheKeyTheValueAndWhatIsAllowed() {
         assertThatThrownBy(() -> NodeConfig.parse(Map.of("cluster.replicas", "0")))
-                .hasMessage("cluster.replicas = 0: must be between 1 and 64");
+                .hasMessage("cluster.replicas = 0: must be between 1 and 64, or all");
         assertThatThrownBy(() -> NodeConfig.parse(Map.of("cluster.plain", "yes")))
                 .hasMessage("cluster.plain = yes: must be one of true, false");
         assertThatThrownBy(() -> NodeConfig.parse(Map.of("cluster.seeds", "a:1, b")))

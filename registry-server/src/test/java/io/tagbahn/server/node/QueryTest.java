@@ -4,6 +4,7 @@ package io.tagbahn.server.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.within;
+import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.tagbahn.model.InstanceQuery;
@@ -113,6 +114,9 @@ final class QueryTest {
                             + " " + each.score())
                     .isEqualTo(expected.subList(0, Math.min(query.limit(), expected.size())));
             assertThat(result.total()).isEqualTo(expected.size());
+            assertThat(result.diagnostics())
+                    .as("the explanation of %s finds no match that the query missed", query)
+                    .noneMatch(sentence -> sentence.contains("after the lookup"));
             assertThat(result.instances().stream().flatMap(each -> each.matches().stream()))
                     .allSatisfy(match -> assertThat(match.explanation()).hasSize(match.distance()));
             assertThat(result.instances())
@@ -123,6 +127,19 @@ final class QueryTest {
             substituted += result.instances().stream().anyMatch(RankedInstance::substitute) ? 1 : 0;
         }
         assertThat(substituted).isPositive();
+    }
+
+    @Test
+    void everyNodeExplainsAnInstanceThatOnlyOneOfThemStores() {
+        cluster.at("n3")
+                .register(TestingCaller.instance("pager-1", "pager", "10.0.0.1", 80)
+                        .setStatus(io.tagbahn.thrift.InstanceStatus.DRAINING));
+        InstanceQuery query = InstanceQuery.builder().all("pager").explain(true).build();
+
+        for (String node : List.of("n1", "n2", "n3")) {
+            await().untilAsserted(() -> assertThat(cluster.at(node).query(query).diagnostics())
+                    .contains("'pager' would match, but its instance 'pager-1' reports that it is draining"));
+        }
     }
 
     @Test

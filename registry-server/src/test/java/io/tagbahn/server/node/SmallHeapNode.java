@@ -14,9 +14,16 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /** A node in a process of its own, with a small heap and the launcher's collector. It exits if it runs out of memory. */
 final class SmallHeapNode implements AutoCloseable {
+
+    /** The deadline of requests. A large one can exceed the node's default deadlines on a busy machine. */
+    static final Duration PATIENCE = Duration.ofMinutes(5);
+
+    private static final boolean IS_FULL_SIZE =
+            System.getProperty("documents.kilobytes") != null || System.getProperty("reads.wide") != null;
 
     private final Process process;
     private final Path log;
@@ -34,7 +41,7 @@ final class SmallHeapNode implements AutoCloseable {
                 "-XX:+ExitOnOutOfMemoryError",
                 "-XX:+DisplayVMOutputToStderr",
                 // The optimizing compiler would double the processor time of a short run.
-                "-XX:TieredStopAtLevel=" + (System.getProperty("documents.kilobytes") == null ? 1 : 4),
+                "-XX:TieredStopAtLevel=" + (IS_FULL_SIZE ? 4 : 1),
                 "-cp",
                 System.getProperty("surefire.test.class.path", System.getProperty("java.class.path")),
                 LimitedNode.class.getName(),
@@ -49,12 +56,19 @@ final class SmallHeapNode implements AutoCloseable {
         address = new InetSocketAddress(
                 InetAddress.getLoopbackAddress(), HostPort.parse(words[1]).port());
         dnsAddress = new InetSocketAddress(InetAddress.getLoopbackAddress(), Integer.parseInt(words[3]));
-        web = new TestingWeb(new InetSocketAddress(InetAddress.getLoopbackAddress(), Integer.parseInt(words[2])));
+        web = new TestingWeb(
+                new InetSocketAddress(InetAddress.getLoopbackAddress(), Integer.parseInt(words[2])),
+                Optional.of(PATIENCE));
     }
 
     SmallHeapNode awaitReady() {
-        await().atMost(Duration.ofMinutes(1))
-                .until(() -> web.get("/v1/ontologies").status() == 200);
+        await().atMost(PATIENCE).until(() -> {
+            try {
+                return web.get("/v1/ontologies").status() == 200;
+            } finally {
+                assertAlive("the start");
+            }
+        });
         return this;
     }
 

@@ -2,6 +2,7 @@
 package io.tagbahn.server.node;
 
 import static io.tagbahn.server.node.AccessShop.succeed;
+import static io.tagbahn.server.node.SmallHeapNode.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -20,7 +21,6 @@ import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -43,7 +43,7 @@ import org.xbill.DNS.Type;
 
 /**
  * Differently limited tokens read 25,000 instances through every interface at once, from a node with a heap of 256 MiB. Six of
- * them see every instance, and two a fiftieth. The full test, which takes about three minutes, is {@code -Dreads.wide=50}.
+ * them see every instance, and two a fiftieth. The full test, which takes several minutes, is {@code -Dreads.wide=50}.
  */
 @Tag("slow")
 class SmallHeapReadsIT {
@@ -57,7 +57,6 @@ class SmallHeapReadsIT {
 
     private static final String CONCEPT = "https://shop.example/ns#payment";
     private static final String TAXONOMY = "ontology: https://shop.example/ns\nconcepts:\n  payment: {}\n";
-    private static final Duration WAIT = Duration.ofMinutes(5);
     private static final List<String> PATHS = List.of(
             "/eureka/apps",
             "/v1/health/state/any",
@@ -92,7 +91,7 @@ class SmallHeapReadsIT {
                         "lease.default=1h");
                 TestingCaller thrift = new TestingCaller(node.address())) {
             Client admin = new Client(node.web(), thrift, null, first.text().reveal(), "");
-            await().atMost(WAIT).until(() -> admin.http("GET", "tokens", "").status() == 200);
+            await().atMost(PATIENCE).until(() -> admin.http("GET", "tokens", "").status() == 200);
             succeed(admin.http("PUT", "ontologies/" + TestingWeb.encoded("https://shop.example/ns"), TAXONOMY));
             succeed(admin.http("PUT", "namespaces/" + NAMESPACE, "{}"));
             register(thrift, new CallContext().setToken(admin.token()), 1);
@@ -101,7 +100,7 @@ class SmallHeapReadsIT {
                     .mapToObj(team -> token(admin, limits(team)))
                     .toList();
             String unlimited = token(admin, "");
-            await().atMost(WAIT).until(() -> get(node, "/v1/catalog/services?consistent", unlimited) == 200);
+            await().atMost(PATIENCE).until(() -> get(node, "/v1/catalog/services?consistent", unlimited) == 200);
 
             // The largest responses, one at a time, fill their cache and show that the tokens are limited.
             for (int team = 0; team < TOKENS; team++) {
@@ -202,9 +201,7 @@ class SmallHeapReadsIT {
     private static HttpRequest request(SmallHeapNode node, String path, String token) {
         return node.web()
                 .request(path)
-                .timeout(WAIT)
                 .header("authorization", "Bearer " + token)
-                .header("tagbahn-deadline-millis", "60000")
                 .build();
     }
 
@@ -216,7 +213,7 @@ class SmallHeapReadsIT {
     }
 
     private static String overThrift(SmallHeapNode node, String term, String token) {
-        try (TestingCaller thrift = new TestingCaller(node.address(), WAIT)) {
+        try (TestingCaller thrift = new TestingCaller(node.address(), PATIENCE)) {
             thrift.asksOnce()
                     .tagDiscover(new TagDiscoveryQuery(List.of(term)).setContext(new CallContext().setToken(token)));
             return outcome("thrift", 200);

@@ -129,9 +129,9 @@ final class TestingCaller implements AutoCloseable {
                 : Optional.empty();
     }
 
-    private static <T> T await(CompletableFuture<T> answer) {
+    private <T> T await(CompletableFuture<T> answer) {
         try {
-            return answer.get(2 * DEADLINE.toSeconds(), TimeUnit.SECONDS);
+            return answer.get(deadline.plus(DEADLINE).toSeconds(), TimeUnit.SECONDS);
         } catch (ExecutionException e) {
             if (e.getCause() instanceof RegistryException refusal) {
                 throw refusal;

@@ -9,6 +9,7 @@ import io.tagbahn.model.MemberState;
 import io.tagbahn.server.cluster.view.ClusterMember;
 import io.tagbahn.server.cluster.view.Membership;
 import io.tagbahn.server.cluster.view.NodeStage;
+import io.tagbahn.server.cluster.view.ReplicaPlan;
 import io.tagbahn.server.ring.RingMember;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -77,6 +78,16 @@ final class TestingCluster implements AutoCloseable {
         public void announce(NodeStage stage) {
             synchronized (roster) {
                 roster.computeIfPresent(self, (node, member) -> member.withStage(stage));
+            }
+            tellAll();
+        }
+
+        @Override
+        public void announce(ReplicaPlan plan) {
+            synchronized (roster) {
+                roster.computeIfPresent(
+                        self,
+                        (node, member) -> member.withSettings(member.settings().withPlan(plan)));
             }
             tellAll();
         }

@@ -13,6 +13,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.Optional;
 
 /** An HTTP client for a node that does not follow redirects. Bodies are written with single quotes. */
 final class TestingWeb {
@@ -25,9 +26,16 @@ final class TestingWeb {
             .connectTimeout(Duration.ofSeconds(10))
             .build();
     private final String base;
+    private final Optional<Duration> deadline;
 
     TestingWeb(InetSocketAddress address) {
+        this(address, Optional.empty());
+    }
+
+    /** @param deadline is sent with every request, in place of the node's default deadlines */
+    TestingWeb(InetSocketAddress address, Optional<Duration> deadline) {
         this.base = "http://127.0.0.1:" + address.getPort();
+        this.deadline = deadline;
     }
 
     /** An HTTP response. */
@@ -69,7 +77,9 @@ final class TestingWeb {
     }
 
     HttpRequest.Builder request(String path) {
-        return HttpRequest.newBuilder(URI.create(base + path)).timeout(Duration.ofSeconds(60));
+        HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(base + path));
+        deadline.ifPresent(wait -> request.header("tagbahn-deadline-millis", Long.toString(wait.toMillis())));
+        return request.timeout(deadline.orElse(Duration.ZERO).plusSeconds(60));
     }
 
     Answer send(HttpRequest.Builder request) {

@@ -55,6 +55,14 @@ final class TokenRulesTest {
     }
 
     @Test
+    void denialListsOnlyTheLimitsOfRulesWithTheNeededScope() {
+        Client team = token("register namespace=prod name=orders; read namespace=prod name=mail");
+        Reply denied = team.http("GET", "services/orders/instances", "");
+        assertForbidden(denied, "it is limited to names [mail]");
+        assertThat(denied.text()).doesNotContain("[orders]");
+    }
+
+    @Test
     void aTeamReadsItsNamespaceAndWritesOnlyItsService() {
         Client team = token("read namespace=prod; register,operate namespace=prod name=orders");
         succeed(team.register("orders-1", "orders", 7160, ""));

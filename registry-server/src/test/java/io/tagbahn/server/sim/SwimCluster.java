@@ -26,6 +26,7 @@ public final class SwimCluster {
     private final Map<HostPort, Map<Long, HostPort>> streams = new HashMap<>();
     private final List<SimProcess.Seen> seen = new ArrayList<>();
     private int weight = 100;
+    private Map<String, String> metadata = Map.of();
 
     public SwimCluster(long seed) {
         this(seed, SwimConfig.defaults("simulated"));
@@ -72,6 +73,11 @@ public final class SwimCluster {
         return start(config, id, address, disk, seeds);
     }
 
+    /** Sets the first metadata of the nodes that start later. */
+    public void metadata(Map<String, String> newMetadata) {
+        metadata = newMetadata;
+    }
+
     /** Sets the weight of the nodes that start later. A small one makes rings cheap. */
     public void weight(int newWeight) {
         weight = newWeight;
@@ -89,7 +95,7 @@ public final class SwimCluster {
                 random.nextLong() >>> 1,
                 weight,
                 Locality.UNKNOWN,
-                Map.of());
+                metadata);
         SimProcess process = new SimProcess(this, own, node, seedTexts, disk, random.nextLong());
         processes.add(process);
         process.start();

@@ -13,7 +13,8 @@ import org.junit.jupiter.api.Test;
 class SubscriptionTest {
 
     private static Subscription.Reader reader(String token) {
-        return new Subscription.Reader(Watcher.UNKNOWN, Optional.of(token), Duration.ZERO, Duration.ZERO);
+        return new Subscription.Reader(
+                Watcher.UNKNOWN, Optional.of(token), Optional.empty(), Duration.ZERO, Duration.ZERO);
     }
 
     @Test

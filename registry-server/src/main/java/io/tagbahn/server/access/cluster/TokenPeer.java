@@ -2,6 +2,7 @@
 package io.tagbahn.server.access.cluster;
 
 import io.tagbahn.server.protocol.TokenPage;
+import io.tagbahn.server.protocol.TokenUses;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 
@@ -21,6 +22,9 @@ public interface TokenPeer {
 
     /** Completes if the node supports tokens with rules. An earlier release reports the method as unknown. */
     CompletionStage<Void> confirmTokenRules(long deadlineNanos);
+
+    /** Returns when the node last accepted each token. An earlier release reports the method as unknown. */
+    CompletionStage<TokenUses> tokenUses(long deadlineNanos);
 
     /** Sends new or revoked tokens. Completes once the node has persisted them. */
     CompletionStage<Void> tokensChanged(List<String> lines, long deadlineNanos);

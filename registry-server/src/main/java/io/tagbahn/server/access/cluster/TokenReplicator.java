@@ -3,6 +3,8 @@ package io.tagbahn.server.access.cluster;
 
 import io.tagbahn.concurrent.Futures;
 import io.tagbahn.model.NotReady;
+import io.tagbahn.model.TokenInfo;
+import io.tagbahn.model.TokenUsage;
 import io.tagbahn.server.access.Token;
 import io.tagbahn.server.access.TokenLine;
 import io.tagbahn.server.access.TokenSync;
@@ -15,7 +17,11 @@ import io.tagbahn.server.cluster.table.TableSync;
 import io.tagbahn.server.cluster.view.ClusterView;
 import io.tagbahn.server.cluster.view.Quorum;
 import io.tagbahn.server.protocol.TokenPage;
+import io.tagbahn.server.protocol.TokenUses;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -96,8 +102,7 @@ public final class TokenReplicator implements TokenPeer, TokenSync {
     public CompletionStage<Void> requireRuleSupport(long deadlineNanos) {
         ClusterView view = context.view();
         long untilNanos = context.readDeadline(deadlineNanos);
-        Set<String> members = new TreeSet<>(context.quorum().members());
-        members.addAll(view.reachable().keySet());
+        Set<String> members = members(view);
         boolean inUse = tokens.current().all().stream()
                 .anyMatch(token -> !token.info().rules().isEmpty());
         return FeatureSupport.ask(
@@ -111,6 +116,49 @@ public final class TokenReplicator implements TokenPeer, TokenSync {
     @Override
     public CompletionStage<Void> confirmTokenRules(long deadlineNanos) {
         return CompletableFuture.completedFuture(null);
+    }
+
+    @Override
+    public void markUsed(String id, Instant now) {
+        tokens.markUsed(id, now);
+    }
+
+    /** Adds to each token what the nodes know about its use. Never fails because of a peer. */
+    public CompletionStage<List<TokenInfo>> withUsage(List<TokenInfo> listed, long deadlineNanos) {
+        ClusterView view = context.view();
+        long untilNanos = context.readDeadline(deadlineNanos);
+        Set<String> members = members(view);
+        return FeatureSupport.ask(
+                        context.replicas(view),
+                        node -> peers.withLocal(this).call(node.id(), view, peer -> peer.tokenUses(untilNanos)))
+                .thenApply(support -> {
+                    Collection<TokenUses> responses = support.responses().values();
+                    Optional<Instant> latestStart = support.responses().keySet().containsAll(members)
+                            ? responses.stream().map(TokenUses::since).max(Comparator.naturalOrder())
+                            : Optional.empty();
+                    return listed.stream()
+                            .map(info -> info.withUsage(usage(info, responses, latestStart)))
+                            .toList();
+                });
+    }
+
+    private static TokenUsage usage(TokenInfo info, Collection<TokenUses> responses, Optional<Instant> latestStart) {
+        return new TokenUsage(
+                responses.stream()
+                        .flatMap(uses -> Stream.ofNullable(uses.lastById().get(info.id())))
+                        .max(Comparator.naturalOrder()),
+                latestStart.map(start -> start.isAfter(info.created()) ? start : info.created()));
+    }
+
+    private Set<String> members(ClusterView view) {
+        Set<String> members = new TreeSet<>(context.quorum().members());
+        members.addAll(view.reachable().keySet());
+        return members;
+    }
+
+    @Override
+    public CompletionStage<TokenUses> tokenUses(long deadlineNanos) {
+        return CompletableFuture.completedFuture(tokens.uses());
     }
 
     /** Stores new or revoked tokens and broadcasts them, even if this node cannot write to its disk. */

@@ -8,15 +8,21 @@ import io.tagbahn.server.access.TokenLine;
 import io.tagbahn.server.access.TokenSet;
 import io.tagbahn.server.protocol.ReplicaStatus;
 import io.tagbahn.server.protocol.TokenPage;
+import io.tagbahn.server.protocol.TokenUses;
 import io.tagbahn.text.Plural;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.time.temporal.ChronoUnit;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.BinaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -31,7 +37,11 @@ public final class TokenTable {
     private final TokenStore store;
     private final int tokensMax;
     private final InstantSource clock;
+    private final Instant started;
     private final List<Runnable> revocationListeners = new CopyOnWriteArrayList<>();
+    /** When this node last accepted each token, to the second. It is not persisted. */
+    private final Map<String, Instant> lastUses = new ConcurrentHashMap<>();
+
     private volatile TokenSet current;
     private CompletableFuture<Boolean> saved = CompletableFuture.completedFuture(true);
 
@@ -40,6 +50,7 @@ public final class TokenTable {
         this.store = store;
         this.tokensMax = tokensMax;
         this.clock = clock;
+        this.started = clock.instant().truncatedTo(ChronoUnit.MILLIS);
         this.current = TokenSet.EMPTY.with(store.load()).purge(clock.instant());
     }
 
@@ -83,6 +94,7 @@ public final class TokenTable {
             return CompletableFuture.completedFuture(true);
         }
         current = next;
+        lastUses.keySet().removeIf(id -> next.token(id).isEmpty());
         for (Token token : tokens) {
             if (!before.token(token.id()).equals(next.token(token.id()))) {
                 log.info(
@@ -95,6 +107,18 @@ public final class TokenTable {
         // Under the lock, so that an older set cannot overwrite a newer one.
         saved = store.save(List.copyOf(next.all())).toCompletableFuture();
         return saved;
+    }
+
+    /** Writes at most once a second for each token, so that requests with the same token do not contend. */
+    void markUsed(String id, Instant now) {
+        Instant known = lastUses.get(id);
+        if (known == null || known.getEpochSecond() < now.getEpochSecond()) {
+            lastUses.merge(id, now.truncatedTo(ChronoUnit.SECONDS), BinaryOperator.maxBy(Comparator.naturalOrder()));
+        }
+    }
+
+    TokenUses uses() {
+        return new TokenUses(started, lastUses);
     }
 
     TokenPage page(ReplicaStatus node, String digest, String after) {

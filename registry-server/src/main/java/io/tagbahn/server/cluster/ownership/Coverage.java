@@ -3,11 +3,13 @@ package io.tagbahn.server.cluster.ownership;
 
 import io.tagbahn.server.cluster.view.ClusterView;
 import io.tagbahn.server.ring.Placement;
-import io.tagbahn.server.ring.Ring;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * The rings for which this node has complete data: it copied its share of each, and has received every write to that
@@ -15,7 +17,8 @@ import java.util.Set;
  *
  * <p>A node's share of a ring contains its share of every ring with more members. When a node leaves, the others are
  * therefore still complete for the previous ring while they copy the rest. When a node joins, they are complete for the
- * new ring at once, and lose the previous one as soon as some node may have stopped writing to its owners.
+ * new ring at once, and lose the previous one as soon as some node may have stopped writing to its owners. More
+ * replicas act like fewer members.
  */
 public final class Coverage {
 
@@ -23,20 +26,25 @@ public final class Coverage {
 
     private final String self;
     /** Newest first. */
-    private final List<Ring> rings;
+    private final List<Placement> rings;
 
     private final List<Long> hashes;
     /** The placements of the rings whose shares contain all others. */
     private final List<Placement> widest;
 
-    private Coverage(String self, List<Ring> rings, int replicas) {
+    /** @param replicas the number that members of an earlier release assume for every ring */
+    private Coverage(String self, List<Placement> rings, int replicas) {
         this.self = self;
         this.rings = List.copyOf(rings);
-        this.hashes = rings.stream().map(ClusterView::hashOf).toList();
+        this.hashes = Stream.concat(
+                        rings.stream().map(ClusterView::hashOf),
+                        rings.stream()
+                                .filter(ring -> ring.replicas() == replicas)
+                                .map(ring -> ClusterView.hashOf(ring.ring())))
+                .toList();
         this.widest = rings.stream()
-                .filter(ring -> ring.contains(self))
-                .filter(ring -> rings.stream().noneMatch(other -> !other.equals(ring) && includes(other, ring)))
-                .map(ring -> new Placement(ring, replicas))
+                .filter(ring -> ring.ring().contains(self))
+                .filter(ring -> rings.stream().noneMatch(other -> includes(other, ring) && !includes(ring, other)))
                 .toList();
     }
 
@@ -54,7 +62,7 @@ public final class Coverage {
         return false;
     }
 
-    List<Ring> rings() {
+    List<Placement> rings() {
         return rings;
     }
 
@@ -63,9 +71,20 @@ public final class Coverage {
         return hashes;
     }
 
+    /**
+     * Returns a complete ring on which every node owns everything, and from which members have departed since. Others
+     * may be joining. This node then lacks nothing but the records of which it has become a home.
+     */
+    Optional<Placement> beforeDepartures(ClusterView view) {
+        return rings.stream()
+                .filter(ring -> ring.replicas() == Placement.ALL)
+                .filter(ring -> includes(view.pending(), ring) || includes(view.current(), ring))
+                .min(Comparator.comparingInt(ring -> ring.ring().size()));
+    }
+
     /** Adds the rings of a view for which state transfer has finished. */
     Coverage afterTransfer(ClusterView view) {
-        return new Coverage(self, with(with(rings, view.pendingRing()), view.currentRing()), view.replicas());
+        return new Coverage(self, with(with(rings, view.pending()), view.current()), view.replicas());
     }
 
     /**
@@ -73,9 +92,9 @@ public final class Coverage {
      *
      * @param inUse the rings to whose owners all other nodes certainly still send writes
      */
-    Coverage afterViewChange(ClusterView before, ClusterView view, Set<Ring> inUse) {
-        List<Ring> kept = stillWritten(rings, inUse);
-        for (Ring ring : List.of(view.currentRing(), view.pendingRing())) {
+    Coverage afterViewChange(ClusterView before, ClusterView view, Set<Placement> inUse) {
+        List<Placement> kept = stillWritten(rings, inUse);
+        for (Placement ring : List.of(view.current(), view.pending())) {
             if (kept.stream().anyMatch(complete -> includes(complete, ring))) {
                 kept = with(kept, ring);
             }
@@ -84,24 +103,24 @@ public final class Coverage {
                 || !before.reachable().keySet().containsAll(view.reachable().keySet())) {
             // A member that joins, or returns after it was declared dead, sends no writes to the owners on earlier
             // rings.
-            kept = stillWritten(kept, List.of(view.currentRing(), view.pendingRing()));
+            kept = stillWritten(kept, List.of(view.current(), view.pending()));
         }
         return new Coverage(self, kept, view.replicas());
     }
 
-    private List<Ring> stillWritten(List<Ring> complete, Collection<Ring> written) {
+    private List<Placement> stillWritten(List<Placement> complete, Collection<Placement> written) {
         return complete.stream()
                 .filter(ring -> written.contains(ring) || written.stream().anyMatch(other -> includes(other, ring)))
                 .toList();
     }
 
     /** Returns true if this node's share of the smaller ring contains its share of the larger one. */
-    private boolean includes(Ring smaller, Ring larger) {
-        return smaller.contains(self) && larger.members().containsAll(smaller.members());
+    private boolean includes(Placement smaller, Placement larger) {
+        return smaller.includesShare(self, larger);
     }
 
-    private static List<Ring> with(List<Ring> rings, Ring newest) {
-        List<Ring> all = new ArrayList<>(List.of(newest));
+    private static List<Placement> with(List<Placement> rings, Placement newest) {
+        List<Placement> all = new ArrayList<>(List.of(newest));
         rings.stream().filter(ring -> !ring.equals(newest)).limit(RINGS_MAX - 1).forEach(all::add);
         return all;
     }

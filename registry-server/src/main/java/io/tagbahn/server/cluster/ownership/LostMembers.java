@@ -11,7 +11,7 @@ import java.util.Set;
 /**
  * The members that disappeared without handing over their data, since the data was last fully replicated.
  *
- * <p>Each entry has k copies and each record three. Nothing is lost while fewer members than that fail together.
+ * <p>Each record has three copies. Once all of them are lost, anti-entropy also drops the postings, however many owners they have.
  */
 final class LostMembers {
 

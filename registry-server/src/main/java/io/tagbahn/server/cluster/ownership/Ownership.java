@@ -12,7 +12,9 @@ import io.tagbahn.server.cluster.view.ClusterView;
 import io.tagbahn.server.cluster.view.Membership;
 import io.tagbahn.server.cluster.view.NodeStage;
 import io.tagbahn.server.cluster.view.Quorum;
+import io.tagbahn.server.cluster.view.ReplicaPlan;
 import io.tagbahn.server.protocol.ReplicaStatus;
+import io.tagbahn.server.ring.Placement;
 import io.tagbahn.server.ring.RingMember;
 import io.tagbahn.server.store.InstanceSnapshot;
 import io.tagbahn.text.Plural;
@@ -375,12 +377,33 @@ public final class Ownership {
                     log.info("this node has the data it owns");
                 }
                 timer.execute(() -> membership.announce(announce.stage()));
+            } else if (effect instanceof OwnershipEffect.AnnouncePlan announce) {
+                logPlan(announce.plan());
+                timer.execute(() -> membership.announce(announce.plan()));
             } else if (effect instanceof OwnershipEffect.PartitionHealed) {
                 partitionHealedListener.run();
             } else if (effect instanceof OwnershipEffect.DataLost lost) {
                 log.warn(
                         "too many nodes were lost at once; results are marked degraded for {} s",
                         lost.degradedFor().toSeconds());
+            }
+        }
+
+        private void logPlan(ReplicaPlan plan) {
+            String to = Placement.format(plan.to());
+            if (plan.isChanging()) {
+                log.info(
+                        "the number of replicas is changing from {} to {}{}",
+                        Placement.format(plan.from()),
+                        to,
+                        plan.prepared() ? "; this node is prepared" : "");
+            } else if (plan.to() == config.replicas()) {
+                log.info("the number of replicas is {}", to);
+            } else {
+                log.warn(
+                        "cluster.replicas is {} on this node; the cluster uses {} until every member asks for the same number",
+                        Placement.format(config.replicas()),
+                        to);
             }
         }
 

@@ -3,7 +3,10 @@ package io.tagbahn.server.cluster.ownership;
 
 import io.tagbahn.server.cluster.view.ClusterView;
 import io.tagbahn.server.cluster.view.NodeStage;
+import io.tagbahn.server.cluster.view.ReplicaPlan;
+import io.tagbahn.server.ring.Placement;
 import java.time.Duration;
+import java.util.Optional;
 
 /** Work that the {@link OwnershipMachine} asks for. It is to be done in order, after publishing the new state. */
 sealed interface OwnershipEffect {
@@ -14,12 +17,18 @@ sealed interface OwnershipEffect {
     /** This node may have missed writes, and has given up its coverage. */
     record MissedWrites(String reason) implements OwnershipEffect {}
 
-    /** @param sweep whether to drop the data that is still unconfirmed at the end */
-    record StartTransfer(long id, ClusterView view, boolean sweep) implements OwnershipEffect {}
+    /**
+     * @param sweep whether to drop the data that is still unconfirmed at the end
+     * @param held a ring on which this node has every entry, and the records of which it is a home
+     */
+    record StartTransfer(long id, ClusterView view, boolean sweep, Optional<Placement> held)
+            implements OwnershipEffect {}
 
     record CancelTransfer() implements OwnershipEffect {}
 
     record Announce(NodeStage stage) implements OwnershipEffect {}
+
+    record AnnouncePlan(ReplicaPlan plan) implements OwnershipEffect {}
 
     /** A partition has healed and only one ring is in use again. */
     record PartitionHealed() implements OwnershipEffect {}

@@ -5,9 +5,12 @@ import io.tagbahn.server.cluster.ClusterConfig;
 import io.tagbahn.server.cluster.view.ClusterMember;
 import io.tagbahn.server.cluster.view.ClusterView;
 import io.tagbahn.server.cluster.view.NodeStage;
+import io.tagbahn.server.cluster.view.ReplicaPlan;
+import io.tagbahn.server.ring.Placement;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
@@ -20,7 +23,7 @@ import java.util.OptionalLong;
  * Incomplete   --the store follows the rings--------------------> Transferring
  * Transferring --the transfer finishes--------------------------> Complete
  * Transferring --rings or members change, or writes were missed--> Incomplete
- * Complete     --a member leaves, or writes were missed----------> Incomplete
+ * Complete     --its share grows, or writes were missed----------> Incomplete
  * any          --this node leaves-------------------------------> Departed
  * </pre>
  *
@@ -84,6 +87,7 @@ final class OwnershipMachine {
     private final Duration leaseDefault;
     private final long pauseNanos;
     private final RingHistory rings;
+    private final ReplicaAgreement agreement;
     private final LostMembers losses = new LostMembers();
     private final List<OwnershipEffect> effects = new ArrayList<>();
 
@@ -92,6 +96,7 @@ final class OwnershipMachine {
     private Trust trust = Trust.CONFIRMED;
     private Startup startup = Startup.FEATURES_LOADING;
     private List<ClusterMember> members;
+    private ReplicaPlan announcedPlan;
     private ClusterView view;
     private Coverage coverage;
     private OptionalLong dataLostUntilNanos = OptionalLong.empty();
@@ -113,7 +118,9 @@ final class OwnershipMachine {
         this.pauseNanos = pauseNanos(config);
         this.rings = new RingHistory(config.settle());
         this.members = members;
-        this.view = ClusterView.of(self, members, config.replicas(), List.of(), List.of());
+        this.agreement = new ReplicaAgreement(self, config);
+        this.announcedPlan = ReplicaPlan.initial(config.replicas());
+        this.view = ClusterView.of(self, members, agreement.adopted(announcedPlan, members));
         this.coverage = Coverage.nothing(self);
         this.phase = new Phase.Incomplete(nowNanos);
         this.store = new Store.Outdated(nowNanos);
@@ -173,7 +180,7 @@ final class OwnershipMachine {
                     nowNanos);
         }
         if (isDue(ringsChangeNanos, nowNanos)) {
-            updateView(nowNanos);
+            updateView(view.plan(), nowNanos);
         }
         if (isDue(dataLostUntilNanos, nowNanos)) {
             dataLostUntilNanos = OptionalLong.empty();
@@ -187,7 +194,7 @@ final class OwnershipMachine {
     private void handle(OwnershipEvent event, long nowNanos) {
         if (event instanceof OwnershipEvent.MembersChanged changed) {
             members = changed.members();
-            updateView(nowNanos);
+            updateView(view.plan(), nowNanos);
         } else if (event instanceof OwnershipEvent.DeclaredDead) {
             missedWrites("other members declared this node dead", Trust.CUT_OFF, nowNanos);
         } else if (event instanceof OwnershipEvent.Departing) {
@@ -217,6 +224,12 @@ final class OwnershipMachine {
 
     /** Starts whatever the state now calls for. */
     private void proceed(long nowNanos) {
+        if (phase instanceof Phase.Complete && store instanceof Store.UpToDate && !view.isJoining(self)) {
+            ReplicaPlan advanced = agreement.advanced(view.plan(), members);
+            if (!advanced.equals(view.plan())) {
+                updateView(advanced, nowNanos);
+            }
+        }
         if (store instanceof Store.Outdated outdated && nowNanos - outdated.notBeforeNanos() >= 0) {
             store = new Store.Updating(++lastId);
             effects.add(new OwnershipEffect.UpdateStore(lastId, view));
@@ -230,7 +243,8 @@ final class OwnershipMachine {
                 nextRetransferNanos = nowNanos + RETRANSFER_INTERVAL_MIN.toNanos();
             }
             phase = new Phase.Transferring(++lastId, view);
-            effects.add(new OwnershipEffect.StartTransfer(lastId, view, sweep));
+            Optional<Placement> held = sweep ? Optional.empty() : coverage.beforeDepartures(view);
+            effects.add(new OwnershipEffect.StartTransfer(lastId, view, sweep, held));
         } else if (phase instanceof Phase.Complete) {
             announce();
         }
@@ -238,9 +252,13 @@ final class OwnershipMachine {
 
     // ------------------------------------------------------------ views
 
-    private void updateView(long nowNanos) {
+    private void updateView(ReplicaPlan ownPlan, long nowNanos) {
         ClusterView before = view;
-        view = rings.next(before, members, nowNanos);
+        view = rings.next(before, members, agreement.adopted(ownPlan, members), nowNanos);
+        if (!view.plan().equals(announcedPlan)) {
+            announcedPlan = view.plan();
+            effects.add(new OwnershipEffect.AnnouncePlan(announcedPlan));
+        }
         long changeNanos = rings.nanosUntilChange(nowNanos);
         ringsChangeNanos =
                 changeNanos == Long.MAX_VALUE ? OptionalLong.empty() : OptionalLong.of(nowNanos + changeNanos);
@@ -251,7 +269,8 @@ final class OwnershipMachine {
         if (phase instanceof Phase.Transferring transfer ? !isSameLayout(transfer.view(), view) : mayOwnMore(before)) {
             becomeIncomplete(nowNanos);
         }
-        if (before.hasPlacementConflict() && !view.hasPlacementConflict()) {
+        if ((before.hasPlacementConflict() && !view.hasPlacementConflict())
+                || view.plan().conflictsWith(before.plan(), view.reachable().size())) {
             missedWrites(
                     "members used different numbers of replicas",
                     trust == Trust.CUT_OFF ? trust : Trust.UNCONFIRMED,
@@ -262,16 +281,14 @@ final class OwnershipMachine {
     }
 
     private static boolean isSameLayout(ClusterView one, ClusterView other) {
-        return one.pendingRing().equals(other.pendingRing())
-                && one.currentRing().equals(other.currentRing())
+        return one.layout() == other.layout()
+                && one.pending().equals(other.pending())
+                && one.current().equals(other.current())
                 && one.reachable().keySet().equals(other.reachable().keySet());
     }
 
     private boolean mayOwnMore(ClusterView before) {
-        return view.pendingRing().contains(self)
-                && !view.pendingRing()
-                        .members()
-                        .containsAll(before.pendingRing().members());
+        return view.pendingRing().contains(self) && !before.pending().includesShare(self, view.pending());
     }
 
     private void becomeIncomplete(long notBeforeNanos) {
@@ -284,7 +301,7 @@ final class OwnershipMachine {
     }
 
     private void countLosses(ClusterView before, long nowNanos) {
-        if (losses.observe(before, view) >= Math.max(config.replicas(), ClusterView.HOMES)) {
+        if (losses.observe(before, view) >= ClusterView.HOMES) {
             loseData(nowNanos);
         } else if (phase instanceof Phase.Complete && view.isStable() && !view.hasJoiningMembers()) {
             losses.reset();

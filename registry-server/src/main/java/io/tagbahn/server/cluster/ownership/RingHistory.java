@@ -3,7 +3,8 @@ package io.tagbahn.server.cluster.ownership;
 
 import io.tagbahn.server.cluster.view.ClusterMember;
 import io.tagbahn.server.cluster.view.ClusterView;
-import io.tagbahn.server.ring.Ring;
+import io.tagbahn.server.cluster.view.ReplicaPlan;
+import io.tagbahn.server.ring.Placement;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -24,33 +25,32 @@ final class RingHistory {
 
     private final long settleNanos;
     private final List<Recent> recent = new ArrayList<>();
-    private final List<Ring> past = new ArrayList<>();
+    private final List<Placement> past = new ArrayList<>();
 
-    private record Recent(Ring ring, long sinceNanos) {}
+    private record Recent(Placement ring, long sinceNanos) {}
 
     RingHistory(Duration settle) {
         this.settleNanos = settle.toNanos();
     }
 
-    ClusterView next(ClusterView before, List<ClusterMember> members, long nowNanos) {
+    ClusterView next(ClusterView before, List<ClusterMember> members, ReplicaPlan plan, long nowNanos) {
         recent.removeIf(ring -> nowNanos - ring.sinceNanos() >= settleNanos);
-        ClusterView bare = before.changed(members, List.of(), List.of());
-        if (!bare.currentRing().equals(before.currentRing())) {
-            past.add(0, before.currentRing());
+        ClusterView bare = before.changed(members, plan, List.of(), List.of());
+        if (!bare.current().equals(before.current())) {
+            past.add(0, before.current());
             if (past.size() > PAST_MAX) {
                 past.remove(PAST_MAX);
             }
-            retire(before.currentRing(), nowNanos);
+            retire(before.current(), nowNanos);
         }
-        if (!bare.pendingRing().equals(before.pendingRing())
-                && !before.pendingRing().equals(before.currentRing())) {
+        if (!bare.pending().equals(before.pending()) && !before.pending().equals(before.current())) {
             // Other nodes may already have made the previous pending ring their current one.
-            retire(before.pendingRing(), nowNanos);
+            retire(before.pending(), nowNanos);
         }
-        return bare.changed(members, recent.stream().map(Recent::ring).toList(), past);
+        return bare.changed(members, plan, recent.stream().map(Recent::ring).toList(), past);
     }
 
-    private void retire(Ring ring, long nowNanos) {
+    private void retire(Placement ring, long nowNanos) {
         recent.add(new Recent(ring, nowNanos));
         if (recent.size() > RECENT_MAX) {
             recent.remove(0);
@@ -61,8 +61,8 @@ final class RingHistory {
      * Returns the rings that all nodes certainly still write to. Other nodes may have switched rings earlier than this
      * one, and so drop the old ones earlier, but not by more than half the settle period.
      */
-    Set<Ring> inUse(ClusterView view, long nowNanos) {
-        Set<Ring> rings = new HashSet<>(List.of(view.currentRing(), view.pendingRing()));
+    Set<Placement> inUse(ClusterView view, long nowNanos) {
+        Set<Placement> rings = new HashSet<>(List.of(view.current(), view.pending()));
         for (Recent ring : recent) {
             if (nowNanos - ring.sinceNanos() < settleNanos / 2) {
                 rings.add(ring.ring());

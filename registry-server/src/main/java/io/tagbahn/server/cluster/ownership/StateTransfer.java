@@ -13,12 +13,14 @@ import io.tagbahn.server.cluster.view.Membership;
 import io.tagbahn.server.protocol.CopyPage;
 import io.tagbahn.server.protocol.ReplicaStatus;
 import io.tagbahn.server.protocol.ScanCursor;
+import io.tagbahn.server.ring.Placement;
 import io.tagbahn.text.Plural;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -43,6 +45,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Last, it asks the homes about every local copy that the transfer has not confirmed. If this node may have missed
  * deletions, it drops those that a quorum of their homes does not know.
+ *
+ * <p>If every node owns every entry and members have only departed, it copies just the records of which it has become a home.
  *
  * <p>A failed page is retried with jittered backoff until the transfer is cancelled. The node
  * receives a record from every node that has it, so up to three times.
@@ -109,7 +113,7 @@ public final class StateTransfer {
 
     /** Starts a transfer that reports its progress to the listener, on any thread. */
     Run start(OwnershipEffect.StartTransfer order, Consumer<OwnershipEvent> listener) {
-        Run run = new Run(order.view());
+        Run run = new Run(order.view(), order.held());
         List<String> others = order.view().reachable().keySet().stream()
                 .filter(node -> !node.equals(order.view().self()))
                 .toList();
@@ -118,7 +122,7 @@ public final class StateTransfer {
         timer.after(
                 others.isEmpty() ? Duration.ZERO : BEGIN_AFTER.plus(BEGIN_AFTER_EACH.multipliedBy(others.size())),
                 () -> timeToBegin.complete(null));
-        begun.thenCompose(done -> run.retried(() -> run.unconfirmed.markAll(walkDeadlineNanos())))
+        begun.thenCompose(done -> run.markUnconfirmed())
                 .thenCompose(done -> forEach(
                         others, (other, agreed) -> run.awaitSameRings(other, RETRY_MIN, ticker.getAsLong(), agreed)))
                 .thenCompose(done -> {
@@ -172,6 +176,9 @@ public final class StateTransfer {
     /** One transfer for one view. Once it is cancelled, its steps stop and never report back. */
     final class Run {
         private final ClusterView view;
+        /** The hash of a ring whose data the sources may omit. */
+        private final OptionalLong held;
+
         private final UnconfirmedCopies unconfirmed;
         /** The nodes that responded and see the same rings. */
         private final Set<String> responsive = ConcurrentHashMap.newKeySet();
@@ -184,13 +191,21 @@ public final class StateTransfer {
         private volatile boolean sourceLostData;
         private volatile boolean cancelled;
 
-        private Run(ClusterView view) {
+        private Run(ClusterView view, Optional<Placement> held) {
             this.view = view;
+            this.held = held.stream().mapToLong(ClusterView::hashOf).findFirst();
             this.unconfirmed = new UnconfirmedCopies(local, view);
         }
 
         void cancel() {
             cancelled = true;
+        }
+
+        /** What the sources omit needs no confirmation, because this node has received every write to it. */
+        private CompletionStage<Void> markUnconfirmed() {
+            return held.isPresent()
+                    ? CompletableFuture.completedFuture(null)
+                    : retried(() -> unconfirmed.markAll(walkDeadlineNanos()));
         }
 
         /** A member that has left the view needs no handling, because that cancels the transfer. */
@@ -246,7 +261,7 @@ public final class StateTransfer {
         }
 
         private void copy(String source, ScanCursor cursor, Runnable copied) {
-            fetch(source, peer -> peer.copies(view.self(), cursor, deadlineNanos()))
+            fetch(source, peer -> peer.copies(view.self(), cursor, held, deadlineNanos()))
                     .thenAccept(page -> page.next().ifPresentOrElse(next -> copy(source, next, copied), copied));
         }
 

@@ -15,7 +15,7 @@ import java.util.stream.Collectors;
  *
  * @param peers the instances under each entry, in request order
  * @param gap why some entry got no complete response; empty if all did
- * @param expiryPaused whether a node that responded is in self-preservation
+ * @param expiryPaused whether a node that responded is in self-preservation, or an instance is an unconfirmed copy
  * @param answered whether at least one entry got a complete response; if not, the result says nothing
  * @param by the nodes that supplied the result
  */

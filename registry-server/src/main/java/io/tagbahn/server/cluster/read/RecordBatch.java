@@ -124,9 +124,12 @@ record RecordBatch(
             if (one.generation() != other.generation()) {
                 return one.generation() > other.generation();
             }
-            return one.verdict().equals(other.verdict())
-                    ? one.entries().size() > other.entries().size()
-                    : one.verdict().supersedes(other.verdict());
+            if (!one.verdict().equals(other.verdict())) {
+                return one.verdict().supersedes(other.verdict());
+            }
+            return one.entries().size() == other.entries().size()
+                    ? one.leftMillis() > other.leftMillis()
+                    : one.entries().size() > other.entries().size();
         }
     }
 }

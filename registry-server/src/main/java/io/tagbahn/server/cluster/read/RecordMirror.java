@@ -15,6 +15,7 @@ import io.tagbahn.server.protocol.LoggedChange;
 import io.tagbahn.server.protocol.ReplicaStatus;
 import io.tagbahn.server.protocol.ScanCursor;
 import io.tagbahn.server.protocol.Staleness;
+import io.tagbahn.server.store.ImportedCopies;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -22,6 +23,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -62,6 +64,7 @@ public final class RecordMirror implements AutoCloseable {
     private final MirrorRefresh refresh;
 
     private final Map<InstanceId, Change.RecordCopy> records = new HashMap<>();
+    private final ImportedCopies imported = new ImportedCopies();
 
     /** The instances to read, each with the sequence number of its first unread change. */
     private final Map<InstanceId, Long> dirty = new LinkedHashMap<>();
@@ -157,6 +160,7 @@ public final class RecordMirror implements AutoCloseable {
 
     public void start() {
         thread.execute(this::tick);
+        ImportSampler.start(imported, context);
     }
 
     /** Returns true if the copy has every record that existed at some time within {@link #STALE_MAX}. */
@@ -264,6 +268,11 @@ public final class RecordMirror implements AutoCloseable {
         }
         settle();
         changed(List.copyOf(unknown));
+        publish(
+                imported.takeOutdated(Integer.MAX_VALUE).stream()
+                        .map(records::get)
+                        .toList(),
+                List.of());
         if (catchUps.isEmpty() && complete && (!isCurrent() || refresh.isIdle())) {
             catchUps.add(new CatchUp(context.nowNanos(), Optional.empty()));
         }
@@ -329,10 +338,21 @@ public final class RecordMirror implements AutoCloseable {
     private void store(List<Change.RecordCopy> present, List<InstanceId> absent) {
         List<Change.RecordCopy> updated = present.stream().filter(this::differs).toList();
         List<InstanceId> removed = absent.stream().filter(records::containsKey).toList();
-        updated.forEach(record -> records.put(record.id(), record));
-        removed.forEach(records::remove);
+        for (Change.RecordCopy record : updated) {
+            Change.RecordCopy before = Objects.requireNonNullElse(records.put(record.id(), record), record);
+            imported.replace(before.instance(), record.instance());
+        }
+        removed.stream().map(records::remove).forEach(record -> imported.remove(record.instance()));
+        publish(updated, removed);
+    }
+
+    private void publish(List<Change.RecordCopy> updated, List<InstanceId> removed) {
         if (!updated.isEmpty() || !removed.isEmpty()) {
-            listener.changed(updated, removed);
+            listener.changed(
+                    updated.stream()
+                            .map(record -> record.withInstance(imported.shown(record.instance())))
+                            .toList(),
+                    removed);
         }
     }
 

@@ -9,6 +9,7 @@ import io.tagbahn.server.protocol.ReplicaStatus;
 import io.tagbahn.server.protocol.ScanCursor;
 import io.tagbahn.server.replication.BatchLimits;
 import io.tagbahn.server.replication.ExpectedCopies;
+import io.tagbahn.server.ring.Placement;
 import io.tagbahn.server.store.Buckets;
 import io.tagbahn.server.store.InstanceSnapshot;
 import io.tagbahn.server.store.Now;
@@ -31,6 +32,7 @@ public final class CopyPages {
     private static final int SCANNED_MAX = 10_000;
 
     private final Request request;
+    private final Optional<Placement> heldHomes;
     private final RegistrationStore store;
     private final Now now;
     private final List<Change> changes = new ArrayList<>();
@@ -62,22 +64,28 @@ public final class CopyPages {
         }
     }
 
-    private CopyPages(Request request, RegistrationStore store, Now now) {
+    private CopyPages(Request request, Optional<Placement> heldHomes, RegistrationStore store, Now now) {
         this.request = request;
+        this.heldHomes = heldHomes;
         this.store = store;
         this.now = now;
     }
 
-    /** Returns a page of everything the requester should have, from a cursor. */
-    public static CopyPage page(Request request, ScanCursor from, RegistrationStore store, Now now) {
-        return new CopyPages(request, store, now).from(from);
+    /**
+     * Returns a page of everything the requester should have, from a cursor.
+     *
+     * @param heldHomes if present, the requester has every entry, and the records of which these make it a home
+     */
+    public static CopyPage page(
+            Request request, ScanCursor from, Optional<Placement> heldHomes, RegistrationStore store, Now now) {
+        return new CopyPages(request, heldHomes, store, now).from(from);
     }
 
     /**
      * Returns the requester's share of these instances. If the page ends early, its cursor names the last one covered.
      */
     public static CopyPage of(Request request, List<InstanceId> ids, RegistrationStore store, Now now) {
-        return new CopyPages(request, store, now).of(ids);
+        return new CopyPages(request, Optional.empty(), store, now).of(ids);
     }
 
     private CopyPage from(ScanCursor cursor) {
@@ -110,7 +118,7 @@ public final class CopyPages {
         boolean[] stopped = new boolean[1];
         store.visitSnapshots(bucket, after, now, stored -> {
             boolean first = before == 0 && taken.isEmpty();
-            stopped[0] = !(first || !isFull()) || !take(request.copy(stored), first);
+            stopped[0] = !(first || !isFull()) || !take(lacking(stored), first);
             if (!stopped[0]) {
                 taken.add(stored.id());
                 scanned += 1 + Math.max(stored.entries().size(), stored.posted().size());
@@ -125,6 +133,16 @@ public final class CopyPages {
             changes.subList(before, changes.size()).clear();
         }
         return Optional.of(new ScanCursor(bucket, taken.isEmpty() ? after : Optional.of(taken.get(taken.size() - 1))));
+    }
+
+    /** Returns the requester's copy of an instance, unless it is known to have it. */
+    private Optional<Change> lacking(InstanceSnapshot stored) {
+        String requester = request.requester();
+        boolean isHeld = heldHomes.isPresent()
+                && (!stored.home()
+                        || !request.shares().isHome(requester, stored.id())
+                        || heldHomes.get().owns(requester, stored.id().value()));
+        return isHeld ? Optional.empty() : request.copy(stored);
     }
 
     private CopyPage of(List<InstanceId> ids) {

@@ -3,6 +3,7 @@ package io.tagbahn.server.cluster.repair;
 
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InstanceStatus;
+import io.tagbahn.model.StoreKeys;
 import io.tagbahn.server.cluster.ownership.ClusterContext;
 import io.tagbahn.server.cluster.replica.LocalStore;
 import io.tagbahn.server.cluster.table.TableSync;
@@ -137,7 +138,7 @@ public final class OverrideRepair {
             // Backdated, so that an operator's concurrent write wins.
             long millis = store.clock().millis(now) - expiryInterval.toMillis();
             for (OverrideCopy copy : store.overrides().absentFor(local.overrideRetention(), now)) {
-                log.info("the status override of instance {} has expired", copy.id());
+                log.info("the status override of instance {} has expired", StoreKeys.describe(copy.id()));
                 long version = Math.max(copy.override().version() + 1, millis);
                 store.overrides()
                         .merge(new OverrideCopy(copy.id(), new StatusOverride(InstanceStatus.UP, "", version), 0), now);

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.cluster.replica;
 
+import io.tagbahn.model.StoreKeys;
 import io.tagbahn.server.store.InstanceSnapshot;
 import io.tagbahn.text.Plural;
 import java.time.Duration;
@@ -28,7 +29,7 @@ final class ExpiryLog {
     /** Call on every tick, so that expiries that were held back are logged. */
     void add(List<InstanceSnapshot> expired, long nowNanos) {
         for (int i = 0; i < expired.size() && named.size() < NAMED_MAX; i++) {
-            named.add(expired.get(i).id().value());
+            named.add(StoreKeys.describe(expired.get(i).id()));
         }
         unreported += expired.size();
         if (unreported > 0 && nowNanos - reportedNanos >= INTERVAL_NANOS) {

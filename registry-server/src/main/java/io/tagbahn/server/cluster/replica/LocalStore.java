@@ -6,6 +6,7 @@ import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InstanceStatus;
 import io.tagbahn.model.LeaseRef;
 import io.tagbahn.model.Namespace;
+import io.tagbahn.model.StoreKeys;
 import io.tagbahn.server.protocol.ApplyOutcome;
 import io.tagbahn.server.protocol.Change;
 import io.tagbahn.server.protocol.OverrideCopy;
@@ -18,6 +19,7 @@ import io.tagbahn.server.store.EntryListener;
 import io.tagbahn.server.store.Expiry;
 import io.tagbahn.server.store.ExpiryPause;
 import io.tagbahn.server.store.HybridClock;
+import io.tagbahn.server.store.ImportedCopies;
 import io.tagbahn.server.store.InstanceSnapshot;
 import io.tagbahn.server.store.InstanceView;
 import io.tagbahn.server.store.LeaseTerms;
@@ -68,6 +70,7 @@ public final class LocalStore implements AutoCloseable {
     private final RegistrationStore store;
     private final OverrideSaver saver;
     private final StoreWriter writes;
+    private final LeaseEventLog leaseEvents = new LeaseEventLog();
     private volatile PersistentStore persistentStore = PersistentStore.NONE;
     private volatile Consumer<Expiry> expiryListener = expiry -> {};
     private volatile Runnable rejectionListener = () -> {};
@@ -109,6 +112,7 @@ public final class LocalStore implements AutoCloseable {
         store.overrides().restore(persisted, now);
         this.hasOverrides = !persisted.isEmpty();
         this.saver = new OverrideSaver(store.overrides(), overrides, now);
+        store.onDeparture(leaseEvents);
         store.persistent().onRejection(() -> rejectionListener.run());
     }
 
@@ -162,7 +166,11 @@ public final class LocalStore implements AutoCloseable {
             InstanceId id, InstanceStatus status, String reason, long deadlineNanos, Function<Now, T> after) {
         Function<Now, CompletionStage<T>> write = now -> {
             store.setStatus(id, status, reason, now);
-            log.info("status of instance {} overridden to {}{}", id, status, reason.isEmpty() ? "" : ": " + reason);
+            log.info(
+                    "status of instance {} overridden to {}{}",
+                    StoreKeys.describe(id),
+                    status,
+                    reason.isEmpty() ? "" : ": " + reason);
             T result = after.apply(now);
             return saver.save(now).thenApply(done -> result);
         };
@@ -291,6 +299,7 @@ public final class LocalStore implements AutoCloseable {
         hasOverrides = store.overrides().digest() != 0;
         expired.add(expiry.ended().size());
         expiryLog.add(expiry.ended(), now.nanos());
+        leaseEvents.forget(now.epochMillis());
         ticked = now;
         saver.tick(now);
         persistentStore.compactIfDue(store.persistent()::all);
@@ -322,6 +331,10 @@ public final class LocalStore implements AutoCloseable {
         return store.forEachAvailable(entry, instances);
     }
 
+    public ImportedCopies imported() {
+        return store.imported();
+    }
+
     /** Returns true if any instance is posted under the entry. */
     public boolean hasEntry(String entry) {
         return store.hasEntry(entry);
@@ -350,6 +363,11 @@ public final class LocalStore implements AutoCloseable {
     /** Returns the number of persistent registrations in the cluster, as far as this node knows. */
     public int persistentCount() {
         return store.persistent().liveCount();
+    }
+
+    /** Returns the recent expiries, deregistrations and denied heartbeats that this node has seen. */
+    public LeaseEventLog leaseEvents() {
+        return leaseEvents;
     }
 
     /** Returns the clock from which generations and versions are drawn. */

@@ -12,6 +12,7 @@ import io.tagbahn.server.protocol.CompareResponse;
 import io.tagbahn.server.protocol.CopyPage;
 import io.tagbahn.server.protocol.CountPage;
 import io.tagbahn.server.protocol.EntryList;
+import io.tagbahn.server.protocol.LeaseEventPage;
 import io.tagbahn.server.protocol.LeaseTtlResponse;
 import io.tagbahn.server.protocol.LogPosition;
 import io.tagbahn.server.protocol.LoggedChanges;
@@ -95,8 +96,16 @@ public interface Replica {
     /** Like {@link #countServices}, but counts all records by namespace. */
     CompletionStage<CountPage> countNamespaces(int bucket, Set<String> among, long deadlineNanos);
 
-    /** Returns a page of the data that the requesting node should have, for state transfer. */
-    CompletionStage<CopyPage> copies(String requester, ScanCursor cursor, long deadlineNanos);
+    /** Returns a page of the recent lease events that the node has seen in a namespace. The first page is after 0. */
+    CompletionStage<LeaseEventPage> leaseEvents(Namespace namespace, long after, long deadlineNanos);
+
+    /**
+     * Returns a page of the data that the requesting node should have, for state transfer.
+     *
+     * @param held the hash of a ring on which the requester has every entry, and the records of which it is a home; the
+     *     node may omit those
+     */
+    CompletionStage<CopyPage> copies(String requester, ScanCursor cursor, OptionalLong held, long deadlineNanos);
 
     /** Returns the share that {@code node} should have of these instances. */
     CompletionStage<CopyPage> copiesOf(String node, List<InstanceId> ids, long deadlineNanos);

@@ -22,6 +22,7 @@ import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,7 +38,8 @@ import org.jspecify.annotations.Nullable;
  *   <li><em>Recent</em> rings were in use a moment ago, and may still be on nodes that have not seen the change.
  * </ul>
  *
- * <p>Writes go to the owners on all of these rings.
+ * <p>Writes go to the owners on all of these rings. Each ring has its own number of replicas, so a change of that number is
+ * a change of rings: the current ring has the lower number, and the pending ring the higher one.
  */
 public final class ClusterView {
 
@@ -47,13 +49,17 @@ public final class ClusterView {
     private final String self;
     private final List<ClusterMember> all;
     private final Map<String, ClusterMember> reachable;
+    private final ReplicaPlan plan;
+    /** Whether hashes cover the number of replicas. Those of earlier releases do not. */
+    private final boolean hashesReplicas;
+
     private final Placement current;
     private final Placement pending;
     private final Placement pendingHomes;
     private final Placement currentHomes;
     private final List<Placement> writeOwners;
     private final List<Placement> writeHomes;
-    private final Set<Ring> writeRings;
+    private final Set<Placement> writeRings;
     private final List<ListableRing> listableRings;
     private final long hash;
     private final long layout;
@@ -70,7 +76,7 @@ public final class ClusterView {
 
         ListableRing(Placement placement) {
             this.placement = placement;
-            this.hash = hashOf(placement.ring());
+            this.hash = hashAmongMembers(placement);
         }
 
         public long hash() {
@@ -112,9 +118,9 @@ public final class ClusterView {
     private ClusterView(
             String self,
             List<ClusterMember> all,
-            int replicas,
-            List<Ring> recent,
-            List<Ring> past,
+            ReplicaPlan plan,
+            List<Placement> recent,
+            List<Placement> past,
             @Nullable ClusterView before) {
         Ring previousPending = before == null ? Ring.empty() : before.pendingRing();
         Ring previousCurrent = before == null ? Ring.empty() : before.currentRing();
@@ -137,42 +143,55 @@ public final class ClusterView {
         Ring pendingRing = previousPending.withMembers(onPending.isEmpty() ? onCurrent : onPending);
         List<RingMember> readers = onCurrent.isEmpty() ? onPending : onCurrent;
         Ring currentRing = previousCurrent.isOf(readers) ? previousCurrent : pendingRing.withMembers(readers);
-        this.pending = new Placement(pendingRing, replicas);
-        this.current = currentRing.equals(pendingRing) ? pending : new Placement(currentRing, replicas);
+        this.plan = plan;
+        this.hashesReplicas = reachable.values().stream()
+                .allMatch(member -> member.settings().plan().isPresent());
+        this.pending = new Placement(pendingRing, plan.forWrites());
+        Placement forReads = new Placement(currentRing, plan.forReads());
+        this.current = forReads.equals(pending) ? pending : forReads;
         this.pendingHomes = new Placement(pendingRing, HOMES);
-        Set<Ring> rings = new LinkedHashSet<>(List.of(pendingRing, currentRing));
-        rings.addAll(recent);
         this.currentHomes = currentRing.equals(pendingRing) ? pendingHomes : new Placement(currentRing, HOMES);
-        this.writeRings = rings;
+        this.writeRings = new LinkedHashSet<>(List.of(pending, current));
+        writeRings.addAll(recent);
         this.listableRings = new ArrayList<>();
         listableRings.add(new ListableRing(current));
-        for (Ring ring : past) {
-            if (!ring.isEmpty() && !ring.equals(currentRing)) {
-                listableRings.add(new ListableRing(new Placement(ring, replicas)));
+        for (Placement placement : past) {
+            if (!placement.ring().isEmpty() && !placement.equals(current)) {
+                listableRings.add(new ListableRing(placement));
             }
         }
-        this.writeOwners = rings.stream()
-                .map(ring -> ring.equals(pendingRing) ? pending : new Placement(ring, replicas))
-                .toList();
-        this.writeHomes = rings.stream()
+        this.writeOwners = List.copyOf(writeRings);
+        this.writeHomes = writeRings.stream()
+                .map(Placement::ring)
+                .distinct()
                 .map(ring -> ring.equals(pendingRing)
                         ? pendingHomes
                         : ring.equals(currentRing) ? currentHomes : new Placement(ring, HOMES))
                 .toList();
         this.all = List.copyOf(all);
-        this.hash = hashOf(pendingRing);
-        this.layout = hashOf(hash, currentRing);
+        this.hash = hashAmongMembers(pending);
+        this.layout = hashesReplicas ? ContentHash.mixed(hash, hashOf(current)) : hashOf(hash, currentRing);
         this.hasJoiningMembers = joining;
         List<ClusterMember> serving =
                 all.stream().filter(ClusterMember::isServing).toList();
-        this.hasPlacementConflict =
-                serving.stream().anyMatch(member -> member.settings().placesOtherwise(replicas, serving.size()));
-        this.digests = before != null && pendingRing.equals(previousPending)
+        this.hasPlacementConflict = serving.stream()
+                .anyMatch(
+                        member -> !member.id().equals(self) && member.settings().placesOtherwise(plan, serving.size()));
+        this.digests = before != null && pending.equals(before.pending)
                 ? before.digests
                 : new Digests(self, expectedCopiesBy(this::pendingHomes, this::pendingOwners));
     }
 
-    /** Returns the hash that identifies a ring in messages between nodes. */
+    private long hashAmongMembers(Placement placement) {
+        return hashesReplicas ? hashOf(placement) : hashOf(placement.ring());
+    }
+
+    /** Returns the hash that identifies a ring and its number of replicas in messages between nodes. */
+    public static long hashOf(Placement placement) {
+        return ContentHash.mixed(hashOf(placement.ring()), placement.replicas());
+    }
+
+    /** Returns the hash that identifies a ring while a member is of an earlier release. */
     public static long hashOf(Ring ring) {
         return hashOf(0, ring);
     }
@@ -187,21 +206,20 @@ public final class ClusterView {
         return sum;
     }
 
+    /** Builds the first view of a member list. */
+    public static ClusterView of(String self, List<ClusterMember> members, ReplicaPlan plan) {
+        return new ClusterView(self, members, plan, List.of(), List.of(), null);
+    }
+
     /**
-     * Builds the view of a member list.
+     * Builds the view of a new member list, reusing the unchanged parts of this one.
      *
-     * @param replicas owners of each entry
      * @param recent previous rings that still receive writes
      * @param past previous current rings, newest first, for listings
      */
-    public static ClusterView of(
-            String self, List<ClusterMember> members, int replicas, List<Ring> recent, List<Ring> past) {
-        return new ClusterView(self, members, replicas, recent, past, null);
-    }
-
-    /** Builds the view of a new member list, reusing the unchanged parts of this one. */
-    public ClusterView changed(List<ClusterMember> members, List<Ring> recent, List<Ring> past) {
-        return new ClusterView(self, members, replicas(), recent, past, this);
+    public ClusterView changed(
+            List<ClusterMember> members, ReplicaPlan newPlan, List<Placement> recent, List<Placement> past) {
+        return new ClusterView(self, members, newPlan, recent, past, this);
     }
 
     public String self() {
@@ -218,7 +236,11 @@ public final class ClusterView {
                         member.incarnation(),
                         member.locality(),
                         OptionalDouble.of(pendingRing().share(member.id())),
-                        member.commit()))
+                        member.commit(),
+                        member.settings().replicasInUse().map(Placement::format),
+                        member.settings().replicas().stream()
+                                .mapToObj(Placement::format)
+                                .findFirst()))
                 .toList();
     }
 
@@ -264,8 +286,21 @@ public final class ClusterView {
         return layout;
     }
 
+    /** Returns the number of owners that reads can ask, or {@link Placement#ALL}. */
     public int replicas() {
-        return pending.replicas();
+        return current.replicas();
+    }
+
+    public ReplicaPlan plan() {
+        return plan;
+    }
+
+    public Placement current() {
+        return current;
+    }
+
+    public Placement pending() {
+        return pending;
     }
 
     public Ring currentRing() {
@@ -328,8 +363,8 @@ public final class ClusterView {
     /** Returns the homes on the current and the pending ring. */
     Set<String> presentHomes(InstanceId id) {
         Set<String> nodes = new LinkedHashSet<>(pendingHomes.owners(id.value()));
-        if (current != pending) {
-            nodes.addAll(new Placement(current.ring(), HOMES).owners(id.value()));
+        if (!currentHomes.equals(pendingHomes)) {
+            nodes.addAll(currentHomes.owners(id.value()));
         }
         return nodes;
     }
@@ -337,7 +372,7 @@ public final class ClusterView {
     /** Returns the owners on the current and the pending ring. */
     Set<String> presentOwners(String entry) {
         Set<String> nodes = new LinkedHashSet<>(pending.owners(entry));
-        if (current != pending) {
+        if (!current.equals(pending)) {
             nodes.addAll(current.owners(entry));
         }
         return nodes;
@@ -437,8 +472,16 @@ public final class ClusterView {
     }
 
     /** Returns the rings whose owners receive writes. */
-    public Set<Ring> writeRings() {
+    public Set<Placement> writeRings() {
         return writeRings;
+    }
+
+    /** Returns the homes on a ring that is or was recently in use, by its {@linkplain #hashOf(Placement) hash}. */
+    public Optional<Placement> homesOn(long ring) {
+        return Stream.concat(writeRings.stream(), listableRings.stream().map(listable -> listable.placement))
+                .filter(placement -> hashOf(placement) == ring)
+                .findFirst()
+                .map(placement -> new Placement(placement.ring(), HOMES));
     }
 
     /** Returns the rings usable for listings: the current one, then previous ones, newest first. */

@@ -28,6 +28,9 @@ public interface Membership extends AutoCloseable {
     /** Announces this node's stage to the others. {@link #members()} reflects it from then on. */
     void announce(NodeStage stage);
 
+    /** Announces the number of replicas that this node uses. {@link #members()} reflects it from then on. */
+    void announce(ReplicaPlan plan);
+
     /** Reports a failed or lost connection to a member, so that the failure detector can probe it at once. */
     default void lost(String id) {
         // A static member list has no failure detector.
@@ -57,6 +60,11 @@ public interface Membership extends AutoCloseable {
 
             @Override
             public void announce(NodeStage stage) {
+                // There are no other members.
+            }
+
+            @Override
+            public void announce(ReplicaPlan plan) {
                 // There are no other members.
             }
 

@@ -5,6 +5,7 @@ import io.tagbahn.concurrent.Futures;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InstanceStatus;
 import io.tagbahn.model.NotReady;
+import io.tagbahn.model.StoreKeys;
 import io.tagbahn.server.cluster.ownership.ClusterContext;
 import io.tagbahn.server.cluster.replica.FeatureSupport;
 import io.tagbahn.server.cluster.replica.Replica;
@@ -194,7 +195,11 @@ final class OverrideWrite {
                 .execute(context, nodes, node -> node.storeOverride(id, override, deadlineNanos), deadlineNanos)
                 .thenRun(() -> {
                     String reason = change.reason().isEmpty() ? "" : ": " + change.reason();
-                    log.info("status of instance {} overridden to {}{}", id, change.status(), reason);
+                    log.info(
+                            "status of instance {} overridden to {}{}",
+                            StoreKeys.describe(id),
+                            change.status(),
+                            reason);
                 });
     }
 }

@@ -84,13 +84,15 @@ record CatalogRoutes(RegistryMirror mirror, BlockingQueries queries, Documents d
             Function<ConsulInstance, Map<String, Object>> document) {
         return queries.route(path, Operation.DISCOVER, call -> {
             List<Topic> topics = Topic.named(name(call));
-            Predicate<Selection> hasAvailable = selection -> instances
-                    .apply(selection, topics)
-                    .filter(ConsulInstance::isAvailable)
-                    .map(document)
-                    .anyMatch(selection.filter(document::apply));
+            Function<Selection, Stream<Instance>> available = selection -> {
+                Predicate<Object> filter = selection.filter(document::apply);
+                return instances
+                        .apply(selection, topics)
+                        .filter(each -> each.isAvailable() && filter.test(document.apply(each)))
+                        .map(ConsulInstance::instance);
+            };
             return query(call, topics, Viewer::lookupOrder, candidates -> {
-                Selection selection = Viewer.answering(candidates, hasAvailable);
+                Selection selection = Viewer.answering(candidates, available);
                 return Result.json(selection.documents(instances.apply(selection, topics), document));
             });
         });

@@ -11,6 +11,7 @@ import io.tagbahn.model.NotFound;
 import io.tagbahn.model.ServiceName;
 import io.tagbahn.server.edge.ConsulDirectory;
 import io.tagbahn.server.edge.ConsulDirectory.Family;
+import io.tagbahn.server.service.gateway.RegistryMirror.Viewer;
 import java.net.Inet4Address;
 import java.util.Collection;
 import java.util.List;
@@ -56,23 +57,21 @@ record ConsulLookups(
                         ? List.of(Instance.of(SERVERS, advertised.get()).withWeight(1))
                         : List.of();
             }
-            return candidates.stream()
-                    .map(instances -> available(instances, tag, port, family))
-                    .filter(instances -> !instances.isEmpty())
-                    .findFirst()
-                    .orElse(List.of());
+            Function<Collection<ConsulInstance>, Stream<ConsulInstance>> available = instances -> instances.stream()
+                    .filter(each -> each.isAvailable()
+                            && tag.map(each::hasTag).orElse(true)
+                            && (port.isEmpty()
+                                    || addresses(each, port, family).findAny().isPresent()));
+            return available
+                    .apply(Viewer.answering(
+                            candidates, available.andThen(found -> found.map(ConsulInstance::instance))))
+                    .flatMap(each -> addresses(each, port, family))
+                    .toList();
         });
     }
 
-    private static List<Instance> available(
-            Collection<ConsulInstance> instances, Optional<String> tag, Optional<String> port, Family family) {
-        Stream<ConsulInstance> selected = instances.stream()
-                .filter(instance ->
-                        instance.isAvailable() && tag.map(instance::hasTag).orElse(true));
-        return port.isEmpty()
-                ? selected.map(instance -> forDns(instance, family)).toList()
-                : selected.flatMap(instance -> atPort(instance, port.get(), family))
-                        .toList();
+    private static Stream<Instance> addresses(ConsulInstance of, Optional<String> port, Family family) {
+        return port.isEmpty() ? Stream.of(forDns(of, family)) : atPort(of, port.get(), family);
     }
 
     private static Instance forDns(ConsulInstance of, Family family) {

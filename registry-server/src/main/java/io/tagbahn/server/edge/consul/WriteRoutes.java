@@ -6,8 +6,10 @@ import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Namespace;
 import io.tagbahn.model.NotFound;
+import io.tagbahn.model.Unauthorized;
 import io.tagbahn.server.edge.InstanceWrites;
 import io.tagbahn.server.edge.Operation;
+import io.tagbahn.server.edge.http.DeniedRegistrations;
 import io.tagbahn.server.edge.http.HttpCall;
 import io.tagbahn.server.edge.http.HttpReply;
 import io.tagbahn.server.edge.http.Json;
@@ -48,18 +50,25 @@ record WriteRoutes(
             HttpReply.of(() -> new WebResponse(200, Json.TYPE, Documents.json(true), Map.of()));
 
     List<Route> routes() {
-        return List.of(
-                scopedByBody(put("agent/service/register", Operation.REGISTER, this::register)),
-                write("agent/service/deregister/{id*}", Operation.DEREGISTER, this::deregister),
-                write("agent/service/maintenance/{id*}", Operation.SET_STATUS, this::maintain),
-                scopedByBody(put("agent/check/register", Operation.REGISTER, this::registerCheck)),
-                put("agent/check/deregister/{id*}", Operation.REGISTER, this::deregisterCheck),
-                scopedByBody(put("catalog/register", Operation.REGISTER, this::registerInCatalog)),
-                scopedByBody(write("catalog/deregister", Operation.DEREGISTER, this::deregisterFromCatalog)),
-                heartbeat("pass", CheckStatus.PASSING),
-                heartbeat("warn", CheckStatus.WARNING),
-                heartbeat("fail", CheckStatus.CRITICAL),
-                put("agent/check/update/{id*}", Operation.HEARTBEAT, this::update));
+        return Stream.of(
+                        scopedByBody(put("agent/service/register", Operation.REGISTER, this::register)),
+                        write("agent/service/deregister/{id*}", Operation.DEREGISTER, this::deregister),
+                        write("agent/service/maintenance/{id*}", Operation.SET_STATUS, this::maintain),
+                        scopedByBody(put("agent/check/register", Operation.REGISTER, this::registerCheck)),
+                        put("agent/check/deregister/{id*}", Operation.REGISTER, this::deregisterCheck),
+                        scopedByBody(put("catalog/register", Operation.REGISTER, this::registerInCatalog)),
+                        scopedByBody(write("catalog/deregister", Operation.DEREGISTER, this::deregisterFromCatalog)),
+                        heartbeat("pass", CheckStatus.PASSING),
+                        heartbeat("warn", CheckStatus.WARNING),
+                        heartbeat("fail", CheckStatus.CRITICAL),
+                        put("agent/check/update/{id*}", Operation.HEARTBEAT, this::update))
+                .map(route -> DeniedRegistrations.reported(route, this::logDenial))
+                .toList();
+    }
+
+    private void logDenial(Operation operation, HttpCall call, Unauthorized denial) {
+        String name = operation == Operation.HEARTBEAT ? "heartbeat" : "register";
+        services.guard().denialLog().record(name, Map.of("path", call.request().path()), call.context(), denial);
     }
 
     /** Handles a write. */

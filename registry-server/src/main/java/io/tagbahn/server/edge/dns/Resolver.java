@@ -21,6 +21,7 @@ import io.tagbahn.model.TagPattern;
 import io.tagbahn.model.Unauthorized;
 import io.tagbahn.model.Where;
 import io.tagbahn.semantics.MatchQuery;
+import io.tagbahn.server.service.lookup.DiscoverResult;
 import io.tagbahn.server.service.lookup.DiscoveryService;
 import io.tagbahn.server.service.lookup.QueryService;
 import io.tagbahn.server.service.lookup.SemanticDiscoverResult;
@@ -181,10 +182,16 @@ final class Resolver {
         return source instanceof Target.Service service
                 ? discovery
                         .instancesOf(spellings(service, target.namespace()), Where.NONE, context)
-                        .thenApply(found -> found.peers().stream()
-                                .map(InstanceView::instance)
-                                .toList())
+                        .thenApply(Resolver::instancesIn)
                 : ofConcept(((Target.Concept) source).query(), context);
+    }
+
+    private static Collection<Instance> instancesIn(DiscoverResult found) {
+        List<Instance> instances = new ArrayList<>(found.peers().size());
+        for (InstanceView peer : found.peers()) {
+            instances.add(peer.instance());
+        }
+        return instances;
     }
 
     private CompletionStage<Collection<Instance>> ofShortName(String name, CallContext context) {

@@ -147,7 +147,9 @@ record EurekaInstance(MirroredInstance mirrored, String app, List<String> concep
     Element element(Action action) {
         String host = instance().host().toString();
         // Spring Cloud's other registries mark an HTTPS port in this way.
-        boolean secure = stored("secure").equals(Optional.of("true"));
+        boolean secure = stored("secure").equals(Optional.of("true"))
+                || instance().namedPorts().getOrDefault("secure", 0)
+                        == instance().port();
         Port plain = new Port(instance().port(), !secure);
         Port tls = new Port(secure ? instance().port() : EurekaRegistration.SECURE_PORT_DEFAULT, secure);
         long updated = registration().generation();

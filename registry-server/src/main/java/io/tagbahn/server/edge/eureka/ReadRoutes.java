@@ -80,7 +80,10 @@ record ReadRoutes(Function<CallContext, CompletionStage<List<EurekaView>>> reads
                 () -> sources.stream().mapToLong(EurekaView::version).sum(),
                 representation -> {
                     EurekaView source = Viewer.answering(
-                            sources, view -> matches.apply(view).anyMatch(each -> each.status() == EurekaStatus.UP));
+                            sources,
+                            view -> matches.apply(view)
+                                    .filter(each -> each.status() == EurekaStatus.UP)
+                                    .map(EurekaInstance::instance));
                     return representation.render(document.apply(matches.apply(source)
                             .sorted(BY_ID)
                             .map(Listed::added)

@@ -14,11 +14,13 @@ import io.tagbahn.model.Unauthorized;
 import io.tagbahn.server.access.ReservedKeys;
 import io.tagbahn.server.edge.InstanceWrites;
 import io.tagbahn.server.edge.Operation;
+import io.tagbahn.server.edge.http.DeniedRegistrations;
 import io.tagbahn.server.edge.http.HttpCall;
 import io.tagbahn.server.edge.http.HttpReply;
 import io.tagbahn.server.edge.http.LenientJson;
 import io.tagbahn.server.edge.http.Route;
 import io.tagbahn.server.service.Services;
+import io.tagbahn.server.service.gateway.DenialLog;
 import io.tagbahn.server.service.gateway.OverrideReasons;
 import io.tagbahn.server.service.gateway.RegistrationView;
 import io.tagbahn.server.service.gateway.RegistryMirror;
@@ -34,6 +36,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** Registration, heartbeats, cancellation, status overrides and metadata. The services authorize each write. */
 record WriteRoutes(
@@ -45,13 +48,24 @@ record WriteRoutes(
     private static final CompletionStage<Void> NOTHING = CompletableFuture.completedStage(null);
 
     List<Route> routes() {
-        return List.of(
-                write("POST", "apps/{app}", Operation.REGISTER, 204, this::register),
-                route("PUT", INSTANCE, Operation.HEARTBEAT, 200, this::heartbeat),
-                write("DELETE", INSTANCE, Operation.DEREGISTER, 200, this::cancel),
-                write("PUT", INSTANCE + "/status", Operation.SET_STATUS, 200, this::override),
-                write("DELETE", INSTANCE + "/status", Operation.SET_STATUS, 200, this::clearOverride),
-                write("PUT", INSTANCE + "/metadata", Operation.REGISTER, 200, this::addMetadata));
+        return Stream.of(
+                        write("POST", "apps/{app}", Operation.REGISTER, 204, this::register),
+                        route("PUT", INSTANCE, Operation.HEARTBEAT, 200, this::heartbeat),
+                        write("DELETE", INSTANCE, Operation.DEREGISTER, 200, this::cancel),
+                        write("PUT", INSTANCE + "/status", Operation.SET_STATUS, 200, this::override),
+                        write("DELETE", INSTANCE + "/status", Operation.SET_STATUS, 200, this::clearOverride),
+                        write("PUT", INSTANCE + "/metadata", Operation.REGISTER, 200, this::addMetadata))
+                .map(route -> DeniedRegistrations.reported(route, this::logDenial))
+                .toList();
+    }
+
+    private void logDenial(Operation operation, HttpCall call, Unauthorized denial) {
+        DenialLog log = services.guard().denialLog();
+        if (operation == Operation.HEARTBEAT) {
+            log.recordHeartbeat(usualId(call).stream().toList(), call.context(), denial);
+        } else {
+            log.record("register", Map.of("path", call.request().path()), call.context(), denial);
+        }
     }
 
     /** Authenticates first, because a handler looks into the index before it calls a service. */
@@ -76,6 +90,16 @@ record WriteRoutes(
                 return CompletableFuture.failedFuture(error);
             });
         });
+    }
+
+    private static Optional<InstanceId> usualId(HttpCall call) {
+        String service = EurekaRegistration.lowerCase(call.pathVariable());
+        try {
+            return Optional.of(
+                    new InstanceId(EurekaIds.usual(service, call.pathVariables().get(1))));
+        } catch (InvalidArgument e) {
+            return Optional.empty(); // no instance has such an id
+        }
     }
 
     private static Write writeOf(Operation operation) {

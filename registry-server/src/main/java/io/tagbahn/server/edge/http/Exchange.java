@@ -336,7 +336,8 @@ final class Exchange {
     WebResponse render(Outcome outcome) {
         if (outcome instanceof Outcome.Done done) {
             try {
-                return withinMemory(done.reply().response().get());
+                return withinMemory(
+                        shared.compressor.encode(done.reply().response().get(), this::acceptsGzip));
             } catch (RegistryException e) {
                 return failure(e);
             } catch (RuntimeException | Error e) {
@@ -344,6 +345,11 @@ final class Exchange {
             }
         }
         return failure(((Outcome.Failed) outcome).failure());
+    }
+
+    private boolean acceptsGzip() {
+        String accepted = String.join(",", request.headers().getAll(HttpHeaderNames.ACCEPT_ENCODING));
+        return Accepted.lists(accepted, ResponseCompressor.GZIP);
     }
 
     /**

@@ -47,6 +47,7 @@ final class HttpShared {
     final Optional<TlsProvider> tls;
 
     final SharedEvents events = new SharedEvents(ByteBufAllocator.DEFAULT);
+    final ResponseCompressor compressor = new ResponseCompressor();
 
     private final FastThreadLocal<@Nullable Optional<AdmissionController.LoopGate>> gates = new FastThreadLocal<>();
     private final FastThreadLocal<@Nullable StreamGroups> streamGroups = new FastThreadLocal<>();

@@ -19,10 +19,12 @@ public final class Preconditions {
 
     private final Optional<List<String>> ifMatch;
     private final Optional<List<String>> ifNoneMatch;
+    private final boolean acceptsGzip;
 
-    private Preconditions(Optional<List<String>> ifMatch, Optional<List<String>> ifNoneMatch) {
+    private Preconditions(Optional<List<String>> ifMatch, Optional<List<String>> ifNoneMatch, boolean acceptsGzip) {
         this.ifMatch = ifMatch;
         this.ifNoneMatch = ifNoneMatch;
+        this.acceptsGzip = acceptsGzip;
     }
 
     /** @throws InvalidArgument if a header is malformed, unless it can only save a download */
@@ -33,7 +35,8 @@ public final class Preconditions {
                 request.header("if-none-match")
                         .map(text -> reads
                                 ? parse(text).orElse(List.of())
-                                : parse(text).orElseThrow(() -> malformed("if-none-match"))));
+                                : parse(text).orElseThrow(() -> malformed("if-none-match"))),
+                Accepted.lists(request.header("accept-encoding").orElse(""), ResponseCompressor.GZIP));
     }
 
     private static InvalidArgument malformed(String header) {
@@ -77,7 +80,8 @@ public final class Preconditions {
         if (ifNoneMatchHolds(List.of(tag))) {
             return full;
         }
-        Map<String, String> headers = new LinkedHashMap<>(full.headers());
+        // A 304 has the ETag and Vary that the 200 would have (RFC 9110, section 15.4.5).
+        Map<String, String> headers = new LinkedHashMap<>(ResponseCompressor.encodedHeaders(full, acceptsGzip));
         headers.remove("content-encoding");
         return new WebResponse(304, "", ByteBuffer.allocate(0), headers);
     }

@@ -17,7 +17,6 @@ import io.tagbahn.model.StaleGeneration;
 import io.tagbahn.model.Unauthorized;
 import io.tagbahn.model.Unreachable;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -103,6 +102,11 @@ public final class Problems {
         }
 
         WebResponse response(Map<String, String> more) {
+            return response(more, json -> {});
+        }
+
+        /** @param extension writes further fields */
+        WebResponse response(Map<String, String> more, Json.Part extension) {
             Map<String, String> headers = new LinkedHashMap<>(more);
             headers.put("cache-control", "no-store");
             // Retry-After has whole seconds; round up so that clients do not retry early.
@@ -110,16 +114,11 @@ public final class Problems {
             if (status == 401) {
                 headers.put("www-authenticate", "Bearer realm=\"tagbahn\"");
             }
-            return new WebResponse(status, TYPE, Json.bytes(this::write), headers);
+            return new WebResponse(status, TYPE, Json.bytes(json -> write(json, extension)), headers);
         }
 
-        private void write(JsonGenerator json) throws IOException {
+        private void write(JsonGenerator json, Json.Part extension) throws IOException {
             json.writeStartObject();
-            writeFields(json);
-            json.writeEndObject();
-        }
-
-        private void writeFields(JsonGenerator json) throws IOException {
             json.writeStringField("type", TYPES + name);
             json.writeStringField("title", title);
             json.writeNumberField("status", status);
@@ -144,6 +143,8 @@ public final class Problems {
                 write(json, "superseded", leases.get().superseded());
                 json.writeEndObject();
             }
+            extension.write(json);
+            json.writeEndObject();
         }
 
         private static void write(JsonGenerator json, String name, List<LeaseRef> leases) throws IOException {
@@ -156,6 +157,11 @@ public final class Problems {
             }
             json.writeEndArray();
         }
+    }
+
+    /** Returns the response for an error, with further fields. */
+    public static WebResponse extended(RegistryException error, Json.Part extension) {
+        return of(error).response(Map.of(), extension);
     }
 
     /** Maps a registry error to its problem type and status. This is the only such mapping. */
@@ -242,14 +248,7 @@ public final class Problems {
 
     /** Returns the response to a change that {@code ifSafe} refused. It has the fields of the receipt as extensions. */
     public static WebResponse unsafeChange(String detail, Json.Part receiptFields) {
-        Problem problem = Problem.of(409, "unsafe-change", "Unsafe change", detail);
-        ByteBuffer body = Json.bytes(json -> {
-            json.writeStartObject();
-            problem.writeFields(json);
-            receiptFields.write(json);
-            json.writeEndObject();
-        });
-        return new WebResponse(problem.status(), TYPE, body, Map.of("cache-control", "no-store"));
+        return Problem.of(409, "unsafe-change", "Unsafe change", detail).response(Map.of(), receiptFields);
     }
 
     static Problem tooLarge(long most) {

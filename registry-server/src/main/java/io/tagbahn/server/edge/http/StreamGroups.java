@@ -28,7 +28,10 @@ final class StreamGroups {
     /** The interval of keep-alive comments on an idle stream. */
     private static final Duration HEARTBEAT = Duration.ofSeconds(15);
 
-    /** The delay between a change and the next poll. It grows with the number of streams. */
+    /**
+     * The delay between a change and the next poll. It grows with the number of streams. It begins when all streams have a
+     * whole result, but when the first has a delta: sending deltas takes time only because the scheduler spreads them out.
+     */
     private static final Duration PAUSE = Duration.ofMillis(50);
 
     private static final Duration PAUSE_PER_STREAM = Duration.ofNanos(100_000);
@@ -128,7 +131,12 @@ final class StreamGroups {
             });
         }
         long pauseNanos = Math.min(PAUSE_MAX.toNanos(), PAUSE.toNanos() + groups.size() * PAUSE_PER_STREAM.toNanos());
-        scheduler.add(() -> await(group, event.token(), changed ? pauseNanos : 0));
+        boolean isDelta = event.data().filter(Events.Data::isDelta).isPresent();
+        long beganNanos = scheduler.nanos();
+        scheduler.add(() -> {
+            long passedNanos = isDelta ? scheduler.nanos() - beganNanos : 0;
+            await(group, event.token(), changed ? Math.max(0, pauseNanos - passedNanos) : 0);
+        });
     }
 
     private void fail(Group group, Throwable failure) {

@@ -48,6 +48,11 @@ final class StreamScheduler {
         this.failed = failed;
     }
 
+    /** Returns the time of the scheduler's clock. */
+    long nanos() {
+        return ticker.getAsLong();
+    }
+
     /** Returns the number of queued tasks. */
     int waiting() {
         return waiting.size();

@@ -3,6 +3,7 @@ package io.tagbahn.server.edge.metrics;
 
 import io.tagbahn.concurrent.Threads;
 import io.tagbahn.model.CallContext;
+import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.NotFound;
 import io.tagbahn.model.Overloaded;
 import io.tagbahn.model.Signal;
@@ -23,11 +24,13 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * Serves {@code /metrics} in the Prometheus text format or as OpenMetrics, depending on the Accept header.
+ * Serves {@code /metrics} in the Prometheus text format or as OpenMetrics, depending on the Accept header, and
+ * {@code /metrics/services} in the text format.
  *
  * <p>A scrape runs on a dedicated thread and waits only briefly for other nodes, so it works while other requests fail.
  */
@@ -35,6 +38,7 @@ public final class MetricsResource implements WebResource, AutoCloseable {
 
     static final String OPEN_METRICS = "application/openmetrics-text";
     private static final String OPEN_METRICS_TYPE = OPEN_METRICS + "; version=1.0.0; charset=utf-8";
+    private static final String SERVICES_PATH = "/metrics/services";
     private static final String TEXT_TYPE = "text/plain; version=0.0.4; charset=utf-8";
 
     /** Starts the names of the series that have a label for each namespace. */
@@ -49,6 +53,7 @@ public final class MetricsResource implements WebResource, AutoCloseable {
     private static final int IDLE_SECONDS = 60;
 
     private final Metrics metrics;
+    private final Function<CallContext, CompletionStage<ByteBuffer>> services;
     private final Predicate<CallContext> authorizer;
     private final Supplier<CompletionStage<?>> refresh;
 
@@ -61,11 +66,17 @@ public final class MetricsResource implements WebResource, AutoCloseable {
     /**
      * Creates the resource.
      *
+     * @param services scrapes the metrics of the services that a caller may read
      * @param authorizer throws if the caller may not read metrics, and returns whether it may read all namespaces
      * @param refresh fetches the values owned by other threads; called before each scrape
      */
-    public MetricsResource(Metrics metrics, Predicate<CallContext> authorizer, Supplier<CompletionStage<?>> refresh) {
+    public MetricsResource(
+            Metrics metrics,
+            Function<CallContext, CompletionStage<ByteBuffer>> services,
+            Predicate<CallContext> authorizer,
+            Supplier<CompletionStage<?>> refresh) {
         this.metrics = metrics;
+        this.services = services;
         this.authorizer = authorizer;
         this.refresh = refresh;
         writer.allowCoreThreadTimeOut(true);
@@ -84,12 +95,20 @@ public final class MetricsResource implements WebResource, AutoCloseable {
 
     @Override
     public CompletionStage<WebResponse> handle(WebRequest request) {
-        if (!request.path().equals(path())) {
-            throw new NotFound("no resource exists below " + path());
+        boolean isOfServices = request.path().equals(SERVICES_PATH);
+        if (!isOfServices && !request.path().equals(path())) {
+            throw new NotFound("the only resource below " + path() + " is " + SERVICES_PATH);
         }
         if (!request.method().equals("GET") && !request.method().equals("HEAD")) {
             return CompletableFuture.completedFuture(
                     new WebResponse(405, TEXT_TYPE, ByteBuffer.allocate(0), Map.of("allow", "GET, HEAD")));
+        }
+        if (isOfServices) {
+            // The parameter ns is already in the context. If it were mistyped, all namespaces would be scraped.
+            request.parameters().keySet().stream().findFirst().ifPresent(name -> {
+                throw new InvalidArgument(name, "is not a parameter of " + SERVICES_PATH + "; the only one is ns");
+            });
+            return services.apply(request.context()).thenApply(text -> new WebResponse(200, TEXT_TYPE, text, Map.of()));
         }
         boolean readsAllNamespaces = authorizer.test(request.context());
         Predicate<String> includesName = name -> readsAllNamespaces || !name.startsWith(PER_NAMESPACE);

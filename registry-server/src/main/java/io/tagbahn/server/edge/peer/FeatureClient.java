@@ -19,6 +19,7 @@ import io.tagbahn.server.protocol.MatchResponse;
 import io.tagbahn.server.protocol.OntologyHead;
 import io.tagbahn.server.protocol.OntologyHeads;
 import io.tagbahn.server.protocol.TokenPage;
+import io.tagbahn.server.protocol.TokenUses;
 import io.tagbahn.server.store.InstanceView;
 import io.tagbahn.server.watch.WatchPeer;
 import io.tagbahn.thrift.peer.Peer;
@@ -113,6 +114,16 @@ public final class FeatureClient
                 from -> new Peer.tokens_args(from, digest, after),
                 Peer.tokens_result::new,
                 result -> WirePeer.fromWire(result.getSuccess()));
+    }
+
+    @Override
+    public CompletionStage<TokenUses> tokenUses(long deadlineNanos) {
+        return client.call(
+                "tokenUses",
+                deadlineNanos,
+                Peer.tokenUses_args::new,
+                Peer.tokenUses_result::new,
+                result -> WireTokenUses.fromWire(result.getSuccess()));
     }
 
     /** Every release that has replicated tables supports rules, so even the response "no such table" confirms them. */

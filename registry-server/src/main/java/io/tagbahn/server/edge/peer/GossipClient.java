@@ -47,7 +47,8 @@ public final class GossipClient implements Streams, SeedLookup {
     /** Maximum number of rejecting nodes that are named in the log. */
     private static final int REJECTIONS_MAX = 256;
 
-    private static final Duration SEED_TIMEOUT = Duration.ofSeconds(2);
+    /** Allows for the first TLS handshakes of two nodes that are starting, and short of CPU. */
+    private static final Duration SEED_TIMEOUT = Duration.ofSeconds(5);
 
     private static final Logger log = LoggerFactory.getLogger(GossipClient.class);
 

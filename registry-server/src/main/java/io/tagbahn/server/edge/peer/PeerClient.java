@@ -22,6 +22,7 @@ import io.tagbahn.server.protocol.CompareResponse;
 import io.tagbahn.server.protocol.CopyPage;
 import io.tagbahn.server.protocol.CountPage;
 import io.tagbahn.server.protocol.EntryList;
+import io.tagbahn.server.protocol.LeaseEventPage;
 import io.tagbahn.server.protocol.LeaseTtlResponse;
 import io.tagbahn.server.protocol.LogPosition;
 import io.tagbahn.server.protocol.LoggedChanges;
@@ -284,6 +285,16 @@ public final class PeerClient implements RemoteReplica {
     }
 
     @Override
+    public CompletionStage<LeaseEventPage> leaseEvents(Namespace namespace, long after, long deadlineNanos) {
+        return call(
+                "leaseEvents",
+                deadlineNanos,
+                from -> new Peer.leaseEvents_args(from.deepCopy().setNs(namespace.name()), after),
+                Peer.leaseEvents_result::new,
+                result -> WireLeaseEvents.fromWire(result.getSuccess()));
+    }
+
+    @Override
     public CompletionStage<CountPage> countNamespaces(int bucket, Set<String> among, long deadlineNanos) {
         return call(
                 "countNamespaces",
@@ -301,11 +312,12 @@ public final class PeerClient implements RemoteReplica {
     }
 
     @Override
-    public CompletionStage<CopyPage> copies(String requester, ScanCursor cursor, long deadlineNanos) {
+    public CompletionStage<CopyPage> copies(
+            String requester, ScanCursor cursor, OptionalLong held, long deadlineNanos) {
         return call(
                 "copies",
                 deadlineNanos,
-                from -> new Peer.copies_args(from, WirePeer.toWire(cursor)),
+                from -> new Peer.copies_args(from, WirePeer.toWire(cursor, held)),
                 Peer.copies_result::new,
                 result -> WirePeer.fromWire(result.getSuccess()));
     }

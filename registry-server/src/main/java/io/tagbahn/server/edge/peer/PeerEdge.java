@@ -259,6 +259,15 @@ public final class PeerEdge {
                         .thenApply(page -> WirePeer.toWire(page)
                                 .setNs(arguments.getCaller().getNs())));
         method(
+                "leaseEvents",
+                Peer.leaseEvents_args::new,
+                Peer.leaseEvents_args::getCaller,
+                Peer.leaseEvents_result::new,
+                Peer.leaseEvents_result::setSuccess,
+                (local, arguments, deadline) -> local.replica()
+                        .leaseEvents(namespace(arguments.getCaller().getNs()), arguments.getAfter(), deadline)
+                        .thenApply(WireLeaseEvents::toWire));
+        method(
                 "countNamespaces",
                 Peer.countNamespaces_args::new,
                 Peer.countNamespaces_args::getCaller,
@@ -281,7 +290,11 @@ public final class PeerEdge {
                 Peer.copies_result::new,
                 Peer.copies_result::setSuccess,
                 (local, arguments, deadline) -> local.replica()
-                        .copies(arguments.getCaller().getNode(), WirePeer.fromWire(arguments.getPlace()), deadline)
+                        .copies(
+                                arguments.getCaller().getNode(),
+                                WirePeer.fromWire(arguments.getPlace()),
+                                WirePeer.heldRing(arguments.getPlace()),
+                                deadline)
                         .thenApply(WirePeer::toWire));
         method(
                 "copiesOf",
@@ -513,6 +526,14 @@ public final class PeerEdge {
                 (local, arguments, deadline) -> local.tokens()
                         .tokens(arguments.getDigest(), arguments.getAfter(), deadline)
                         .thenApply(WirePeer::toWire));
+        method(
+                "tokenUses",
+                Peer.tokenUses_args::new,
+                Peer.tokenUses_args::getCaller,
+                Peer.tokenUses_result::new,
+                Peer.tokenUses_result::setSuccess,
+                (local, arguments, deadline) ->
+                        local.tokens().tokenUses(deadline).thenApply(WireTokenUses::toWire));
         method(
                 "tokensChanged",
                 Peer.tokensChanged_args::new,

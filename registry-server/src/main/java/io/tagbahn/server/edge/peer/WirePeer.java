@@ -262,6 +262,16 @@ public final class WirePeer {
         return wire;
     }
 
+    static io.tagbahn.thrift.peer.Place toWire(ScanCursor place, OptionalLong heldRing) {
+        io.tagbahn.thrift.peer.Place wire = toWire(place);
+        heldRing.ifPresent(wire::setHeldRing);
+        return wire;
+    }
+
+    static OptionalLong heldRing(io.tagbahn.thrift.peer.Place wire) {
+        return wire.isSetHeldRing() ? OptionalLong.of(wire.getHeldRing()) : OptionalLong.empty();
+    }
+
     public static ScanCursor fromWire(io.tagbahn.thrift.peer.Place wire) {
         return new ScanCursor(
                 wire.getBucket(), Optional.ofNullable(wire.getAfterId()).map(InstanceId::new));

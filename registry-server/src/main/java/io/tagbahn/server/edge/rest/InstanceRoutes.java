@@ -1,31 +1,38 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.edge.rest;
 
+import io.tagbahn.concurrent.Futures;
 import io.tagbahn.model.CallContext;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InstanceSelector;
+import io.tagbahn.model.InstanceStatus;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.InvalidServiceName;
 import io.tagbahn.model.LeaseGrant;
 import io.tagbahn.model.LeaseRef;
+import io.tagbahn.model.NoPeersAvailable;
 import io.tagbahn.model.NotFound;
+import io.tagbahn.model.Selector;
 import io.tagbahn.model.ServiceName;
 import io.tagbahn.model.StaleGeneration;
 import io.tagbahn.model.Tag;
+import io.tagbahn.semantics.Lookup;
 import io.tagbahn.server.edge.Operation;
 import io.tagbahn.server.edge.http.HttpCall;
 import io.tagbahn.server.edge.http.HttpReply;
 import io.tagbahn.server.edge.http.Json;
+import io.tagbahn.server.edge.http.Problems;
 import io.tagbahn.server.edge.http.Route;
 import io.tagbahn.server.service.Services;
 import io.tagbahn.server.service.gateway.RegistrationView;
 import io.tagbahn.server.service.gateway.RegistrationsPage;
-import io.tagbahn.server.service.lookup.DiscoverResult;
+import io.tagbahn.server.service.lookup.ExplanationService;
 import io.tagbahn.server.service.lookup.RegistrationsService;
 import io.tagbahn.server.service.ontology.OntologyService;
 import io.tagbahn.server.service.registration.RegistryService;
 import io.tagbahn.server.store.InstanceView;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -33,6 +40,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /** The routes that register, renew, look up and deregister instances. */
@@ -45,12 +54,14 @@ final class InstanceRoutes {
     private final OntologyService ontologies;
     private final InstanceSearch search;
     private final RegistrationsService registrations;
+    private final ExplanationService explanations;
 
     InstanceRoutes(Services services) {
         this.registry = services.registry();
         this.ontologies = services.ontologies();
         this.search = new InstanceSearch(services.discovery(), services.registrations());
         this.registrations = services.registrations();
+        this.explanations = services.explanations();
     }
 
     List<Route> routes() {
@@ -71,13 +82,23 @@ final class InstanceRoutes {
                 new Route(
                                 "GET",
                                 "/v1/services/{name}/instances",
-                                InstanceFilter.and("tag"),
+                                InstanceFilter.and("tag", ExplainOption.EXPLAIN, ExplainOption.WHY),
                                 Operation.DISCOVER,
                                 this::instancesOfService)
                         .withStaleReads(),
-                new Route("GET", "/v1/lookups", InstanceFilter.and("tag"), Operation.TAG_DISCOVER, this::lookup)
+                new Route(
+                                "GET",
+                                "/v1/lookups",
+                                InstanceFilter.and("tag", ExplainOption.EXPLAIN, ExplainOption.WHY),
+                                Operation.TAG_DISCOVER,
+                                this::lookup)
                         .withStaleReads(),
-                new Route("POST", "/v1/lookups", InstanceFilter.PARAMETERS, Operation.TAG_DISCOVER, this::lookupOfMany)
+                new Route(
+                                "POST",
+                                "/v1/lookups",
+                                InstanceFilter.and(ExplainOption.EXPLAIN, ExplainOption.WHY),
+                                Operation.TAG_DISCOVER,
+                                this::lookupOfMany)
                         .withStaleReads());
     }
 
@@ -215,16 +236,17 @@ final class InstanceRoutes {
 
     private CompletionStage<HttpReply> instancesOfService(HttpCall call) {
         InstanceFilter filter = InstanceFilter.of(call);
-        CompletionStage<DiscoverResult> found =
-                search.byService(call.pathVariable(), call.parameters("tag"), filter, call.context());
-        return found.thenApply(peers -> HttpReply.json(json -> {
-            json.writeStartObject();
-            json.writeStringField("service", call.pathVariable());
-            JsonViews.peers(json, "instances", filter.of(peers.peers()));
-            JsonViews.degraded(json, peers);
-            JoinedParameters.of(call).write(json);
-            json.writeEndObject();
-        }));
+        List<String> tags = call.parameters("tag");
+        CompletionStage<Found> found = search.byService(call.pathVariable(), tags, filter, call.context())
+                .thenApply(result -> {
+                    List<InstanceView> peers = filter.of(result.peers());
+                    return new Found(List.of(peers), json -> {
+                        json.writeStringField("service", call.pathVariable());
+                        JsonViews.peers(json, "instances", peers);
+                        JsonViews.degraded(json, result);
+                    });
+                });
+        return reply(call, found, filter, () -> new Lookup.ByName(new ServiceName(call.pathVariable())), tags);
     }
 
     private CompletionStage<HttpReply> lookup(HttpCall call) {
@@ -241,16 +263,61 @@ final class InstanceRoutes {
 
     private CompletionStage<HttpReply> lookup(HttpCall call, List<String> tags) {
         InstanceFilter filter = InstanceFilter.of(call);
-        return search.byTags(tags, filter.statusOrUp(), filter.where(), call.context())
-                .thenApply(found -> HttpReply.json(json -> {
+        CompletionStage<Found> found = search.byTags(tags, filter.statusOrUp(), filter.where(), call.context())
+                .thenApply(result -> {
                     Map<String, List<InstanceView>> filtered = new LinkedHashMap<>();
-                    found.peers().forEach((tag, peers) -> filtered.put(tag, filter.of(peers)));
-                    json.writeStartObject();
-                    JsonViews.byTag(json, filtered);
-                    JsonViews.degraded(json, found);
-                    JoinedParameters.of(call).write(json);
-                    json.writeEndObject();
-                }));
+                    result.peers().forEach((tag, peers) -> filtered.put(tag, filter.of(peers)));
+                    return new Found(filtered.values(), json -> {
+                        JsonViews.byTag(json, filtered);
+                        JsonViews.degraded(json, result);
+                    });
+                });
+        return reply(call, found, filter, () -> new Lookup.ByTags(Tag.parseAll("tags", tags)), List.of());
+    }
+
+    /** The instances that a lookup by name or by tags has found, and the fields of its response. */
+    private record Found(Collection<List<InstanceView>> instances, Json.Part fields) {
+
+        HttpReply reply(HttpCall call, Json.Part moreFields) {
+            return HttpReply.json(json -> {
+                json.writeStartObject();
+                fields.write(json);
+                moreFields.write(json);
+                JoinedParameters.of(call).write(json);
+                json.writeEndObject();
+            });
+        }
+    }
+
+    /**
+     * Responds with the result of a lookup, and with its explanation if the request asks for one.
+     *
+     * @param requiredTags the tags that the instances must have in addition
+     */
+    private CompletionStage<HttpReply> reply(
+            HttpCall call,
+            CompletionStage<Found> result,
+            InstanceFilter filter,
+            Supplier<Lookup> lookup,
+            List<String> requiredTags) {
+        if (!ExplainOption.isGiven(call)) {
+            return result.thenApply(found -> found.reply(call, json -> {}));
+        }
+        if (filter.statusOrUp() != InstanceStatus.UP) {
+            throw new InvalidArgument("status", "must be up, or omitted, together with explain or why");
+        }
+        Optional<ServiceName> service = ExplainOption.service(call);
+        Selector selector = new Selector(filter.where(), Tag.parseAll("tag", requiredTags));
+        Function<Collection<List<InstanceView>>, CompletionStage<Json.Part>> diagnostics = instances -> explanations
+                .explainExact(lookup.get(), selector, service, instances, call.context())
+                .thenApply(sentences -> json -> JsonViews.texts(json, "diagnostics", sentences));
+        return result.thenCompose(
+                        found -> diagnostics.apply(found.instances()).thenApply(field -> found.reply(call, field)))
+                .exceptionallyCompose(error -> Futures.cause(error) instanceof NoPeersAvailable none
+                        ? diagnostics
+                                .apply(List.of())
+                                .thenApply(field -> HttpReply.of(() -> Problems.extended(none, field)))
+                        : CompletableFuture.failedFuture(error));
     }
 
     private static InstanceId id(HttpCall call) {

@@ -276,6 +276,13 @@ final class JsonViews {
         if (member.commit().isPresent()) {
             json.writeStringField("commit", member.commit().get());
         }
+        if (member.replicas().isPresent()) {
+            json.writeStringField("replicas", member.replicas().get());
+        }
+        if (member.requestedReplicas().isPresent()) {
+            json.writeStringField(
+                    "requestedReplicas", member.requestedReplicas().get());
+        }
         json.writeEndObject();
     }
 

@@ -15,7 +15,7 @@ import io.tagbahn.server.edge.Operation;
 import io.tagbahn.server.edge.http.HttpCall;
 import io.tagbahn.server.edge.http.HttpReply;
 import io.tagbahn.server.edge.http.Route;
-import io.tagbahn.server.service.lookup.QueryService;
+import io.tagbahn.server.service.lookup.ExplanationService;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
@@ -39,10 +39,10 @@ final class QueryRoutes {
     static final Set<String> PARAMETERS =
             union(TERMS, FILTERS, Set.of("substitutes", "explain", "limit", "near", "mode", "rank"));
 
-    private final QueryService queries;
+    private final ExplanationService explanations;
 
-    QueryRoutes(QueryService queries) {
-        this.queries = queries;
+    QueryRoutes(ExplanationService explanations) {
+        this.explanations = explanations;
     }
 
     @SafeVarargs
@@ -55,14 +55,16 @@ final class QueryRoutes {
     }
 
     List<Route> routes() {
+        Set<String> why = Set.of(ExplainOption.WHY);
         return List.of(
-                new Route("GET", PATH, PARAMETERS, Operation.QUERY, call -> run(fromParameters(call), call))
+                new Route("GET", PATH, union(PARAMETERS, why), Operation.QUERY, call -> run(fromParameters(call), call))
                         .withStaleReads(),
-                new Route("POST", PATH, Set.of(), Operation.QUERY, call -> run(fromBody(call), call)).withStaleReads());
+                new Route("POST", PATH, why, Operation.QUERY, call -> run(fromBody(call), call)).withStaleReads());
     }
 
     private CompletionStage<HttpReply> run(InstanceQuery query, HttpCall call) {
-        return queries.query(query, call.context())
+        return explanations
+                .query(query, ExplainOption.service(call), call.context())
                 .thenApply(result -> HttpReply.json(json -> {
                     json.writeStartObject();
                     write(json, result);

@@ -23,8 +23,8 @@ public final class RestApi {
         routes.addAll(new SummaryRoutes(services.registrations()).routes());
         routes.addAll(new PlanRoutes(services.guard()).routes());
         routes.addAll(new InstanceRoutes(services).routes());
-        routes.addAll(new SemanticRoutes(services.queries(), services.ontologies()).routes());
-        routes.addAll(new QueryRoutes(services.queries()).routes());
+        routes.addAll(new SemanticRoutes(services.queries(), services.explanations(), services.ontologies()).routes());
+        routes.addAll(new QueryRoutes(services.explanations()).routes());
         routes.addAll(new WatchRoutes(services.watches()).routes());
         routes.addAll(new PrometheusSdRoutes(services).routes());
         routes.addAll(new NamespaceRoutes(services.namespaces()).routes());

@@ -7,6 +7,8 @@ import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Iri;
 import io.tagbahn.model.MatchMode;
 import io.tagbahn.model.OntologyDocument;
+import io.tagbahn.model.Selector;
+import io.tagbahn.model.ServiceName;
 import io.tagbahn.model.StaleGeneration;
 import io.tagbahn.model.TagPattern;
 import io.tagbahn.semantics.MatchQuery;
@@ -16,7 +18,9 @@ import io.tagbahn.server.edge.http.HttpReply;
 import io.tagbahn.server.edge.http.Preconditions;
 import io.tagbahn.server.edge.http.Route;
 import io.tagbahn.server.edge.http.WebResponse;
+import io.tagbahn.server.service.lookup.ExplanationService;
 import io.tagbahn.server.service.lookup.QueryService;
+import io.tagbahn.server.service.lookup.SemanticDiscoverResult;
 import io.tagbahn.server.service.ontology.OntologyPut;
 import io.tagbahn.server.service.ontology.OntologyService;
 import java.nio.ByteBuffer;
@@ -43,10 +47,12 @@ final class SemanticRoutes {
     private static final Set<String> CHANGE = Set.of("dryRun", "ifSafe");
 
     private final QueryService queries;
+    private final ExplanationService explanations;
     private final OntologyService ontologies;
 
-    SemanticRoutes(QueryService queries, OntologyService ontologies) {
+    SemanticRoutes(QueryService queries, ExplanationService explanations, OntologyService ontologies) {
         this.queries = queries;
+        this.explanations = explanations;
         this.ontologies = ontologies;
     }
 
@@ -55,7 +61,7 @@ final class SemanticRoutes {
                 new Route(
                                 "GET",
                                 "/v1/matches",
-                                QueryRoutes.union(QUERY, QueryRoutes.FILTERS),
+                                QueryRoutes.union(QUERY, QueryRoutes.FILTERS, Set.of(ExplainOption.WHY)),
                                 Operation.SEMANTIC_DISCOVER,
                                 this::matches)
                         .withStaleReads(),
@@ -101,8 +107,14 @@ final class SemanticRoutes {
 
     private CompletionStage<HttpReply> matches(HttpCall call) {
         MatchQuery query = query(call);
-        return queries.matches(query, QueryRoutes.selector(call), call.near(), call.context())
-                .exceptionallyCompose(SemanticRoutes::atConcept)
+        Selector selector = QueryRoutes.selector(call);
+        Optional<ServiceName> service = ExplainOption.service(call);
+        CompletionStage<SemanticDiscoverResult> matched = queries.matches(query, selector, call.near(), call.context());
+        if (ExplainOption.isGiven(call)) {
+            matched = matched.thenCompose(
+                    found -> explanations.explained(query, selector, service, found, call.context()));
+        }
+        return matched.exceptionallyCompose(SemanticRoutes::atConcept)
                 .thenApply(found -> HttpReply.json(json -> {
                     json.writeStartObject();
                     JsonViews.matches(json, found, query.explain());

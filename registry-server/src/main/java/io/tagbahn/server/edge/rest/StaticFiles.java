@@ -2,6 +2,7 @@
 package io.tagbahn.server.edge.rest;
 
 import io.tagbahn.server.edge.Operation;
+import io.tagbahn.server.edge.http.Dialect;
 import io.tagbahn.server.edge.http.HttpReply;
 import io.tagbahn.server.edge.http.Preconditions;
 import io.tagbahn.server.edge.http.Route;
@@ -50,6 +51,14 @@ final class StaticFiles {
             Map.entry("ico", "image/x-icon"),
             Map.entry("woff2", "font/woff2"));
 
+    /** Gives all files one label value in the metrics. */
+    private static final Dialect METERED_TOGETHER = new Dialect() {
+        @Override
+        public String meteredPath(Route route) {
+            return FOLDER;
+        }
+    };
+
     private final Map<String, ByteBuffer> files = new LinkedHashMap<>();
 
     private StaticFiles() {}
@@ -88,7 +97,7 @@ final class StaticFiles {
     List<Route> routes() {
         List<Route> routes = new ArrayList<>();
         files.forEach((name, bytes) -> {
-            routes.add(route(FOLDER + name, name, bytes));
+            routes.add(route(FOLDER + name, name, bytes).in(METERED_TOGETHER));
             if (name.equals(FIRST)) {
                 routes.add(route("/", name, linkedFromRoot(bytes)));
                 routes.add(route(FOLDER, name, bytes));

@@ -17,6 +17,7 @@ import io.tagbahn.server.service.admin.AccessService;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
@@ -96,14 +97,18 @@ final class TokenRoutes {
         }
         json.writeNumberField("createdMillis", info.created().toEpochMilli());
         json.writeStringField("createdBy", info.createdBy());
-        if (info.expires().isPresent()) {
-            json.writeNumberField("expiresMillis", info.expires().get().toEpochMilli());
-        }
-        if (info.revoked().isPresent()) {
-            json.writeNumberField("revokedMillis", info.revoked().get().toEpochMilli());
-        }
+        millis(json, "expiresMillis", info.expires());
+        millis(json, "revokedMillis", info.revoked());
+        millis(json, "lastUsedMillis", info.usage().lastUsed());
+        millis(json, "usageKnownSinceMillis", info.usage().knownSince());
         JsonViews.optional(json, "note", info.note());
         json.writeEndObject();
+    }
+
+    private static void millis(JsonGenerator json, String field, Optional<Instant> time) throws IOException {
+        if (time.isPresent()) {
+            json.writeNumberField(field, time.get().toEpochMilli());
+        }
     }
 
     private static void rule(JsonGenerator json, TokenRule rule) throws IOException {

@@ -17,6 +17,7 @@ import io.tagbahn.server.edge.http.HttpReply;
 import io.tagbahn.server.edge.http.Route;
 import io.tagbahn.server.ontology.Sha256;
 import io.tagbahn.server.service.lookup.WatchService;
+import io.tagbahn.server.watch.Delta;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -35,7 +36,7 @@ final class WatchRoutes {
     /** The parameters that say what to watch. */
     private static final Set<String> TARGETS = QueryRoutes.union(SemanticRoutes.QUERY, QueryRoutes.PARAMETERS);
 
-    private static final Set<String> POLL = Set.of("token", "waitMillis");
+    private static final Set<String> POLL = Set.of("token", "waitMillis", "delta");
 
     private final WatchService watches;
 
@@ -74,7 +75,7 @@ final class WatchRoutes {
             Optional<Locality> near = call.near();
             return reply(
                     call,
-                    (token, wait, context) -> watches.watchSemantic(query, selector, near, token, wait, context)
+                    (position, wait, context) -> watches.watchSemantic(query, selector, near, position, wait, context)
                             .exceptionallyCompose(SemanticRoutes::atConcept),
                     query.explain());
         }
@@ -84,11 +85,11 @@ final class WatchRoutes {
         }
         rejectOthers(call, Set.of(), "a tag watch");
         Where where = QueryRoutes.where(call);
-        return reply(call, (token, wait, context) -> watches.watchTags(tags, where, token, wait, context), false);
+        return reply(call, (position, wait, context) -> watches.watchTags(tags, where, position, wait, context), false);
     }
 
     private CompletionStage<HttpReply> watchQuery(HttpCall call, InstanceQuery query) {
-        return reply(call, (token, wait, context) -> watches.watchQuery(query, token, wait, context), false);
+        return reply(call, (position, wait, context) -> watches.watchQuery(query, position, wait, context), false);
     }
 
     private static boolean hasAny(HttpCall call, Set<String> names) {
@@ -107,25 +108,29 @@ final class WatchRoutes {
     }
 
     private interface Poll {
-        CompletionStage<WatchService.Update> next(Optional<String> token, Optional<Duration> wait, CallContext context);
+        CompletionStage<WatchService.Update> next(
+                WatchService.Position position, Optional<Duration> wait, CallContext context);
     }
 
     private static CompletionStage<HttpReply> reply(HttpCall call, Poll poll, boolean explained) {
         JoinedParameters joined = JoinedParameters.of(call);
+        boolean takesDelta = call.flag("delta");
         if (call.wantsEvents()) {
             CallContext streamContext = streamContext(call);
             return stream(
                     call,
-                    (token, wait) -> poll.next(token, Optional.of(wait), streamContext)
+                    (token, wait) -> poll.next(
+                                    new WatchService.Position(token, takesDelta), Optional.of(wait), streamContext)
                             .thenApply(update -> new Events.Event(
                                     update.token(),
                                     update.changed()
                                             ? Optional.of(new Events.Data(
                                                     new EventKey(update, explained, joined),
-                                                    json -> write(json, update, explained, joined)))
+                                                    json -> write(json, update, explained, joined),
+                                                    update.delta().isPresent()))
                                             : Optional.empty())));
         }
-        return poll.next(call.token(), call.millis("waitMillis"), call.context())
+        return poll.next(new WatchService.Position(call.token(), takesDelta), call.millis("waitMillis"), call.context())
                 .thenApply(update -> HttpReply.json(json -> write(json, update, explained, joined)));
     }
 
@@ -138,6 +143,9 @@ final class WatchRoutes {
         json.writeStartObject();
         json.writeStringField("token", update.token());
         json.writeBooleanField("changed", update.changed());
+        if (update.delta().isPresent()) {
+            write(json, update.delta().get());
+        }
         if (update.tags().isPresent()) {
             JsonViews.byTag(json, update.tags().get().peers());
             JsonViews.degraded(json, update.tags().get());
@@ -149,6 +157,22 @@ final class WatchRoutes {
             QueryRoutes.write(json, update.query().get());
         }
         joined.write(json);
+        json.writeEndObject();
+    }
+
+    private static void write(JsonGenerator json, Delta delta) throws IOException {
+        json.writeObjectFieldStart("delta");
+        json.writeStringField("base", delta.base());
+        json.writeNumberField("baseRows", delta.baseRows());
+        JsonViews.list(json, "ranges", delta.ranges(), WatchRoutes::range);
+        JsonViews.texts(json, "removed", delta.removed());
+        json.writeEndObject();
+    }
+
+    private static void range(JsonGenerator json, Delta.Range range) throws IOException {
+        json.writeStartObject();
+        json.writeNumberField("start", range.start());
+        json.writeNumberField("count", range.count());
         json.writeEndObject();
     }
 

@@ -12,9 +12,9 @@ import io.tagbahn.server.edge.ThriftMethods;
 import io.tagbahn.server.service.Services;
 import io.tagbahn.server.service.lookup.DiscoverResult;
 import io.tagbahn.server.service.lookup.DiscoveryService;
+import io.tagbahn.server.service.lookup.ExplanationService;
 import io.tagbahn.server.service.lookup.NamesQuery;
 import io.tagbahn.server.service.lookup.PeersByTag;
-import io.tagbahn.server.service.lookup.QueryService;
 import io.tagbahn.server.service.registration.RegistryService;
 import io.tagbahn.server.store.InstanceView;
 import io.tagbahn.thrift.Discovery;
@@ -32,6 +32,7 @@ import io.tagbahn.wire.WireContext;
 import io.tagbahn.wire.WireDiscovery;
 import io.tagbahn.wire.WireInstance;
 import io.tagbahn.wire.WireLease;
+import io.tagbahn.wire.WireLookup;
 import io.tagbahn.wire.WireQuery;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -50,13 +51,13 @@ public final class ThriftEdge {
 
     private final RegistryService registry;
     private final DiscoveryService discovery;
-    private final QueryService queries;
+    private final ExplanationService explanations;
     private final ThriftAdmission admission;
 
     private ThriftEdge(Services services, ThriftAdmission admission) {
         this.registry = services.registry();
         this.discovery = services.discovery();
-        this.queries = services.queries();
+        this.explanations = services.explanations();
         this.admission = admission;
     }
 
@@ -139,10 +140,21 @@ public final class ThriftEdge {
                 Discovery.query_args::new,
                 Discovery.query_result::new,
                 Discovery.query_result::setSuccess,
-                (arguments, call) -> queries.query(
+                (arguments, call) -> explanations
+                        .query(
                                 WireQuery.fromWire(arguments.getQuery()),
+                                Optional.empty(),
                                 context(arguments.getQuery().getContext(), call))
                         .thenApply(WireQuery::toWire));
+        service.method(
+                "explain",
+                Discovery.explain_args::new,
+                Discovery.explain_result::new,
+                Discovery.explain_result::setSuccess,
+                (arguments, call) -> explanations.explain(
+                        WireLookup.lookup(arguments.getQuery()),
+                        WireLookup.service(arguments.getQuery()),
+                        context(arguments.getQuery().getContext(), call)));
         service.method(
                 "serviceNames",
                 Discovery.serviceNames_args::new,

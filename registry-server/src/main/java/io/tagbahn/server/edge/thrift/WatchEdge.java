@@ -9,14 +9,18 @@ import io.tagbahn.rpc.RpcService;
 import io.tagbahn.semantics.MatchQuery;
 import io.tagbahn.server.edge.ThriftMethods;
 import io.tagbahn.server.service.lookup.WatchService;
+import io.tagbahn.server.watch.Delta;
 import io.tagbahn.thrift.CatalogQuery;
 import io.tagbahn.thrift.Discovery;
+import io.tagbahn.thrift.RowRange;
 import io.tagbahn.thrift.SemanticQuery;
+import io.tagbahn.thrift.WatchDelta;
 import io.tagbahn.thrift.WatchQuery;
 import io.tagbahn.thrift.WatchResult;
 import io.tagbahn.wire.WireQuery;
 import io.tagbahn.wire.WireSemantics;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletionStage;
@@ -65,10 +69,11 @@ final class WatchEdge {
 
     private CompletionStage<WatchResult> watch(WatchQuery query, RpcCall call) {
         Optional<String> token = Optional.ofNullable(query.getToken()).filter(text -> !text.isEmpty());
+        WatchService.Position position = new WatchService.Position(token, query.isDelta());
         Optional<Duration> wait = wait(query.isSetWaitMillis(), query.getWaitMillis());
         CallContext context = admission.admittedWithAddress(query.getContext(), call);
         if (query.getTarget().isSetServiceTags()) {
-            return watches.watchTags(query.getTarget().getServiceTags(), token, wait, context)
+            return watches.watchTags(query.getTarget().getServiceTags(), position, wait, context)
                     .thenApply(update -> toWire(update, false));
         }
         if (query.getTarget().isSetSemantic()) {
@@ -79,11 +84,11 @@ final class WatchEdge {
             } catch (InvalidArgument e) {
                 throw e.within("target.semantic");
             }
-            return watches.watchSemantic(matchQuery, WireSemantics.near(semantic), token, wait, context)
+            return watches.watchSemantic(matchQuery, WireSemantics.near(semantic), position, wait, context)
                     .thenApply(update -> toWire(update, matchQuery.explain()));
         }
         if (query.getTarget().isSetQuery()) {
-            return watches.watchQuery(WireQuery.fromWire(query.getTarget().getQuery()), token, wait, context)
+            return watches.watchQuery(WireQuery.fromWire(query.getTarget().getQuery()), position, wait, context)
                     .thenApply(update -> toWire(update, false));
         }
         throw new InvalidArgument("target", "must set one of serviceTags, semantic and query");
@@ -94,7 +99,15 @@ final class WatchEdge {
         update.tags().ifPresent(found -> result.setTags(ThriftEdge.toWire(found)));
         update.semantic().ifPresent(found -> result.setSemantic(SemanticEdge.toWire(found, explained)));
         update.query().ifPresent(found -> result.setQuery(WireQuery.toWire(found)));
+        update.delta().ifPresent(delta -> result.setDelta(toWire(delta)));
         return result;
+    }
+
+    private static WatchDelta toWire(Delta delta) {
+        List<RowRange> ranges = delta.ranges().stream()
+                .map(range -> new RowRange(range.start(), range.count()))
+                .toList();
+        return new WatchDelta(delta.base(), delta.baseRows(), ranges, delta.removed());
     }
 
     private static Optional<Duration> wait(boolean present, long millis) {

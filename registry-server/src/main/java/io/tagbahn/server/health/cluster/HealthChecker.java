@@ -5,6 +5,7 @@ import io.tagbahn.concurrent.Futures;
 import io.tagbahn.model.HealthCheck;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceId;
+import io.tagbahn.model.StoreKeys;
 import io.tagbahn.server.cluster.ownership.ClusterContext;
 import io.tagbahn.server.cluster.replica.PeerLookup;
 import io.tagbahn.server.cluster.view.ClusterView;
@@ -333,12 +334,13 @@ public final class HealthChecker implements HealthPeer, AutoCloseable {
     }
 
     private void onStored(HealthEffect.Declare declare, InstanceSnapshot stored, long deadlineNanos) {
+        String instance = StoreKeys.describe(stored.id());
         if (declare.failing()) {
-            log.info("instance {} is failing its health check: {}", stored.id(), declare.reason());
+            log.info("instance {} is failing its health check: {}", instance, declare.reason());
         } else if (declare.reason().isEmpty()) {
-            log.info("instance {} is passing its health check", stored.id());
+            log.info("instance {} is passing its health check", instance);
         } else {
-            log.info("instance {} relies on its heartbeats; {}", stored.id(), declare.reason());
+            log.info("instance {} relies on its heartbeats; {}", instance, declare.reason());
         }
         synchronized (checks) {
             checks.onDeclared(declare, stored.verdict(), context.nowNanos());

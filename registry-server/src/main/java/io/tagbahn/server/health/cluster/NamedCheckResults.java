@@ -6,6 +6,7 @@ import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.LeaseRef;
 import io.tagbahn.model.NotReady;
+import io.tagbahn.model.StoreKeys;
 import io.tagbahn.server.cluster.ownership.ClusterContext;
 import io.tagbahn.server.cluster.replica.PeerLookup;
 import io.tagbahn.server.cluster.view.ClusterView;
@@ -116,7 +117,7 @@ final class NamedCheckResults {
                 log.info(
                         "check {} of instance {} is {}",
                         check.id(),
-                        stored.id(),
+                        StoreKeys.describe(stored.id()),
                         result.status().text());
             }
             changed |= !result.equals(old);
@@ -257,7 +258,7 @@ final class NamedCheckResults {
                                 .deregister(new LeaseRef(id, stored.generation()), deadlineNanos)
                                 .thenRun(() -> log.info(
                                         "instance {} is deregistered: check {} was critical for {} s",
-                                        id,
+                                        StoreKeys.describe(id),
                                         subject.check().id(),
                                         subject.check()
                                                 .deregisterAfter()

@@ -29,13 +29,14 @@ public final class ClusterSettings {
             ClusterSettings::checkName,
             "Up to 64 bytes. Nodes with another name cannot join.");
 
-    public static final Setting<Integer> REPLICAS = Setting.count(
+    public static final Setting<Integer> REPLICAS = Setting.countOrAll(
             "cluster.replicas",
             3,
             1,
             Placement.REPLICAS_MAX,
-            "Nodes that store each entry; all but one may fail at once. Same on all nodes: a node that"
-                    + " would choose other owners refuses to start.");
+            Placement.ALL,
+            "Nodes that store each entry, or `all`, which makes every read local. The cluster keeps its number until"
+                    + " every member asks for the same new one.");
 
     public static final Setting<List<HostPort>> SEEDS = Setting.list(
             "cluster.seeds",

@@ -122,6 +122,19 @@ public final class Setting<T> {
                 description);
     }
 
+    /** A count that also accepts the word {@code all}, for which it has the value {@code all}. */
+    static Setting<Integer> countOrAll(String key, int defaultValue, int min, int max, int all, String description) {
+        NumberRange range = new NumberRange(Kind.COUNT, min, max);
+        Function<String, Integer> parser = text -> {
+            try {
+                return text.equalsIgnoreCase("all") ? all : Math.toIntExact(range.parse(text));
+            } catch (InvalidArgument e) {
+                throw invalidValue(e.reason() + ", or all");
+            }
+        };
+        return new Setting<>(key, Kind.COUNT, Integer.toString(defaultValue), Optional.of(range), parser, description);
+    }
+
     static Setting<Integer> bytes(String key, String defaultText, int min, int max, String description) {
         return numeric(key, defaultText, new NumberRange(Kind.BYTES, min, max), Math::toIntExact, description);
     }

@@ -204,7 +204,7 @@ public final class AccessService {
         }
     }
 
-    /** Lists the tokens that the caller manages, sorted by id, without their secrets. */
+    /** Lists the tokens that the caller manages, sorted by id, with their usage and without their secrets. */
     public CompletionStage<List<TokenInfo>> list(CallContext context) {
         return manageTokens(context, (deadlineNanos, caller) -> {
             List<TokenInfo> all = new ArrayList<>();
@@ -219,7 +219,7 @@ public final class AccessService {
                 throw new Overloaded(
                         all.size() + " tokens exceed the response size limit", Signal.STOP, Optional.empty());
             }
-            return CompletableFuture.completedFuture(all);
+            return replicator.get().withUsage(all, deadlineNanos);
         });
     }
 

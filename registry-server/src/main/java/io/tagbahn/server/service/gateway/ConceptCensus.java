@@ -6,6 +6,7 @@ import com.github.benmanes.caffeine.cache.LoadingCache;
 import io.tagbahn.concurrent.Futures;
 import io.tagbahn.model.ConceptInfo;
 import io.tagbahn.model.DegradedReason;
+import io.tagbahn.model.ImportMetadata;
 import io.tagbahn.model.InstanceSelector;
 import io.tagbahn.model.InstanceStatus;
 import io.tagbahn.model.Iri;
@@ -13,13 +14,16 @@ import io.tagbahn.model.Namespace;
 import io.tagbahn.semantics.Concepts;
 import io.tagbahn.server.cluster.Cluster;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.function.BinaryOperator;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -43,7 +47,9 @@ final class ConceptCensus {
     private static final Duration STALE_MAX = Duration.ofSeconds(5);
 
     /**
-     * @param byConcept omits the concepts without instances
+     * @param byConcept omits the concepts that no registration offers, whatever its status
+     * @param termsByService omits the services that advertise no term
+     * @param importAges the time since each import last renewed one of its leased copies
      * @param servicesByFormerName the first services that are registered under each former name, whatever their status
      * @param scanned the number of registrations, whatever they offer
      * @param dueNanos when cached counts should be refreshed
@@ -51,6 +57,8 @@ final class ConceptCensus {
     record Counts(
             Concepts concepts,
             Map<Iri, Integer> byConcept,
+            Map<String, Set<String>> termsByService,
+            Map<String, Duration> importAges,
             Map<Iri, TreeSet<String>> servicesByFormerName,
             DegradedReason degradedReason,
             int scanned,
@@ -126,6 +134,8 @@ final class ConceptCensus {
         private final long startedNanos = ticker.getAsLong();
         private final Map<Set<String>, Integer> byTerms = new HashMap<>();
         private final Map<Iri, TreeSet<String>> servicesByFormerName = new HashMap<>();
+        private final Map<String, Set<String>> termsByService = new HashMap<>();
+        private final Map<String, Duration> importAges = new HashMap<>();
         private int scanned;
 
         Scan(Concepts concepts, Executor executor) {
@@ -151,8 +161,16 @@ final class ConceptCensus {
             scanned++;
             String service = registration.instance().serviceName().value();
             Set<String> terms = concepts.advertisedTerms(service, registration.tags());
-            if (registration.status() == InstanceStatus.UP) {
-                byTerms.merge(terms, 1, Integer::sum);
+            byTerms.merge(terms, registration.status() == InstanceStatus.UP ? 1 : 0, Integer::sum);
+            if (!terms.isEmpty()) {
+                termsByService
+                        .computeIfAbsent(service, first -> new HashSet<>(2))
+                        .addAll(terms);
+            }
+            String source = registration.instance().metadata().get(ImportMetadata.SOURCE);
+            if (source != null && !registration.persistent()) {
+                Duration age = registration.lease().minus(registration.remaining());
+                importAges.merge(source, age, BinaryOperator.minBy(Comparator.naturalOrder()));
             }
             for (Iri former : concepts.formerNamesAmong(terms)) {
                 TreeSet<String> services = servicesByFormerName.computeIfAbsent(former, first -> new TreeSet<>());
@@ -175,6 +193,8 @@ final class ConceptCensus {
             return new Counts(
                     concepts,
                     byConcept,
+                    termsByService,
+                    importAges,
                     servicesByFormerName,
                     reason,
                     scanned,

@@ -35,6 +35,11 @@ public final class Gateway {
         return new Lookups(guard, caller, context);
     }
 
+    /** Returns the explanations of the results of lookups. */
+    public Explanations explanations() {
+        return new Explanations(guard, caller, context);
+    }
+
     /** Returns the long polls. */
     public Watches watches() {
         return new Watches(guard, caller, context);

@@ -23,6 +23,7 @@ import io.tagbahn.server.inference.SemanticLookupResult;
 import io.tagbahn.server.inference.Visibility;
 import io.tagbahn.server.store.InstanceView;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -63,11 +64,13 @@ public final class Lookups {
         return visibility.visible(entry, peers);
     }
 
-    /** The store of a single node is complete, but it may retain dead instances. */
-    public DegradedReason localReason() {
-        return guard.data().store().isSelfPreserving(visibility.namespace())
-                ? DegradedReason.EXPIRY_PAUSED
-                : DegradedReason.NONE;
+    /** Returns the reason for what {@link #findLocally} found. The store of a single node is complete, but it may retain dead instances. */
+    public DegradedReason localReason(Collection<List<InstanceView>> found) {
+        boolean mayBeDead = guard.data().store().isSelfPreserving(visibility.namespace());
+        for (List<InstanceView> peers : found) {
+            mayBeDead = mayBeDead || InstanceView.anyUnconfirmed(peers);
+        }
+        return mayBeDead ? DegradedReason.EXPIRY_PAUSED : DegradedReason.NONE;
     }
 
     /** Returns true if this node stores the text as an entry, which proves that its spelling is canonical. */
@@ -137,7 +140,7 @@ public final class Lookups {
         PageBuilder page = new PageBuilder(limit, bytesMax, guard.visibility(caller)::lists);
         if (cluster().isAlone() && caller.isUnlimited()) {
             guard.data().store().visitEntries(keyPrefix, after, page);
-            return CompletableFuture.completedFuture(page.build(false, localReason()));
+            return CompletableFuture.completedFuture(page.build(false, localReason(List.of())));
         }
         int batch = caller.isUnlimited() ? limit : Math.max(limit, FILTERED_BATCH_MIN);
         long untilNanos = caller.isUnlimited() || context.deadline().isPresent()

@@ -4,10 +4,12 @@ package io.tagbahn.server.service.gateway;
 import io.tagbahn.model.ConceptInfo;
 import io.tagbahn.model.DegradedReason;
 import io.tagbahn.model.ImportMetadata;
+import io.tagbahn.model.InstanceCounts;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InstanceSelector;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Iri;
+import io.tagbahn.model.ServiceSummary;
 import io.tagbahn.model.StoreKeys;
 import io.tagbahn.semantics.Closure;
 import io.tagbahn.server.access.Permissions;
@@ -55,6 +57,13 @@ public final class Records {
                 DegradedReason.NONE);
     }
 
+    /**
+     * The services of a namespace, in no particular order.
+     *
+     * @param lost the result of {@link #lost}
+     */
+    public record ServiceList(List<ServiceSummary> services, List<LostInstance> lost, DegradedReason degradedReason) {}
+
     private final RequestGuard guard;
     private final Principal caller;
 
@@ -94,10 +103,54 @@ public final class Records {
                 .forEach(view -> visibility.visible(view).ifPresent(visitor), Runnable::run, deadlineNanos);
     }
 
+    /** Returns the services that have instances in any status, and the lost ones. */
+    public CompletionStage<ServiceList> services(long deadlineNanos) {
+        return countByService(deadlineNanos).thenCombine(lost(deadlineNanos), (census, lost) -> {
+            Map<String, ServiceSummary> byName = new HashMap<>();
+            census.byService().forEach((name, counts) -> byName.put(name, new ServiceSummary(name, counts)));
+            for (LostInstance instance : lost) {
+                byName.computeIfAbsent(
+                        instance.service(),
+                        name -> new ServiceSummary(name, InstanceCounts.NONE, Optional.of(instance.loss())));
+            }
+            return new ServiceList(List.copyOf(byName.values()), lost, census.degradedReason());
+        });
+    }
+
+    /**
+     * Like {@link #services}, with their concepts. In a large namespace, the concepts may be some seconds old.
+     *
+     * @param executor does the counting
+     */
+    public CompletionStage<Offers> offers(Executor executor, long deadlineNanos) {
+        Closure closure = guard.closure();
+        return services(deadlineNanos)
+                .thenCombineAsync(
+                        guard.census(caller.namespace()).counts(closure.concepts(), executor),
+                        (services, counts) -> new Offers(caller, closure, services, counts),
+                        executor);
+    }
+
     /** Counts the instances of each service. */
     public CompletionStage<ServiceCensus.Result> countByService(long deadlineNanos) {
         ServiceCensus census = cluster().census(caller.namespace(), deadlineNanos);
         return guard.visibility(caller).isLimited() ? census.count(isVisible()) : census.countAll();
+    }
+
+    /**
+     * Returns the instances whose leases expired in the last hour, newest first: one for each service and set of tags, unless
+     * an instance of the service has deregistered since. A service may have other instances. This asks every node.
+     */
+    public CompletionStage<List<LostInstance>> lost(long deadlineNanos) {
+        TokenVisibility visibility = guard.visibility(caller);
+        return cluster()
+                .lost(caller.namespace(), guard.preliminaryDeadline(deadlineNanos))
+                .thenApply(all -> all.stream()
+                        .flatMap(lost -> visibility
+                                .visible(RegistrationView.of(lost.record()))
+                                .map(view -> new LostInstance(view, lost.loss()))
+                                .stream())
+                        .toList());
     }
 
     /** @param executor does the counting */
@@ -136,16 +189,19 @@ public final class Records {
         return record -> visibility.visible(RegistrationView.of(record)).isPresent();
     }
 
-    /** Adds {@link ImportMetadata#CONTACT} to a leased copy. */
+    /** Adds {@link ImportMetadata#CONTACT} to a leased copy, and {@link ImportMetadata#UNCONFIRMED} if that is too long ago. */
     private RegistrationView withLastContact(RegistrationView view) {
         if (view.persistent() || !ImportMetadata.isCopy(view.instance())) {
             return view;
         }
-        Instant renewed =
-                Instant.ofEpochMilli(guard.epochMillis()).minus(view.lease().minus(view.remaining()));
+        Duration age = view.lease().minus(view.remaining());
+        Instant renewed = Instant.ofEpochMilli(guard.epochMillis()).minus(age);
         Map<String, String> metadata = new HashMap<>(view.instance().metadata());
         metadata.put(
                 ImportMetadata.CONTACT, renewed.truncatedTo(ChronoUnit.SECONDS).toString());
+        if (age.compareTo(ImportMetadata.trust(view.instance())) > 0) {
+            metadata.put(ImportMetadata.UNCONFIRMED, "true");
+        }
         try {
             return view.with(view.instance().withMetadata(metadata), view.tags());
         } catch (InvalidArgument e) {

@@ -7,6 +7,8 @@ import static java.util.stream.Collectors.toList;
 
 import io.tagbahn.concurrent.Scheduler;
 import io.tagbahn.model.CallContext;
+import io.tagbahn.model.ImportMetadata;
+import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.Namespace;
 import io.tagbahn.model.StoreKeys;
@@ -29,6 +31,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -265,13 +268,22 @@ public final class RegistryMirror implements AutoCloseable {
 
         /**
          * Returns the candidate that answers a lookup: the first that has an available instance, or else the first.
+         * Unconfirmed copies count only if no candidate has another available instance.
          *
          * @param candidates one for each namespace of the {@link #lookupOrder}
+         * @param available returns a candidate's available instances
          */
-        public static <T> T answering(List<T> candidates, Predicate<T> hasAvailable) {
-            return candidates.size() == 1
-                    ? candidates.get(0)
-                    : candidates.stream().filter(hasAvailable).findFirst().orElse(candidates.get(0));
+        public static <T> T answering(List<T> candidates, Function<T, Stream<Instance>> available) {
+            if (candidates.size() == 1) {
+                return candidates.get(0);
+            }
+            return candidates.stream()
+                    .filter(each -> !available.apply(each).allMatch(ImportMetadata::isUnconfirmed))
+                    .findFirst()
+                    .or(() -> candidates.stream()
+                            .filter(each -> available.apply(each).findAny().isPresent())
+                            .findFirst())
+                    .orElse(candidates.get(0));
         }
 
         /** Returns the id of the token if it is limited. All other readers see the same. */

@@ -62,6 +62,7 @@ public final class RequestGuard {
     private final LongSupplier ticker;
     private final Namespaces namespaces = new Namespaces();
     private final Denials denials = new Denials();
+    private final DenialLog denialLog = new DenialLog(this);
     private final OpenPolls polls = new OpenPolls(this::checkStillValid);
     private final LimitedRenewals limitedRenewals;
     private final Function<Namespace, ConceptCensus> censuses;
@@ -80,6 +81,7 @@ public final class RequestGuard {
         this.node = node;
         this.ticker = ticker;
         namespaces.onChange(polls::endDenied);
+        namespaces.onChange(() -> data.store().leaseEvents().retain(namespaces::exists));
         this.limitedRenewals = new LimitedRenewals(this, data::cluster, closure, ticker);
         this.censuses = ConceptCensus.byNamespace(data::cluster, ticker);
     }
@@ -170,6 +172,10 @@ public final class RequestGuard {
     /** Returns the counters of unauthorized requests. */
     public Denials denials() {
         return denials;
+    }
+
+    public DenialLog denialLog() {
+        return denialLog;
     }
 
     // ------------------------------------------------------------ starting requests
@@ -349,12 +355,27 @@ public final class RequestGuard {
      * @throws Unauthorized if the write would be denied
      */
     public void checkWrite(CallContext context, Write write, RegistrationView stored) {
-        caller(context, scopeOf(write).and(Permissions.modify(stored.instance(), stored.tags(), stored.generation())));
+        checkWrite(
+                context,
+                write,
+                Permissions.modify(stored.instance(), stored.tags(), stored.generation()),
+                Map.of("instance", stored.instance().id().toString()));
     }
 
     /** Like {@link #checkWrite(CallContext, Write, RegistrationView)}, for a service's instance that is not registered. */
     public void checkWrite(CallContext context, Write write, String service) {
-        caller(context, scopeOf(write).and(Permissions.modifyService(service)));
+        checkWrite(context, write, Permissions.modifyService(service), Map.of("service", service));
+    }
+
+    private void checkWrite(CallContext context, Write write, Permission permission, Map<String, String> details) {
+        try {
+            caller(context, scopeOf(write).and(permission));
+        } catch (Unauthorized denial) {
+            if (write == Write.REGISTER) {
+                denialLog.record("register", details, context, denial);
+            }
+            throw denial;
+        }
     }
 
     private static Permission scopeOf(Write write) {
@@ -514,7 +535,7 @@ public final class RequestGuard {
         try {
             return namespace(context);
         } catch (Unauthorized | NotReady e) {
-            return Namespace.DEFAULT;
+            return access.namespace(context.token());
         }
     }
 

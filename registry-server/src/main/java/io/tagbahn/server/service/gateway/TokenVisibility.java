@@ -74,7 +74,8 @@ final class TokenVisibility implements Visibility {
         }
     }
 
-    private boolean shows(String entry, Instance instance) {
+    /** Returns true if the token may see that an instance has the entry. */
+    boolean shows(String entry, Instance instance) {
         return Permissions.mayReadOn(caller, entry, closure.get())
                 .test(instance.serviceName().value());
     }

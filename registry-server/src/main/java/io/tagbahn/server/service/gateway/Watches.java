@@ -13,6 +13,7 @@ import io.tagbahn.server.access.Permissions;
 import io.tagbahn.server.access.Principal;
 import io.tagbahn.server.inference.Visibility;
 import io.tagbahn.server.namespace.Namespaces;
+import io.tagbahn.server.watch.DeltaRequest;
 import io.tagbahn.server.watch.WatchHub;
 import io.tagbahn.server.watch.WatchTarget;
 import io.tagbahn.server.watch.Watcher;
@@ -35,9 +36,14 @@ public final class Watches {
      * One long poll.
      *
      * @param token identifies the state that the caller knows
+     * @param delta present if the caller takes a delta from that state
      * @param patience how long to wait for a different state
      */
-    public record Poll(Optional<String> token, Duration patience, long deadlineNanos) {}
+    public record Poll(Optional<String> token, Optional<DeltaRequest> delta, Duration patience, long deadlineNanos) {
+        public Poll(Optional<String> token, Duration patience, long deadlineNanos) {
+            this(token, Optional.empty(), patience, deadlineNanos);
+        }
+    }
 
     private final RequestGuard guard;
     private final Principal caller;
@@ -87,7 +93,14 @@ public final class Watches {
         WatchHub hub = guard.data().watches();
         Watcher watcher = new Watcher(context.caller().or(context::from).orElse(Watcher.UNKNOWN.name()), caller.id());
         CompletionStage<WatchHub.Update> polled = guard.whileAllowed(
-                caller, hub.watch(target, watcher, poll.token(), patience(poll), left(WAIT_MAX, poll.deadlineNanos())));
+                caller,
+                hub.watch(
+                        target,
+                        watcher,
+                        poll.token(),
+                        poll.delta(),
+                        patience(poll),
+                        left(WAIT_MAX, poll.deadlineNanos())));
         if (context.fallback() && isOutdated(target, guard.namespaces())) {
             hub.endPolls(target::equals); // the namespace changed while the poll was starting
         }

@@ -16,6 +16,7 @@ import io.tagbahn.server.access.Permission;
 import io.tagbahn.server.access.Permissions;
 import io.tagbahn.server.access.Principal;
 import io.tagbahn.server.access.ReservedKeys;
+import io.tagbahn.server.cluster.read.LostInstances;
 import io.tagbahn.server.cluster.write.WriteCoordinator;
 import io.tagbahn.server.cluster.write.WriteResult;
 import io.tagbahn.server.health.CheckKey;
@@ -90,7 +91,8 @@ public final class Writes {
     }
 
     /**
-     * Removes an instance. An unknown one gets a tombstone too, so that a delayed registration cannot bring it back.
+     * Removes an instance. An unknown one gets a tombstone too, so that a delayed registration cannot bring it back. If
+     * an operator names a lost instance, its service is retired.
      *
      * @param findOut whether the result is worth a read
      * @return false if the instance is known not to have been registered
@@ -99,9 +101,11 @@ public final class Writes {
         guard.check(caller, Permissions.DEREGISTER);
         LeaseRef key = key(lease);
         Function<Boolean, CompletionStage<Boolean>> removal =
-                existed -> coordinator().deregister(key, deadlineNanos).thenApply(done -> {
+                existed -> coordinator().deregister(key, deadlineNanos).thenCompose(done -> {
                     gate().deregistered(key.instanceId());
-                    return existed;
+                    return existed || lease.generation() != 0
+                            ? CompletableFuture.completedFuture(existed)
+                            : retire(key.instanceId(), deadlineNanos).thenApply(retired -> false);
                 });
         if (!caller.isUnlimited()) {
             // A limited token must not leave a tombstone that blocks later registrations by others.
@@ -117,6 +121,24 @@ public final class Writes {
                         .handle((known, error) -> error != null || known.isPresent())
                         .thenCompose(removal)
                 : removal.apply(true);
+    }
+
+    /** Records the deregistration of an instance if it is lost, so that its service is no longer listed. */
+    private CompletionStage<Void> retire(InstanceId key, long deadlineNanos) {
+        NodeData data = guard.data();
+        return data.cluster()
+                .lost(caller.namespace(), guard.preliminaryDeadline(deadlineNanos))
+                .thenAccept(all -> all.stream()
+                        .map(LostInstances.Lost::record)
+                        .filter(record -> record.id().equals(key) && mayModify(record.plain()))
+                        .forEach(record -> data.store()
+                                .leaseEvents()
+                                .deregistered(record.instance(), record.generation(), data.hybridMillis())));
+    }
+
+    private boolean mayModify(Change.RecordCopy plain) {
+        return caller.isUnlimited()
+                || Permissions.mayModify(caller, plain.instance(), plain.entries(), plain.generation(), guard::closure);
     }
 
     /** Overrides an instance's status. */

@@ -59,10 +59,12 @@ public final class DiscoveryService {
         return guard.read(context, Permissions.readName(serviceName), (deadlineNanos, gateway) -> {
             Lookups lookups = gateway.lookups();
             String name = new ServiceName(serviceName).value();
-            return lookups.isLocal()
-                    ? completed(peers(name, lookups.findLocally(name), lookups.localReason(), Optional.empty()))
-                    : lookups.find(List.of(name), LookupResult::isEmpty, deadlineNanos)
-                            .thenApply(found -> peers(name, found.peers().get(0), found.degradedReason(), found.gap()));
+            if (lookups.isLocal()) {
+                List<InstanceView> peers = lookups.findLocally(name);
+                return completed(peers(name, peers, lookups.localReason(List.of(peers)), Optional.empty()));
+            }
+            return lookups.find(List.of(name), LookupResult::isEmpty, deadlineNanos)
+                    .thenApply(found -> peers(name, found.peers().get(0), found.degradedReason(), found.gap()));
         });
     }
 
@@ -75,18 +77,19 @@ public final class DiscoveryService {
      * @return fails with {@link NoPeersAvailable} or {@link InvalidServiceName}
      */
     public CompletionStage<DiscoverResult> instancesOf(List<String> spellings, Where wanted, CallContext context) {
-        Permission permission = spellings.stream()
-                .map(Permissions::readName)
-                .reduce(Permission::and)
-                .orElseThrow();
+        Permission permission = Permissions.readName(spellings.get(0));
+        for (int i = 1; i < spellings.size(); i++) {
+            permission = permission.and(Permissions.readName(spellings.get(i)));
+        }
         return guard.read(context, permission, (deadlineNanos, gateway) -> {
             Lookups lookups = gateway.lookups();
-            List<String> names = spellings.stream()
-                    .map(name -> new ServiceName(name).value())
-                    .toList();
+            List<String> names = new ArrayList<>(spellings.size());
+            for (String spelling : spellings) {
+                names.add(new ServiceName(spelling).value());
+            }
             if (lookups.isLocal()) {
                 List<InstanceView> peers = named(names, i -> lookups.findLocally(names.get(i)));
-                return completed(peers(names.get(0), peers, lookups.localReason(), Optional.empty()));
+                return completed(peers(names.get(0), peers, lookups.localReason(List.of(peers)), Optional.empty()));
             }
             return lookups.find(
                             names,
@@ -172,7 +175,7 @@ public final class DiscoveryService {
                 put(found, tag, peers(lookups, i, tag), size);
             }
         }
-        return checked(found, tags, size, lookups.localReason(), Optional.empty());
+        return checked(found, tags, size, lookups.localReason(found.values()), Optional.empty());
     }
 
     private CompletionStage<PeersByTag> lookUpInCluster(

@@ -6,20 +6,30 @@ import io.tagbahn.model.DegradedReason;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InstanceSelector;
 import io.tagbahn.model.InvalidArgument;
+import io.tagbahn.model.Iri;
+import io.tagbahn.model.Namespace;
 import io.tagbahn.model.NotFound;
+import io.tagbahn.model.ServiceSummary;
 import io.tagbahn.model.ServicesPage;
 import io.tagbahn.model.ServicesQuery;
+import io.tagbahn.semantics.Concepts;
 import io.tagbahn.server.access.Permissions;
+import io.tagbahn.server.service.gateway.Offers;
 import io.tagbahn.server.service.gateway.Records;
 import io.tagbahn.server.service.gateway.RegistrationView;
 import io.tagbahn.server.service.gateway.RegistrationsPage;
 import io.tagbahn.server.service.gateway.RequestGuard;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ForkJoinPool;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /** Reads complete registrations, including their tags, leases and statuses. */
 public final class RegistrationsService {
@@ -110,7 +120,7 @@ public final class RegistrationsService {
     }
 
     /**
-     * Returns a page of the services that have instances in any status. Only instances that the caller may see are counted.
+     * Returns a page of the services that have instances in any status, or are lost. Only instances that the caller may see are counted.
      *
      * @return fails with {@link InvalidArgument}
      */
@@ -118,8 +128,85 @@ public final class RegistrationsService {
         return guard.admitted(
                 context, Permissions.READ, RequestGuard.SCAN_DEADLINE_DEFAULT, (deadlineNanos, gateway) -> {
                     ServiceRanking ranking = new ServiceRanking(query);
-                    return gateway.records().countByService(deadlineNanos).thenApply(ranking::page);
+                    return gateway.records()
+                            .services(deadlineNanos)
+                            .thenApply(all -> ranking.page(all.services(), all.degradedReason()));
                 });
+    }
+
+    /** @param concepts returns the narrowest concepts of a service on the page, by name */
+    public record ServicesWithConcepts(ServicesPage page, Function<ServiceSummary, Map<String, Iri>> concepts) {}
+
+    /**
+     * Like {@link #services}, with the concepts of each service.
+     *
+     * @param concept if present, only the services that offer it are listed
+     */
+    public CompletionStage<ServicesWithConcepts> servicesWithConcepts(
+            ServicesQuery query, Optional<String> concept, CallContext context) {
+        return guard.admitted(
+                context, Permissions.READ, RequestGuard.SCAN_DEADLINE_DEFAULT, (deadlineNanos, gateway) -> {
+                    ServiceRanking ranking = new ServiceRanking(query);
+                    Optional<Iri> wanted = concept.map(this::currentConcept);
+                    return gateway.records()
+                            .offers(ForkJoinPool.commonPool(), deadlineNanos)
+                            .thenApply(offers -> {
+                                List<ServiceSummary> services = offers.services().stream()
+                                        .filter(service -> wanted.isEmpty()
+                                                || offers.conceptsOf(service).contains(wanted.get()))
+                                        .toList();
+                                return new ServicesWithConcepts(
+                                        ranking.page(services, offers.degradedReason()), service -> {
+                                            Map<String, Iri> byName = new TreeMap<>();
+                                            offers.narrowestConceptsOf(service)
+                                                    .forEach(iri -> byName.put(
+                                                            offers.concepts().nameOf(iri), iri));
+                                            return byName;
+                                        });
+                            });
+                });
+    }
+
+    private Iri currentConcept(String name) {
+        Concepts concepts = guard.closure().concepts();
+        try {
+            Iri named = concepts.require(name);
+            return concepts.renamedTo(named).orElse(named);
+        } catch (InvalidArgument e) {
+            throw e.at("concept");
+        }
+    }
+
+    /**
+     * Passes the services of each namespace that the caller may read to a visitor, or only those of the namespace that the
+     * request names. The namespaces are read one after another, to keep the load low.
+     *
+     * @param executor does the counting and runs the visitor
+     */
+    public CompletionStage<Void> forEachNamespace(Consumer<Offers> visitor, Executor executor, CallContext context) {
+        List<Namespace> readable = guard.readableNamespaces(context);
+        // Reading the request's own namespace produces the denial for a caller that may read none.
+        if (context.namespace().isPresent() || readable.isEmpty()) {
+            return visit(visitor, executor, context);
+        }
+        CompletionStage<Void> all = CompletableFuture.completedFuture(null);
+        for (Namespace namespace : readable) {
+            all = all.thenComposeAsync(
+                    before -> guard.namespaces().exists(namespace)
+                            ? visit(visitor, executor, context.withNamespace(namespace))
+                            : CompletableFuture.completedFuture(null),
+                    executor);
+        }
+        return all;
+    }
+
+    private CompletionStage<Void> visit(Consumer<Offers> visitor, Executor executor, CallContext context) {
+        CompletionStage<Offers> offers = guard.admitted(
+                context,
+                Permissions.READ,
+                RequestGuard.SCAN_DEADLINE_DEFAULT,
+                (deadlineNanos, gateway) -> gateway.records().offers(executor, deadlineNanos));
+        return offers.thenAcceptAsync(visitor, executor);
     }
 
     /**

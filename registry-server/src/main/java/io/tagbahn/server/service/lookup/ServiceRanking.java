@@ -1,19 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.service.lookup;
 
+import io.tagbahn.model.DegradedReason;
 import io.tagbahn.model.InstanceCounts;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.ServiceName;
 import io.tagbahn.model.ServiceSummary;
 import io.tagbahn.model.ServicesPage;
 import io.tagbahn.model.ServicesQuery;
-import io.tagbahn.server.cluster.read.ServiceCensus;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
 import java.util.PriorityQueue;
 import java.util.function.ToIntFunction;
@@ -28,10 +28,10 @@ final class ServiceRanking {
                     ServiceSummary::name, String.CASE_INSENSITIVE_ORDER)
             .thenComparing(ServiceSummary::name);
 
-    /** A service that is down because it was drained on purpose is less urgent than one with failing checks. */
-    private static final Comparator<ServiceSummary> BY_HEALTH = Comparator.comparing(
-                    (ServiceSummary service) -> service.counts().failing() == 0)
-            .thenComparing(ServiceSummary::health);
+    /** A service that is down because it was drained on purpose is less urgent than one that is lost or failing. */
+    private static final Comparator<ServiceSummary> BY_HEALTH = Comparator.comparing(ServiceSummary::health)
+            .thenComparing(
+                    service -> service.counts().total() > 0 && service.counts().failing() == 0);
 
     private final String search;
     private final Comparator<ServiceSummary> order;
@@ -84,18 +84,17 @@ final class ServiceRanking {
     }
 
     /** Selects the page with a bounded heap, because there may be as many services as instances. */
-    ServicesPage page(ServiceCensus.Result census) {
+    ServicesPage page(List<ServiceSummary> services, DegradedReason degradedReason) {
         PriorityQueue<ServiceSummary> lastFirst = new PriorityQueue<>(order.reversed());
         InstanceCounts sum = InstanceCounts.NONE;
         int total = 0;
         boolean more = false;
-        for (Map.Entry<String, InstanceCounts> entry : census.byService().entrySet()) {
-            if (!search.isEmpty() && !fold(entry.getKey()).contains(search)) {
+        for (ServiceSummary service : services) {
+            if (!search.isEmpty() && !fold(service.name()).contains(search)) {
                 continue;
             }
             total++;
-            sum = sum.plus(entry.getValue());
-            ServiceSummary service = new ServiceSummary(entry.getKey(), entry.getValue());
+            sum = sum.plus(service.counts());
             if (after.isPresent() && order.compare(service, after.get()) <= 0) {
                 continue;
             }
@@ -109,7 +108,7 @@ final class ServiceRanking {
             lastFirst.add(service);
         }
         Optional<String> next = more ? Optional.of(encode(lastFirst.element())) : Optional.empty();
-        return new ServicesPage(lastFirst.stream().sorted(order).toList(), total, sum, next, census.degradedReason());
+        return new ServicesPage(lastFirst.stream().sorted(order).toList(), total, sum, next, degradedReason);
     }
 
     private static String encode(ServiceSummary last) {

@@ -18,7 +18,10 @@ import io.tagbahn.server.service.gateway.ServiceLimits;
 import io.tagbahn.server.service.gateway.Watches;
 import io.tagbahn.server.store.InstanceView;
 import io.tagbahn.server.store.Utf8;
+import io.tagbahn.server.watch.Delta;
+import io.tagbahn.server.watch.DeltaRequest;
 import io.tagbahn.server.watch.WatchAnswer;
+import io.tagbahn.server.watch.WatchHub;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -48,17 +51,33 @@ public final class WatchService {
     }
 
     /**
+     * Where a reader stands.
+     *
+     * @param token identifies the result that the reader has
+     * @param takesDelta whether the reader can apply a {@link Delta} to that result
+     */
+    public record Position(Optional<String> token, boolean takesDelta) {
+
+        private Watches.Poll poll(Optional<Locality> near, Duration wait, long deadlineNanos) {
+            Optional<DeltaRequest> delta = takesDelta ? Optional.of(new DeltaRequest(near)) : Optional.empty();
+            return new Watches.Poll(token, delta, wait, deadlineNanos);
+        }
+    }
+
+    /**
      * The result of a watch. All results are empty if nothing changed.
      *
      * @param tags the result of a tag watch, keyed by the spelling used in the request
      * @param semantic the result of a semantic watch
      * @param query the result of a query over several terms
+     * @param delta if present, the result has only the new and changed rows
      */
     public record Update(
             String token,
             Optional<PeersByTag> tags,
             Optional<SemanticDiscoverResult> semantic,
-            Optional<QueryResult> query) {
+            Optional<QueryResult> query,
+            Optional<Delta> delta) {
 
         public boolean changed() {
             return tags.isPresent() || semantic.isPresent() || query.isPresent();
@@ -73,13 +92,13 @@ public final class WatchService {
      * @return fails with {@link InvalidArgument} if a tag is malformed
      */
     public CompletionStage<Update> watchTags(
-            List<String> tags, Optional<String> token, Optional<Duration> wait, CallContext context) {
-        return watchTags(tags, Where.NONE, token, wait, context);
+            List<String> tags, Position position, Optional<Duration> wait, CallContext context) {
+        return watchTags(tags, Where.NONE, position, wait, context);
     }
 
-    /** Like {@link #watchTags(List, Optional, Optional, CallContext)}, for the instances that meet the conditions. */
+    /** Like {@link #watchTags(List, Position, Optional, CallContext)}, for the instances that meet the conditions. */
     public CompletionStage<Update> watchTags(
-            List<String> tags, Where where, Optional<String> token, Optional<Duration> wait, CallContext context) {
+            List<String> tags, Where where, Position position, Optional<Duration> wait, CallContext context) {
         Duration time = wait(wait, WATCH_WAIT_DEFAULT);
         Permission permission = Permissions.readTags("target.serviceTags", tags);
         return guard.admitted(context, permission, time.plus(DEADLINE_MARGIN), (deadlineNanos, gateway) -> {
@@ -93,12 +112,9 @@ public final class WatchService {
                 entryOf.put(tags.get(i), canonical("target.serviceTags[" + i + "]", tags.get(i)));
             }
             return gateway.watches()
-                    .entries(List.copyOf(entryOf.values()), where, new Watches.Poll(token, time, deadlineNanos))
+                    .entries(List.copyOf(entryOf.values()), where, position.poll(Optional.empty(), time, deadlineNanos))
                     .thenApply(update -> new Update(
-                            update.token(),
-                            update.answer().map(answer -> byTag(entryOf, answer)),
-                            Optional.empty(),
-                            Optional.empty()));
+                            update.token(), byTag(entryOf, update), Optional.empty(), Optional.empty(), delta(update)));
         });
     }
 
@@ -110,18 +126,30 @@ public final class WatchService {
         }
     }
 
+    /** Returns the rows to send, if anything has changed. */
+    private static Optional<WatchAnswer> sent(WatchHub.Update update) {
+        return update.change().map(WatchHub.Change::rows).or(update::answer);
+    }
+
+    private static Optional<Delta> delta(WatchHub.Update update) {
+        return update.change().map(WatchHub.Change::delta);
+    }
+
+    /** The size limit applies to the whole result even if a delta is sent, because the reader may need it at any time. */
+    private Optional<PeersByTag> byTag(Map<String, String> entryOf, WatchHub.Update update) {
+        Optional<PeersByTag> whole = update.answer().map(answer -> byTag(entryOf, answer));
+        return update.change().map(change -> byTag(entryOf, change.rows())).or(() -> whole);
+    }
+
     private PeersByTag byTag(Map<String, String> entryOf, WatchAnswer answer) {
         if (!(answer instanceof WatchAnswer.Exact found)) {
             throw new IllegalArgumentException("unexpected result for a tag watch: " + answer);
         }
         Map<String, List<InstanceView>> peers = new LinkedHashMap<>();
-        long bytes = 0;
+        long bytes = found.encodedBytesMax();
         int i = 0;
         for (String tag : entryOf.keySet()) {
             List<InstanceView> under = found.found().peers().get(i++);
-            for (InstanceView peer : under) {
-                bytes += peer.encodedBytesMax();
-            }
             if (!under.isEmpty()) {
                 bytes += Utf8.length(tag);
                 peers.put(tag, under);
@@ -140,10 +168,10 @@ public final class WatchService {
     public CompletionStage<Update> watchSemantic(
             MatchQuery query,
             Optional<Locality> near,
-            Optional<String> token,
+            Position position,
             Optional<Duration> wait,
             CallContext context) {
-        return watchSemantic(query, Selector.NONE, near, token, wait, context);
+        return watchSemantic(query, Selector.NONE, near, position, wait, context);
     }
 
     /** Waits until the result of a semantic query, for the selected instances only, differs from the token's. */
@@ -151,45 +179,47 @@ public final class WatchService {
             MatchQuery query,
             Selector selector,
             Optional<Locality> near,
-            Optional<String> token,
+            Position position,
             Optional<Duration> wait,
             CallContext context) {
         Duration time = wait(wait, WATCH_WAIT_DEFAULT);
         Permission permission =
                 Permissions.readPattern(query.pattern()).and(Permissions.selectByTags(selector.entries()));
         return guard.admitted(context, permission, time.plus(DEADLINE_MARGIN), (deadlineNanos, gateway) -> {
-            if (token.isEmpty()) {
+            if (position.token().isEmpty()) {
                 guard.checkResolves(query.pattern()); // a running watch outlives its concept
             }
             return gateway.watches()
-                    .matches(query, selector, new Watches.Poll(token, time, deadlineNanos))
+                    .matches(query, selector, position.poll(near, time, deadlineNanos))
                     .thenApply(update -> new Update(
                             update.token(),
                             Optional.empty(),
-                            update.answer().map(answer -> semanticResult(answer, near)),
-                            Optional.empty()));
+                            sent(update).map(answer -> semanticResult(answer, near)),
+                            Optional.empty(),
+                            delta(update)));
         });
     }
 
     /** Waits until the result of a query over several terms differs from the state that the token identifies. */
     public CompletionStage<Update> watchQuery(
-            InstanceQuery query, Optional<String> token, Optional<Duration> wait, CallContext context) {
+            InstanceQuery query, Position position, Optional<Duration> wait, CallContext context) {
         Duration time = wait(wait, WATCH_WAIT_DEFAULT);
         Permission permission = Permissions.readQuery(query);
         return guard.admitted(context, permission, time.plus(DEADLINE_MARGIN), (deadlineNanos, gateway) -> {
-            if (token.isEmpty()) {
+            if (position.token().isEmpty()) {
                 gateway.lookups().checkResolves(query); // only a running watch outlives an ambiguity
             }
             return gateway.watches()
-                    .query(query, new Watches.Poll(token, time, deadlineNanos))
+                    .query(query, position.poll(Optional.empty(), time, deadlineNanos))
                     .thenApply(update -> new Update(
                             update.token(),
                             Optional.empty(),
                             Optional.empty(),
-                            update.answer()
+                            sent(update)
                                     .map(answer -> ((WatchAnswer.Ranked) answer)
                                             .found()
-                                            .result())));
+                                            .result()),
+                            delta(update)));
         });
     }
 

@@ -498,7 +498,7 @@ public final class OntologyService {
      * @return fails with {@link InvalidArgument} if the query names a concept that is unknown or ambiguous
      */
     public CompletionStage<ConceptPage> concepts(ConceptQuery query, CallContext context) {
-        boolean onlyResolves = query.concept().map(ConceptQuery::named).equals(Optional.of(query));
+        boolean onlyResolves = query.concept().map(ConceptQuery::named).equals(Optional.of(query.limitedTo(1)));
         Permission permission = onlyResolves ? Permissions.RESOLVE_CONCEPTS : Permissions.READ;
         return guard.admitted(context, permission, PUT_DEADLINE_DEFAULT, (deadlineNanos, gateway) -> {
             OntologyRepository repository = repository();

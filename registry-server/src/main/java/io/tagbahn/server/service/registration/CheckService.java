@@ -6,7 +6,9 @@ import io.tagbahn.model.NotFound;
 import io.tagbahn.server.access.Permissions;
 import io.tagbahn.server.health.CheckKey;
 import io.tagbahn.server.protocol.CheckStatus;
+import io.tagbahn.server.service.gateway.DenialLog;
 import io.tagbahn.server.service.gateway.RequestGuard;
+import java.util.List;
 import java.util.concurrent.CompletionStage;
 
 /** Receives the reports of TTL checks. */
@@ -24,9 +26,11 @@ public final class CheckService {
      * @return fails with {@link NotFound} if the instance has no such TTL check
      */
     public CompletionStage<Void> report(CheckKey check, CheckStatus status, String output, CallContext context) {
-        return guard.write(
+        CompletionStage<Void> reported = guard.write(
                 context,
                 Permissions.REGISTER,
                 (deadlineNanos, gateway) -> gateway.writes().report(check, status, output, deadlineNanos));
+        return DenialLog.observe(
+                reported, denial -> guard.denialLog().recordHeartbeat(List.of(check.instance()), context, denial));
     }
 }

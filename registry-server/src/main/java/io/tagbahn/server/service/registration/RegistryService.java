@@ -3,6 +3,7 @@ package io.tagbahn.server.service.registration;
 
 import io.tagbahn.model.CallContext;
 import io.tagbahn.model.HeartbeatResult;
+import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InstanceStatus;
 import io.tagbahn.model.InvalidArgument;
@@ -13,6 +14,7 @@ import io.tagbahn.model.Namespace;
 import io.tagbahn.model.NodeStatus;
 import io.tagbahn.model.NotFound;
 import io.tagbahn.model.NotReady;
+import io.tagbahn.model.PartialHeartbeat;
 import io.tagbahn.model.RegisterRequest;
 import io.tagbahn.model.Scope;
 import io.tagbahn.model.StaleGeneration;
@@ -26,6 +28,7 @@ import io.tagbahn.server.access.Principal;
 import io.tagbahn.server.access.ReservedKeys;
 import io.tagbahn.server.cluster.write.WriteResult;
 import io.tagbahn.server.service.gateway.AuditEntry;
+import io.tagbahn.server.service.gateway.DenialLog;
 import io.tagbahn.server.service.gateway.RequestGuard;
 import io.tagbahn.server.service.gateway.ServiceLimits;
 import io.tagbahn.server.service.lookup.DiscoveryService;
@@ -104,20 +107,29 @@ public final class RegistryService {
 
     private CompletionStage<LeaseGrant> grant(
             RegisterRequest request, CallContext context, RequestGuard.GatewayCall<WriteResult> write) {
-        return guard.write(context, Permissions.registerAs(request.instance()), (deadlineNanos, gateway) -> {
-            CompletionStage<WriteResult> done = write.start(deadlineNanos, gateway);
-            // Computed while the write is in flight.
-            List<TagWarning> warnings = warnings(request);
-            return done.thenApply(written -> new LeaseGrant(
-                    request.instance().id(),
-                    written.generation(),
-                    written.lease(),
-                    written.lease().dividedBy(3),
-                    written.copiesMade(),
-                    written.copiesWanted(),
-                    first(RegistrationWarnings.ofInstance(request, written), warnings),
-                    request.persistent()));
-        });
+        CompletionStage<LeaseGrant> granted =
+                guard.write(context, Permissions.registerAs(request.instance()), (deadlineNanos, gateway) -> {
+                    CompletionStage<WriteResult> done = write.start(deadlineNanos, gateway);
+                    // Computed while the write is in flight.
+                    List<TagWarning> warnings = warnings(request);
+                    return done.thenApply(written -> new LeaseGrant(
+                            request.instance().id(),
+                            written.generation(),
+                            written.lease(),
+                            written.lease().dividedBy(3),
+                            written.copiesMade(),
+                            written.copiesWanted(),
+                            first(RegistrationWarnings.ofInstance(request, written), warnings),
+                            request.persistent()));
+                });
+        return DenialLog.observe(granted, denial -> logDenied(request.instance(), context, denial));
+    }
+
+    private void logDenied(Instance instance, CallContext context, Unauthorized denial) {
+        Map<String, String> details = new LinkedHashMap<>();
+        details.put("instance", instance.id().toString());
+        details.put("service", instance.serviceName().value());
+        guard.denialLog().record("register", details, context, denial);
     }
 
     private static List<TagWarning> first(List<TagWarning> ofInstance, List<TagWarning> ofTags) {
@@ -158,14 +170,21 @@ public final class RegistryService {
 
     /** Renews leases. */
     public CompletionStage<HeartbeatResult> heartbeat(List<LeaseRef> leases, CallContext context) {
-        return guard.write(context, Permissions.REGISTER, (deadlineNanos, gateway) -> {
-            if (leases.size() > limits.leasesPerHeartbeatMax()) {
-                throw new InvalidArgument(
-                        "leases",
-                        "must contain at most " + limits.leasesPerHeartbeatMax() + " leases, got " + leases.size()
-                                + "; split them across several calls");
-            }
-            return gateway.writes().renew(leases, deadlineNanos);
+        CompletionStage<HeartbeatResult> renewed =
+                guard.write(context, Permissions.REGISTER, (deadlineNanos, gateway) -> {
+                    if (leases.size() > limits.leasesPerHeartbeatMax()) {
+                        throw new InvalidArgument(
+                                "leases",
+                                "must contain at most " + limits.leasesPerHeartbeatMax() + " leases, got "
+                                        + leases.size() + "; split them across several calls");
+                    }
+                    return gateway.writes().renew(leases, deadlineNanos);
+                });
+        return DenialLog.observe(renewed, denial -> {
+            List<LeaseRef> denied =
+                    denial.leases().map(PartialHeartbeat::denied).orElse(leases);
+            guard.denialLog()
+                    .recordHeartbeat(denied.stream().map(LeaseRef::instanceId).toList(), context, denial);
         });
     }
 
@@ -294,7 +313,7 @@ public final class RegistryService {
                 node.id(),
                 node.version(),
                 guard.isServing(),
-                node.replicas(),
+                node.replicas().getAsInt(),
                 guard.data().entryCount(),
                 guard.data().instanceCount(),
                 up ? guard.closure().version() : "none",

@@ -9,7 +9,8 @@ import io.tagbahn.model.MemberState;
 import io.tagbahn.server.cluster.view.ClusterMember;
 import io.tagbahn.server.cluster.view.ClusterView;
 import io.tagbahn.server.cluster.view.NodeStage;
-import io.tagbahn.server.ring.Ring;
+import io.tagbahn.server.cluster.view.ReplicaPlan;
+import io.tagbahn.server.ring.Placement;
 import io.tagbahn.server.ring.RingMember;
 import java.util.Arrays;
 import java.util.List;
@@ -18,11 +19,12 @@ import org.junit.jupiter.api.Test;
 
 class CoverageTest {
 
-    private static final int REPLICAS = 2;
+    private static final ReplicaPlan PLAN = ReplicaPlan.initial(2);
 
-    private static ClusterView view(List<Ring> recent, String... members) {
-        return ClusterView.of(
-                "a", Arrays.stream(members).map(CoverageTest::member).toList(), REPLICAS, recent, List.of());
+    private static ClusterView view(List<Placement> recent, String... members) {
+        List<ClusterMember> all =
+                Arrays.stream(members).map(CoverageTest::member).toList();
+        return ClusterView.of("a", all, PLAN).changed(all, PLAN, recent, List.of());
     }
 
     private static ClusterMember member(String id) {
@@ -45,24 +47,24 @@ class CoverageTest {
 
         Coverage coverage = Coverage.nothing("a").afterTransfer(one).afterViewChange(one, two, two.writeRings());
 
-        assertThat(coverage.rings()).containsExactlyInAnyOrder(one.currentRing(), two.pendingRing());
+        assertThat(coverage.rings()).containsExactlyInAnyOrder(one.current(), two.pending());
     }
 
     @Test
     void ringWithoutAMemberIsLostWhenThatMemberReturns() {
         ClusterView one = view(List.of(), "a");
-        ClusterView two = view(List.of(one.currentRing()), "a", "b");
+        ClusterView two = view(List.of(one.current()), "a", "b");
         Coverage coverage = Coverage.nothing("a").afterTransfer(one).afterViewChange(one, two, two.writeRings());
-        assertThat(coverage.rings()).containsExactly(two.currentRing());
+        assertThat(coverage.rings()).containsExactly(two.current());
     }
 
     /** A node that joined later does not report what it would own under the older ring. */
     @Test
     void ringFromBeforeTheLastJoinDoesNotCoverOneWithoutTheLaterMembers() {
         ClusterView one = view(List.of(), "a");
-        ClusterView two = view(List.of(one.currentRing()), "a", "b");
-        ClusterView three = view(List.of(one.currentRing(), two.currentRing()), "a", "b", "c");
-        ClusterView without = view(List.of(one.currentRing(), two.currentRing(), three.currentRing()), "a", "c");
+        ClusterView two = view(List.of(one.current()), "a", "b");
+        ClusterView three = view(List.of(one.current(), two.current()), "a", "b", "c");
+        ClusterView without = view(List.of(one.current(), two.current(), three.current()), "a", "c");
 
         Coverage coverage = Coverage.nothing("a")
                 .afterTransfer(one)
@@ -70,48 +72,59 @@ class CoverageTest {
                 .afterViewChange(two, three, three.writeRings())
                 .afterViewChange(three, without, without.writeRings());
 
-        assertThat(coverage.rings())
-                .contains(three.currentRing())
-                .doesNotContain(one.currentRing(), without.currentRing());
+        assertThat(coverage.rings()).contains(three.current()).doesNotContain(one.current(), without.current());
     }
 
     @Test
     void shrunkRingIsCoveredOnlyAfterStateTransfer() {
         ClusterView three = view(List.of(), "a", "b", "c");
-        ClusterView two = view(List.of(three.currentRing()), "a", "b");
+        ClusterView two = view(List.of(three.current()), "a", "b");
 
         Coverage coverage = Coverage.nothing("a").afterTransfer(three).afterViewChange(three, two, two.writeRings());
 
-        assertThat(coverage.rings()).containsExactly(three.currentRing());
-        assertThat(coverage.afterTransfer(two).rings()).contains(two.currentRing());
+        assertThat(coverage.rings()).containsExactly(three.current());
+        assertThat(coverage.afterTransfer(two).rings()).contains(two.current());
+    }
+
+    @Test
+    void survivorThatHoldsEverythingKeepsItWhileAReplacementJoins() {
+        ReplicaPlan all = ReplicaPlan.initial(Placement.ALL);
+        ClusterView before = ClusterView.of("a", List.of(member("a"), member("b"), member("c")), all);
+        ClusterView after = before.changed(
+                List.of(member("a"), member("b"), member("joining")), all, List.of(before.current()), List.of());
+
+        Coverage coverage =
+                Coverage.nothing("a").afterTransfer(before).afterViewChange(before, after, after.writeRings());
+
+        assertThat(coverage.beforeDepartures(after)).contains(before.current());
     }
 
     /** It received no data for the small ring, because it was not a member of it. */
     @Test
     void joinedNodeGainsNoCoverageWhenAnotherLeaves() {
-        ClusterView alone = ClusterView.of("a", List.of(member("b")), REPLICAS, List.of(), List.of());
-        Ring before = alone.currentRing();
+        ClusterView alone = ClusterView.of("a", List.of(member("b")), PLAN);
+        Placement before = alone.current();
         ClusterView three = view(List.of(before), "a", "b", "c");
-        ClusterView two = view(List.of(before, three.currentRing()), "a", "b");
+        ClusterView two = view(List.of(before, three.current()), "a", "b");
 
         Coverage coverage = Coverage.nothing("a")
                 .afterTransfer(alone)
                 .afterTransfer(three)
                 .afterViewChange(three, two, two.writeRings());
 
-        assertThat(coverage.rings()).contains(three.currentRing()).doesNotContain(two.currentRing());
+        assertThat(coverage.rings()).contains(three.current()).doesNotContain(two.current());
     }
 
     @Test
     void oldRingIsCoveredOnlyWhileOtherNodesStillUseIt() {
         ClusterView joining = view(List.of(), "a", "joining");
         ClusterMember joined = member("joining").withStage(NodeStage.READY);
-        ClusterView two = joining.changed(List.of(member("a"), joined), List.of(joining.currentRing()), List.of());
+        ClusterView two = joining.changed(List.of(member("a"), joined), PLAN, List.of(joining.current()), List.of());
         Coverage coverage =
                 Coverage.nothing("a").afterTransfer(joining).afterViewChange(joining, two, two.writeRings());
-        assertThat(coverage.rings()).containsExactlyInAnyOrder(joining.currentRing(), two.currentRing());
+        assertThat(coverage.rings()).containsExactlyInAnyOrder(joining.current(), two.current());
 
-        assertThat(coverage.afterViewChange(two, two, Set.of(two.currentRing())).rings())
-                .containsExactly(two.currentRing());
+        assertThat(coverage.afterViewChange(two, two, Set.of(two.current())).rings())
+                .containsExactly(two.current());
     }
 }

@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.TreeSet;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -64,7 +65,7 @@ class CopyPagesTest {
         return cluster.node("n0")
                 .cluster
                 .self()
-                .copies("n1", place, cluster.deadline())
+                .copies("n1", place, OptionalLong.empty(), cluster.deadline())
                 .toCompletableFuture()
                 .join();
     }

@@ -31,7 +31,8 @@ class MetricsResourceTest {
     private final Metrics metrics = new Metrics();
 
     private MetricsResource resource(Predicate<CallContext> entry, Supplier<CompletionStage<?>> refresh) {
-        return new MetricsResource(metrics, entry, refresh);
+        return new MetricsResource(
+                metrics, context -> CompletableFuture.completedFuture(ByteBuffer.allocate(0)), entry, refresh);
     }
 
     private static String text(CompletionStage<WebResponse> answer) throws Exception {

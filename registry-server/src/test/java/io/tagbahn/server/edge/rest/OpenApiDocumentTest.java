@@ -21,7 +21,8 @@ import org.junit.jupiter.api.Test;
 final class OpenApiDocumentTest {
 
     /** Resources from other parts of a node. Whole-node tests check these against the document. */
-    private static final Set<String> OF_OTHER_PARTS = Set.of("/v1/sparql", "/v1/vocabulary", "/metrics");
+    private static final Set<String> OF_OTHER_PARTS =
+            Set.of("/v1/sparql", "/v1/vocabulary", "/metrics", "/metrics/services");
 
     private final JsonNode document = document();
 

@@ -72,7 +72,7 @@ class RegistryServiceTest {
     private final RequestGuard guard =
             new RequestGuard(Access.open(), SingleNodeCluster.data(cluster), meaning::closure, "n", System::nanoTime);
     private final RegistryService service =
-            new RegistryService(guard, new NodeInfo("n", "1", System.nanoTime(), 1, Optional::empty), LIMITS);
+            new RegistryService(guard, new NodeInfo("n", "1", System.nanoTime(), () -> 1, Optional::empty), LIMITS);
     private final DiscoveryService discovery = new DiscoveryService(guard, LIMITS);
 
     @BeforeEach

@@ -1,14 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.tagbahn.cli.terms;
+package io.tagbahn.semantics;
 
 import io.tagbahn.model.Iri;
 import io.tagbahn.model.Match;
-import io.tagbahn.semantics.Concepts;
-import io.tagbahn.semantics.PlainNames;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -52,33 +51,37 @@ public final class Reasons {
 
     private Reasons() {}
 
-    /** Returns one line per chain of axioms. */
-    public static List<String> of(List<String> axioms, TermExpander terms) {
+    /**
+     * Returns one line per chain of axioms.
+     *
+     * @param abbreviate replaces the IRIs in a text with the user's prefixed names
+     */
+    public static List<String> of(List<String> axioms, UnaryOperator<String> abbreviate) {
         boolean isTaxonomy = axioms.stream()
                 .flatMap(axiom -> clause(axiom).stream())
                 .anyMatch(clause -> PlainNames.isTerm(clause.subject()));
         Reasons reasons = new Reasons();
         for (String axiom : axioms) {
             clause(axiom)
-                    .filter(clause -> isTaxonomy || !hasPrefix(clause.subject(), terms))
+                    .filter(clause -> isTaxonomy || !hasPrefix(clause.subject(), abbreviate))
                     .ifPresentOrElse(reasons::add, () -> {
                         reasons.endSentence();
-                        reasons.lines.add(inRdf(axiom, terms));
+                        reasons.lines.add(inRdf(axiom, abbreviate));
                     });
         }
         reasons.endSentence();
         return reasons.lines;
     }
 
-    private static boolean hasPrefix(String iri, TermExpander terms) {
-        return !terms.abbreviate("<" + iri + ">").startsWith("<");
+    private static boolean hasPrefix(String iri, UnaryOperator<String> abbreviate) {
+        return !abbreviate.apply("<" + iri + ">").startsWith("<");
     }
 
-    private static String inRdf(String axiom, TermExpander terms) {
+    private static String inRdf(String axiom, UnaryOperator<String> abbreviate) {
         return axiom.endsWith(Match.DERIVED)
-                ? terms.abbreviate(axiom.substring(0, axiom.length() - Match.DERIVED.length()))
+                ? abbreviate.apply(axiom.substring(0, axiom.length() - Match.DERIVED.length()))
                         + " (derived by the reasoner)"
-                : terms.abbreviate(axiom);
+                : abbreviate.apply(axiom);
     }
 
     private static Optional<Clause> clause(String axiom) {

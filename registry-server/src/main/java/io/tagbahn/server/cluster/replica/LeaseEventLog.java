@@ -1,0 +1,163 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.server.cluster.replica;
+
+import io.tagbahn.model.Instance;
+import io.tagbahn.model.InstanceId;
+import io.tagbahn.model.Namespace;
+import io.tagbahn.model.ServiceName;
+import io.tagbahn.model.StoreKeys;
+import io.tagbahn.model.Unauthorized;
+import io.tagbahn.server.protocol.Change;
+import io.tagbahn.server.protocol.LeaseEvent;
+import io.tagbahn.server.protocol.LeaseEventPage;
+import io.tagbahn.server.replication.BatchLimits;
+import io.tagbahn.server.store.DepartureListener;
+import io.tagbahn.server.store.InstanceSnapshot;
+import io.tagbahn.server.store.Utf8;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/**
+ * The lease events of the last hour that this node has seen, from which lost services are derived. Thread-safe.
+ *
+ * <p>A tombstone holds only an id and is soon discarded, so it cannot say which service has gone. This log keeps the
+ * latest expiry of each service and set of tags, the latest deregistration of each service, and the latest denied
+ * heartbeat of each instance. It is neither replicated nor stored. When it is full, the largest partition loses its oldest
+ * event, so neither the churn of one namespace nor a flood of denials displaces the events of others.
+ */
+public final class LeaseEventLog implements DepartureListener {
+
+    static final Duration RETENTION = Duration.ofHours(1);
+
+    /** The maximum estimated size of all events. */
+    static final long BYTES_MAX = 4 << 20;
+
+    /** The maximum number of characters in the entries that are kept of an expired instance. */
+    static final int ENTRY_CHARS_MAX = 16_000;
+
+    /** The estimated heap size of an event without its texts. It also exceeds the encoded size. */
+    private static final int EVENT_BYTES = 256;
+
+    private record PartitionKey(Namespace namespace, boolean holdsDenials) {}
+
+    private record Offer(ServiceName service, int entriesHash) {}
+
+    private record Logged(long position, LeaseEvent event, long bytes) {}
+
+    private static final class Partition {
+        /** Oldest first. An event replaces the one with the same subject. */
+        private final Map<Object, Logged> bySubject = new LinkedHashMap<>();
+
+        private long bytes;
+
+        Map.Entry<Object, Logged> oldest() {
+            return bySubject.entrySet().iterator().next();
+        }
+    }
+
+    private final Map<PartitionKey, Partition> partitions = new HashMap<>();
+    private long lastPosition;
+    private long bytes;
+
+    @Override
+    public void expired(InstanceSnapshot last, long atMillis) {
+        List<String> entries = BatchLimits.first(last.entries(), Integer.MAX_VALUE, ENTRY_CHARS_MAX, String::length);
+        Change.RecordCopy record = new Change.RecordCopy(
+                last.instance(),
+                entries,
+                last.generation(),
+                last.leaseMillis(),
+                0,
+                last.statusOverride(),
+                last.origin());
+        add(
+                new Offer(last.instance().serviceName(), entries.hashCode()),
+                new LeaseEvent.Expired(record, atMillis),
+                BatchLimits.bytesOf(record));
+    }
+
+    @Override
+    public void deregistered(Instance stored, long generation, long atMillis) {
+        ServiceName service = stored.serviceName();
+        add(
+                service,
+                new LeaseEvent.Deregistered(stored.id(), service, generation, atMillis),
+                BatchLimits.bytesOf(stored.id()) + Utf8.length(service.value()));
+    }
+
+    /** Records that a heartbeat was unauthorized. */
+    public void denied(InstanceId key, Unauthorized.Reason reason, long atMillis) {
+        add(key, new LeaseEvent.Denied(key, reason, atMillis), BatchLimits.bytesOf(key));
+    }
+
+    private synchronized void add(Object subject, LeaseEvent event, long contentBytes) {
+        Partition partition = partitions.computeIfAbsent(
+                new PartitionKey(StoreKeys.namespace(event.id()), event instanceof LeaseEvent.Denied),
+                first -> new Partition());
+        remove(partition, subject);
+        Logged logged = new Logged(++lastPosition, event, EVENT_BYTES + contentBytes);
+        partition.bySubject.put(subject, logged);
+        partition.bytes += logged.bytes();
+        bytes += logged.bytes();
+        while (bytes > BYTES_MAX) {
+            Partition largest = Collections.max(partitions.values(), Comparator.comparingLong(each -> each.bytes));
+            remove(largest, largest.oldest().getKey());
+        }
+    }
+
+    private void remove(Partition partition, Object subject) {
+        Logged removed = partition.bySubject.remove(subject);
+        if (removed != null) {
+            partition.bytes -= removed.bytes();
+            bytes -= removed.bytes();
+        }
+    }
+
+    /** Discards the events that are older than the retention. */
+    synchronized void forget(long nowMillis) {
+        for (Partition partition : partitions.values()) {
+            while (!partition.bySubject.isEmpty()
+                    && nowMillis - partition.oldest().getValue().event().atMillis() >= RETENTION.toMillis()) {
+                remove(partition, partition.oldest().getKey());
+            }
+        }
+        partitions.values().removeIf(partition -> partition.bySubject.isEmpty());
+    }
+
+    /** Discards the events of deleted namespaces, so that a new namespace of the same name does not inherit them. */
+    public synchronized void retain(Predicate<Namespace> exists) {
+        partitions.keySet().removeIf(key -> !exists.test(key.namespace()));
+        bytes = partitions.values().stream()
+                .mapToLong(partition -> partition.bytes)
+                .sum();
+    }
+
+    /** Returns the events of a namespace that follow a position. */
+    public LeaseEventPage page(Namespace namespace, long after, int pageBytesMax) {
+        List<Logged> rest = logged(namespace).stream()
+                .filter(each -> each.position() > after)
+                .sorted(Comparator.comparingLong(Logged::position))
+                .toList();
+        List<Logged> page = BatchLimits.first(rest, Integer.MAX_VALUE, pageBytesMax, Logged::bytes);
+        return new LeaseEventPage(
+                page.stream().map(Logged::event).toList(),
+                page.size() < rest.size()
+                        ? OptionalLong.of(page.get(page.size() - 1).position())
+                        : OptionalLong.empty());
+    }
+
+    private synchronized List<Logged> logged(Namespace namespace) {
+        return Stream.of(new PartitionKey(namespace, false), new PartitionKey(namespace, true))
+                .flatMap(key -> Stream.ofNullable(partitions.get(key)))
+                .flatMap(partition -> partition.bySubject.values().stream())
+                .toList();
+    }
+}

@@ -1,0 +1,59 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.server.edge.peer;
+
+import io.tagbahn.model.InstanceId;
+import io.tagbahn.model.ServiceName;
+import io.tagbahn.server.protocol.LeaseEvent;
+import io.tagbahn.server.protocol.LeaseEventPage;
+import io.tagbahn.thrift.peer.LeaseDenied;
+import io.tagbahn.thrift.peer.LeaseDeregistered;
+import io.tagbahn.thrift.peer.LeaseEvents;
+import io.tagbahn.thrift.peer.LeaseExpired;
+import io.tagbahn.wire.WireErrors;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.OptionalLong;
+
+/** Maps lease events to and from their Thrift types. */
+final class WireLeaseEvents {
+
+    private WireLeaseEvents() {}
+
+    static LeaseEvents toWire(LeaseEventPage page) {
+        LeaseEvents wire = new LeaseEvents(new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
+        for (LeaseEvent event : page.events()) {
+            if (event instanceof LeaseEvent.Expired expired) {
+                wire.addToExpired(new LeaseExpired(WireChange.record(expired.record()), event.atMillis()));
+            } else if (event instanceof LeaseEvent.Deregistered gone) {
+                wire.addToDeregistered(new LeaseDeregistered(
+                        gone.id().value(), gone.service().value(), gone.generation(), event.atMillis()));
+            } else if (event instanceof LeaseEvent.Denied denied) {
+                wire.addToDenied(
+                        new LeaseDenied(denied.id().value(), WireErrors.toWire(denied.reason()), event.atMillis()));
+            }
+        }
+        page.next().ifPresent(wire::setNext);
+        return wire;
+    }
+
+    static LeaseEventPage fromWire(LeaseEvents wire) {
+        List<LeaseEvent> events = new ArrayList<>();
+        for (LeaseExpired expired : wire.getExpired()) {
+            events.add(new LeaseEvent.Expired(WireChange.record(expired.getRecord()), expired.getAtMillis()));
+        }
+        for (LeaseDeregistered gone : wire.getDeregistered()) {
+            events.add(new LeaseEvent.Deregistered(
+                    new InstanceId(gone.getInstanceId()),
+                    new ServiceName(gone.getServiceName()),
+                    gone.getGeneration(),
+                    gone.getAtMillis()));
+        }
+        for (LeaseDenied denied : wire.getDenied()) {
+            events.add(new LeaseEvent.Denied(
+                    new InstanceId(denied.getInstanceId()),
+                    WireErrors.fromWire(denied.getDenial()),
+                    denied.getAtMillis()));
+        }
+        return new LeaseEventPage(events, wire.isSetNext() ? OptionalLong.of(wire.getNext()) : OptionalLong.empty());
+    }
+}

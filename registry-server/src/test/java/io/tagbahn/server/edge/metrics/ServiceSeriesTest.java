@@ -1,0 +1,38 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.server.edge.metrics;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tagbahn.model.InstanceCounts;
+import io.tagbahn.model.Namespace;
+import io.tagbahn.model.ServiceSummary;
+import org.junit.jupiter.api.Test;
+
+final class ServiceSeriesTest {
+
+    private final ServiceSeries series = new ServiceSeries();
+
+    @Test
+    void aNameCannotEndItsLabel() {
+        series.add(Namespace.DEFAULT, new ServiceSummary("a\"} 1\\", new InstanceCounts(2, 0, 0, 0)));
+
+        assertThat(series.finish().lines())
+                .contains("tagbahn_service_instances{namespace=\"default\",service=\"a\\\"} 1\\\\\",status=\"up\"} 2");
+    }
+
+    @Test
+    void seriesBeyondTheLimitAreCounted() {
+        for (int i = 0; i < ServiceSeries.SERIES_MAX / 4 + 2; i++) {
+            series.add(Namespace.DEFAULT, new ServiceSummary("s" + i, new InstanceCounts(1, 0, 0, 0)));
+        }
+
+        String text = series.finish();
+
+        assertThat(text.lines()
+                        .filter(line -> line.startsWith("tagbahn_service_instances"))
+                        .count())
+                .isEqualTo(ServiceSeries.SERIES_MAX);
+        assertThat(text.lines().filter(line -> line.startsWith("tagbahn_service_series_omitted")))
+                .containsExactly("tagbahn_service_series_omitted 8");
+    }
+}
