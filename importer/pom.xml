@@ -29,6 +29,10 @@
       <groupId>io.micrometer</groupId>
       <artifactId>micrometer-registry-prometheus</artifactId>
     </dependency>
+    <dependency>
+      <groupId>io.netty</groupId>
+      <artifactId>netty-codec-http</artifactId>
+    </dependency>
     <!-- The exclusions leave out the Vert.x transport and the models of most API groups. -->
     <dependency>
       <groupId>io.fabric8</groupId>

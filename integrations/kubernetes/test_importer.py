@@ -4,6 +4,7 @@
 No kubelet runs, so the tests set the pods' statuses.
 """
 
+import contextlib
 import http.client
 import json
 import os
@@ -102,6 +103,39 @@ class Process:
         self.process.wait()
 
 
+class Relay:
+    """Forwards connections to the API server. It can silence the open ones, while new ones still work."""
+
+    def __init__(self):
+        self.listener = socket.create_server(("127.0.0.1", 0))
+        self.port = self.listener.getsockname()[1]
+        self.sockets = []
+        self.silenced = set()
+        threading.Thread(target=self.accept, daemon=True).start()
+
+    def accept(self):
+        with contextlib.suppress(OSError):
+            while True:
+                pair = (self.listener.accept()[0], socket.create_connection(("127.0.0.1", API_PORT)))
+                self.sockets += pair
+                for ends in (pair, pair[::-1]):
+                    threading.Thread(target=self.forward, args=ends, daemon=True).start()
+
+    def forward(self, source, target):
+        with contextlib.suppress(OSError):
+            while (data := source.recv(65536)) and source not in self.silenced:
+                target.sendall(data)
+            if source not in self.silenced:
+                target.shutdown(socket.SHUT_WR)
+
+    def silence(self):
+        self.silenced = set(self.sockets)
+
+    def close(self):
+        for each in (self.listener, *self.sockets):
+            each.close()
+
+
 class Fixture(unittest.TestCase):
     def setUp(self):
         folder = tempfile.TemporaryDirectory()
@@ -175,6 +209,31 @@ class Behaviour(Fixture):
         importer = self.importer(kubeconfig)
         importer.wait_for(f"may not watch endpointslices in the namespace {self.namespace}")
         self.assertEqual(importer.process.wait(60), 2)
+
+    def test_silent_connections_are_replaced_and_no_copy_expires(self):
+        kube("POST", "/api/v1/nodes", {"metadata": {"name": self.namespace}})
+        self.service("cards", {}, selector={"app": "cards"})
+        self.pod("cards-1")
+        self.pod("cards-2")
+        self.make_ready("cards-1", "192.0.2.1")
+        relay = Relay()
+        self.addCleanup(relay.close)
+        kubeconfig = self.folder / "kubeconfig"
+        kubeconfig.write_text((PLANE / "kubeconfig").read_text().replace(f":{API_PORT}", f":{relay.port}"))
+        importer = self.importer(kubeconfig, "--max-stale", "25s")
+        importer.wait_for("ready:")
+        importer.wait_for("created cards/192.0.2.1")
+
+        relay.silence()
+        self.make_ready("cards-2", "192.0.2.2")
+
+        def has_second_pod():
+            found = get(self.http, f"/v1/services/cards/instances?ns={self.namespace}")
+            self.assertIn("192.0.2.1", found)
+            return "192.0.2.2" in found
+
+        print(f"\nseconds until the watch was replaced: {until(has_second_pod):.0f}")
+        self.assertEqual(importer.output().count("created cards/192.0.2.1"), 1, importer.output())
 
     def test_copies_follow_pods_and_outlast_restarts(self):
         url = f"http://127.0.0.1:{self.http}/v1/ontologies/https%3A%2F%2Fshop.example%2Fns"

@@ -8,19 +8,25 @@ import io.tagbahn.cli.TestingRun.Outcome;
 import io.tagbahn.client.Registration;
 import io.tagbahn.client.RegistryClient;
 import io.tagbahn.client.RegistryClientConfig;
+import io.tagbahn.client.SemanticAnswer;
+import io.tagbahn.client.SemanticCopy;
 import io.tagbahn.client.TlsConfig;
 import io.tagbahn.concurrent.Threads;
+import io.tagbahn.model.Degradable;
 import io.tagbahn.model.HostPort;
 import io.tagbahn.model.ImportMetadata;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceSelector;
 import io.tagbahn.model.InstanceStatus;
+import io.tagbahn.model.LeaseRef;
 import io.tagbahn.model.ListedInstance;
 import io.tagbahn.model.Locality;
 import io.tagbahn.model.Namespace;
 import io.tagbahn.model.NamespaceInfo;
 import io.tagbahn.model.ServiceName;
 import io.tagbahn.model.Tag;
+import io.tagbahn.model.TokenRequest;
+import io.tagbahn.model.TokenRule;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -33,9 +39,12 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -222,6 +231,90 @@ final class DatacentersTest {
         assertThat(get(admin + "/metrics")).contains("tagbahn_import_age_seconds", "tagbahn_import_ready 0.0");
     }
 
+    @Test
+    void importsOfTwoNamespacesThatTheirTokensChooseKeepEachOthersCopies(@TempDir Path folder) throws Exception {
+        for (String name : List.of("east", "west", "east")) {
+            created(euClient, name).registerPersistent(instance(name, 1), List.of());
+            String token = euClient.tokens()
+                    .create(TokenRequest.of(
+                            TokenRule.parse("read namespace=" + name), Optional.empty(), Optional.empty()))
+                    .token();
+            Path file = Files.writeString(folder.resolve(name), token);
+
+            Outcome outcome = TestingRun.of(
+                    fromEu("--into both").replace(tokenFile, file.toString()).split(" ", -1));
+
+            assertThat(outcome.err()).contains("0 deleted");
+        }
+        assertThat(listed(usClient, "both")).hasSize(2);
+    }
+
+    @Test
+    void copiesFollowTagsAndAReplacementAtTheLimitAndTheDeletionOfTheirNamespace() {
+        RegistryClient remote = created(euClient, "doomed");
+        remote.registerPersistent(instance("cards", 1), Tag.parseAll("tags", List.of("v1")));
+        usClient.namespaces().put(new NamespaceInfo(new Namespace("full"), List.of(), OptionalInt.of(1)));
+        String command = fromEu("--source-namespace doomed --into full --interval 100ms --grace 0s");
+        assertThat(TestingRun.of(command.split(" ", -1)).exitCode()).isZero();
+        remote.deregister(new LeaseRef(instance("cards", 1).id(), 0));
+        remote.registerPersistent(instance("cards", 2), Tag.parseAll("tags", List.of("v1")));
+
+        TestingRun run = follow(command);
+        assertThat(run.out()).isEqualTo("deleted cards/192.0.2.1:80\ncreated cards/192.0.2.2:80\nready: 1 copy\n");
+
+        remote.registerPersistent(instance("cards", 2), Tag.parseAll("tags", List.of("v2")));
+        await().atMost(Duration.ofSeconds(50))
+                .until(() -> listed(usClient, "full").get(0).tags().equals(List.of("v2")));
+
+        euClient.namespaces().deleteWithInstances(new Namespace("doomed"));
+        eventually(() -> listed(usClient, "full").isEmpty() && run.err().contains("'doomed' does not exist"));
+    }
+
+    private static Instance instance(String service, int number) {
+        return Instance.of(new ServiceName(service), HostPort.parse("192.0.2." + number + ":80"));
+    }
+
+    @org.junit.jupiter.api.Tag("slow")
+    @Test
+    void watchesLeaveTheCopiesOfASilentImportForALaterFallbackAndReturn() {
+        created(euClient, "origin")
+                .registerPersistent(instance("cards", 1), Tag.parseAll("tags", List.of("urn:x:card")));
+        String command = fromEu("--source-namespace origin --into first --trust-for 1s");
+        TestingRun importer = follow(command + " --name before");
+        RegistryClient spare = created(usClient, "spare");
+        spare.registerPersistent(instance("cards", 2), Tag.parseAll("tags", List.of("urn:x:card")));
+        usClient.namespaces()
+                .put(new NamespaceInfo(
+                        new Namespace("front"), List.of(new Namespace("first"), new Namespace("spare"))));
+        try (RegistryClient front = usClient.inNamespace("front");
+                SemanticCopy inference = SemanticCopy.of(front)) {
+            AtomicReference<String> watched = new AtomicReference<>("");
+            front.watch(
+                    List.of("cards"),
+                    peers -> watched.set(summary(peers.instances().getOrDefault("cards", List.of()), peers)));
+            Consumer<String> expect = expected -> eventually(() -> {
+                SemanticAnswer inferred = inference.discover("urn:x:card");
+                return expected.equals(watched.get())
+                        && summary(inferred.instances(), inferred).equals(expected);
+            });
+            expect.accept("[first] NONE");
+
+            importer.stop().raise();
+            expect.accept("[spare] NONE");
+            spare.setStatus(instance("cards", 2).id(), InstanceStatus.DRAINING);
+            expect.accept("[first] EXPIRY_PAUSED");
+            spare.setStatus(instance("cards", 2).id(), InstanceStatus.UP);
+            expect.accept("[spare] NONE");
+
+            assertThat(follow(command + " --name after").out()).startsWith("updated cards/192.0.2.1:80");
+            expect.accept("[first] NONE");
+        }
+    }
+
+    private static String summary(List<Instance> instances, Degradable result) {
+        return instances.stream().map(Instance::namespace).toList() + " " + result.degradedReason();
+    }
+
     private static String get(String url) throws Exception {
         HttpResponse<String> response = HttpClient.newHttpClient()
                 .send(HttpRequest.newBuilder(URI.create(url)).build(), HttpResponse.BodyHandlers.ofString());
@@ -234,6 +327,7 @@ final class DatacentersTest {
             --follow --into x --source-namespace missing | --source-namespace
             --follow --into x --max-stale 2h             | raise lease.max
             --into x --max-stale 10s --interval 5s       | at most a fifth of --max-stale
+            --into x --trust-for 10s --interval 5s       | at most a quarter of --trust-for
             --into x --allow-empty                       | --allow-empty cannot be used with --from tagbahn
             """)
     void mistakeEndsTheImport(String options, String message) {

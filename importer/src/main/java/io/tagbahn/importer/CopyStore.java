@@ -18,8 +18,14 @@ public interface CopyStore {
      * A registration, which need not be a copy.
      *
      * @param generation 0 if the node does not report it
+     * @param unconfirmed whether it is a copy whose importer has fallen silent
      */
-    record Stored(Entry entry, long generation) {}
+    record Stored(Entry entry, long generation, boolean unconfirmed) {
+
+        public Stored(Entry entry, long generation) {
+            this(entry, generation, false);
+        }
+    }
 
     /**
      * A change that must fail with {@link StaleGeneration} if the registry knows a later generation.

@@ -31,7 +31,9 @@ public record Entry(Instance instance, List<Tag> tags) {
     }
 
     public static Entry of(ListedInstance listed) {
-        return new Entry(listed.instance(), Tag.parseAll("tags", listed.tags())).without(ImportMetadata.CONTACT);
+        return new Entry(listed.instance(), Tag.parseAll("tags", listed.tags()))
+                .without(ImportMetadata.CONTACT)
+                .without(ImportMetadata.UNCONFIRMED);
     }
 
     public InstanceId id() {

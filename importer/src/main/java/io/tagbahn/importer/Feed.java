@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -27,12 +28,14 @@ public final class Feed {
      * @param contactNanos when the source was last known to be read completely
      * @param failure the latest failure since then
      * @param problems the entries of the source that could not be mapped
+     * @param unreadable the namespaces of the source that the contact does not cover
      */
     public record Update(
             Map<Key, Optional<Entry>> changes,
             OptionalLong contactNanos,
             Optional<RegistryException> failure,
-            List<String> problems) {}
+            List<String> problems,
+            Set<String> unreadable) {}
 
     private final LongSupplier nanos;
     private final Semaphore news = new Semaphore(0);
@@ -40,6 +43,7 @@ public final class Feed {
     private Map<Key, Optional<Entry>> changes = new HashMap<>();
     private OptionalLong contactNanos = OptionalLong.empty();
     private Optional<RegistryException> failure = Optional.empty();
+    private Set<String> unreadable = Set.of();
 
     public Feed(LongSupplier nanos) {
         this.nanos = nanos;
@@ -54,7 +58,13 @@ public final class Feed {
     }
 
     /** Declares that the source has been listed completely, and that what was published is current. */
-    public synchronized void contact() {
+    public void contact() {
+        contactExcept(Set.of());
+    }
+
+    /** Like {@link #contact}, for all but these namespaces of the source. Their copies are neither renewed nor deleted. */
+    public synchronized void contactExcept(Set<String> namespaces) {
+        unreadable = Set.copyOf(namespaces);
         contactNanos = OptionalLong.of(nanos.getAsLong());
         failure = Optional.empty();
         news.release();
@@ -85,6 +95,6 @@ public final class Feed {
             taken = changes;
             changes = new HashMap<>();
         }
-        return new Update(taken, contactNanos, failure, List.copyOf(problems.values()));
+        return new Update(taken, contactNanos, failure, List.copyOf(problems.values()), unreadable);
     }
 }

@@ -4,6 +4,7 @@ package io.tagbahn.importer;
 import io.tagbahn.client.RegistryClient;
 import io.tagbahn.concurrent.Futures;
 import io.tagbahn.model.HeartbeatResult;
+import io.tagbahn.model.ImportMetadata;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InstanceSelector;
 import io.tagbahn.model.InstanceStatus;
@@ -88,13 +89,21 @@ final class LeasedCopies implements CopyStore, AutoCloseable {
                 .filter(status -> entry.metadata(STATUS).equals(Optional.of(status.name())))
                 .findFirst()
                 .orElse(InstanceStatus.UP);
-        return new Stored(new Entry(entry.instance().withStatus(copied), entry.tags()), listed.generation());
+        return new Stored(
+                new Entry(entry.instance().withStatus(copied), entry.tags()),
+                listed.generation(),
+                ImportMetadata.isUnconfirmed(listed.instance()));
     }
 
     @Override
     public Entry adapt(Entry copy, Optional<Entry> current) {
         InstanceStatus status = copy.instance().status();
-        return status == InstanceStatus.UP ? copy.without(STATUS) : copy.with(STATUS, status.name());
+        Entry adapted = status == InstanceStatus.UP ? copy.without(STATUS) : copy.with(STATUS, status.name());
+        return staleness.trust().equals(ImportMetadata.TRUST_DEFAULT)
+                ? adapted.without(ImportMetadata.TRUST_MILLIS)
+                : adapted.with(
+                        ImportMetadata.TRUST_MILLIS,
+                        String.valueOf(staleness.trust().toMillis()));
     }
 
     @Override

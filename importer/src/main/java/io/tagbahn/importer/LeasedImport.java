@@ -13,7 +13,6 @@ import io.tagbahn.model.RegistryException;
 import io.tagbahn.model.TagWarning;
 import io.tagbahn.model.Unauthorized;
 import java.time.Duration;
-import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -67,10 +66,10 @@ public final class LeasedImport {
         private Optional<String> failure = Optional.empty();
         private long resumeNanos = nanos.getAsLong();
         private OptionalLong renewedContactNanos = OptionalLong.empty();
-        private boolean renewalIsDue;
         private int copies;
 
-        Target(Namespace namespace) {
+        Target(Namespace namespace, Source source) {
+            Origin origin = name.map(source.origin()::named).orElseGet(source::origin);
             this.namespace = namespace;
             this.store = new LeasedCopies(registry, namespace, staleness, LeasedImport.this::granted);
             this.reconciler = new Reconciler(mode == Mode.DRY_RUN ? store.dryRun() : store, origin, (id, change) -> {
@@ -79,19 +78,20 @@ public final class LeasedImport {
             });
         }
 
-        /** Copies the changes, and renews the leases if that is due and the source has responded since the last renewal. */
-        void advance(long contactNanos) {
+        /** Copies the changes, and renews the leases if the source has responded long enough after the last renewal. */
+        void advance(long contactNanos, Set<String> unreadable) {
             if (ready) {
                 reconciler.pass(Deletions.ALLOWED);
             } else {
                 reconciler.settle(Deletions.ALLOWED);
             }
-            if (renewedContactNanos.isEmpty() || (renewalIsDue && renewedContactNanos.getAsLong() != contactNanos)) {
-                List<LeaseRef> leases = reconciler.confirmed();
+            if (renewedContactNanos.isEmpty()
+                    || contactNanos - renewedContactNanos.getAsLong()
+                            >= staleness.renewalInterval().toNanos()) {
+                List<LeaseRef> leases = reconciler.confirmed(unreadable);
                 reconciler.recheck(mode == Mode.DRY_RUN ? List.of() : store.renew(leases));
                 copies = leases.size();
                 renewedContactNanos = OptionalLong.of(contactNanos);
-                renewalIsDue = false;
             }
         }
     }
@@ -117,7 +117,7 @@ public final class LeasedImport {
     }
 
     private final RegistryClient registry;
-    private final Origin origin;
+    private final Optional<String> name;
     private final Staleness staleness;
     private final Mode mode;
     private final ImportStatus status;
@@ -134,15 +134,16 @@ public final class LeasedImport {
     private boolean foundEarlierTargets;
     private boolean ready;
 
+    /** @param name replaces the name that the source gives to its copies */
     public LeasedImport(
             RegistryClient registry,
-            Origin origin,
+            Optional<String> name,
             Staleness staleness,
             Mode mode,
             ImportStatus status,
             Listener listener) {
         this.registry = registry;
-        this.origin = origin;
+        this.name = name;
         this.staleness = staleness;
         this.mode = mode;
         this.status = status;
@@ -161,16 +162,14 @@ public final class LeasedImport {
         Feed feed = new Feed(nanos);
         source.start(feed);
         Timer tick = new Timer(TICK);
-        Timer renewal = new Timer(staleness.renewalInterval());
         Timer blocked = new Timer(BLOCKED_INTERVAL);
         Timer audit = new Timer(AUDIT_INTERVAL);
         while (!isStopped.getAsBoolean() && (!ready || mode == Mode.FOLLOW)) {
-            feed.await(Collections.min(List.of(TICK, staleness.renewalInterval())));
+            feed.await(TICK);
             Feed.Update update = feed.take();
-            accept(update);
+            accept(update, source);
             boolean ticks = tick.fires();
             forEachTarget(ticks, target -> target.reconciler.retry());
-            forEachTarget(renewal.fires(), target -> target.renewalIsDue = true);
             // Repairs wait while the source fails, because another importer may know better.
             forEachTarget(update.failure().isEmpty() && blocked.fires(), target -> target.reconciler.recheckBlocked());
             forEachTarget(update.failure().isEmpty() && audit.fires(), target -> target.reconciler.audit());
@@ -180,7 +179,7 @@ public final class LeasedImport {
                 findEarlierTargets(source);
                 for (Target target : List.copyOf(targets.values())) {
                     if (!isStopped.getAsBoolean()) {
-                        advance(target, contact.getAsLong());
+                        advance(target, contact.getAsLong(), update.unreadable());
                     }
                 }
             }
@@ -196,13 +195,14 @@ public final class LeasedImport {
         }
     }
 
-    private void accept(Feed.Update update) {
+    private void accept(Feed.Update update, Source source) {
         if (!update.failure().equals(sourceFailure)) {
             sourceFailure = update.failure();
             sourceFailure.ifPresent(this::tolerate);
         }
         update.changes().forEach((key, entry) -> {
-            Reconciler reconciler = targets.computeIfAbsent(key.namespace(), Target::new).reconciler;
+            Reconciler reconciler =
+                    targets.computeIfAbsent(key.namespace(), first -> new Target(first, source)).reconciler;
             entry.ifPresentOrElse(reconciler::put, () -> reconciler.remove(key.id()));
         });
     }
@@ -215,7 +215,7 @@ public final class LeasedImport {
             source.targets(() -> registry.namespaces().list().stream()
                             .map(each -> each.definition().name())
                             .toList())
-                    .forEach(namespace -> targets.computeIfAbsent(namespace, Target::new));
+                    .forEach(namespace -> targets.computeIfAbsent(namespace, first -> new Target(first, source)));
             foundEarlierTargets = true;
             listingFailure = Optional.empty();
         } catch (RegistryException e) {
@@ -223,13 +223,13 @@ public final class LeasedImport {
         }
     }
 
-    private void advance(Target target, long contactNanos) {
+    private void advance(Target target, long contactNanos, Set<String> unreadable) {
         if (nanos.getAsLong() - target.resumeNanos < 0) {
             return;
         }
         boolean isDone;
         try {
-            target.advance(contactNanos);
+            target.advance(contactNanos, unreadable);
             target.failure = Optional.empty();
             isDone = target.reconciler.isSettled();
         } catch (RegistryException e) {

@@ -18,6 +18,7 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -71,6 +72,10 @@ public final class Reconciler {
     private final Set<InstanceId> contested = new HashSet<>();
 
     private final Map<InstanceId, String> skipped = new TreeMap<>();
+
+    /** The skipped instances whose creation was refused, perhaps because the namespace is full. Oldest first. */
+    private final Set<InstanceId> refused = new LinkedHashSet<>();
+
     private boolean readsAll = true;
 
     /** @param listener receives the result of each comparison */
@@ -134,11 +139,21 @@ public final class Reconciler {
         return Collections.unmodifiableMap(skipped);
     }
 
-    /** Returns the copies that are known to match the source. */
-    List<LeaseRef> confirmed() {
+    /**
+     * Returns the copies that are known to match the source.
+     *
+     * @param unreadable the namespaces of the source whose state is unknown
+     */
+    List<LeaseRef> confirmed(Set<String> unreadable) {
         List<LeaseRef> leases = new ArrayList<>();
         stored.forEach((id, current) -> {
-            if (wanted.containsKey(id) && origin.owns(current.entry()) && !skipped.containsKey(id)) {
+            if (wanted.containsKey(id)
+                    && origin.owns(current.entry())
+                    && !skipped.containsKey(id)
+                    && current.entry()
+                            .metadata(ImportMetadata.NAMESPACE)
+                            .filter(unreadable::contains)
+                            .isEmpty()) {
                 leases.add(new LeaseRef(id, current.generation()));
             }
         });
@@ -206,9 +221,16 @@ public final class Reconciler {
 
     private Optional<Write> plan(InstanceId id, Deletions deletions) {
         skipped.remove(id);
+        refused.remove(id);
         Entry original = wanted.get(id);
         Optional<Entry> current = Optional.ofNullable(stored.get(id)).map(Stored::entry);
-        if (current.isPresent() && !origin.owns(current.get())) {
+        // A source that lists the instance knows better than a silent one, which is often the same under an earlier
+        // name.
+        boolean takesOver = original != null
+                && Optional.ofNullable(stored.get(id))
+                        .filter(Stored::unconfirmed)
+                        .isPresent();
+        if (current.isPresent() && !origin.owns(current.get()) && !takesOver) {
             // With the other registration's generation, a later write would replace it without reading it.
             pastGenerations.remove(id);
             if (original == null) {
@@ -295,6 +317,7 @@ public final class Reconciler {
             } else {
                 stored.remove(id);
                 remember(id, written.generation());
+                retryRefused();
             }
             listener.accept(id, write.change());
         } else if (outcome instanceof Outcome.Overtaken overtaken) {
@@ -302,7 +325,18 @@ public final class Reconciler {
             contested.add(id);
         } else if (outcome instanceof Outcome.Invalid invalid) {
             skipped.put(id, invalid.reason());
+            if (write.change() == Change.CREATED) {
+                refused.add(id);
+            }
         }
+    }
+
+    /** Offers the room that a deletion has made to an instance whose creation was refused. */
+    private void retryRefused() {
+        refused.stream().findFirst().ifPresent(id -> {
+            refused.remove(id);
+            dirty.add(id);
+        });
     }
 
     private void remember(InstanceId id, long generation) {

@@ -14,6 +14,9 @@ public interface Source extends AutoCloseable {
     /** Starts reading in the background. Failures are reported to the feed, and retried until the source is closed. */
     void start(Feed feed);
 
+    /** Identifies the source's copies. Call only after the feed's first contact. */
+    Origin origin();
+
     /** Returns the namespaces that may have copies from an earlier run, among those that exist. */
     List<Namespace> targets(Supplier<List<Namespace>> existing);
 

@@ -102,7 +102,7 @@ final class ReconcilerTest {
         }
 
         void heartbeat() {
-            reconciler.recheck(reconciler.confirmed().stream()
+            reconciler.recheck(reconciler.confirmed(Set.of()).stream()
                     .filter(lease -> !Optional.ofNullable(store.live.get(lease.instanceId()))
                             .map(CopyStore.Stored::generation)
                             .equals(Optional.of(lease.generation())))
@@ -204,9 +204,9 @@ final class ReconcilerTest {
         assertThat(store.live.values().stream().map(CopyStore.Stored::entry))
                 .as("seed %d", seed)
                 .containsExactlyInAnyOrderElementsOf(expected.values());
-        assertThat(importers[1].reconciler.confirmed())
+        assertThat(importers[1].reconciler.confirmed(Set.of()))
                 .as("seed %d", seed)
-                .containsExactlyInAnyOrderElementsOf(importers[0].reconciler.confirmed());
+                .containsExactlyInAnyOrderElementsOf(importers[0].reconciler.confirmed(Set.of()));
     }
 
     @Test

@@ -8,6 +8,7 @@ import io.tagbahn.cli.console.UsageError;
 import io.tagbahn.cli.sync.ImportCommand.Product;
 import io.tagbahn.client.TlsConfig;
 import io.tagbahn.client.TokenSource;
+import io.tagbahn.model.ImportMetadata;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.text.BadTextFile;
 import io.tagbahn.text.TextFile;
@@ -40,6 +41,9 @@ final class ImportOptions {
     /** The source is contacted at least this often within {@code --max-stale}. */
     private static final int CONTACTS_MIN = 5;
 
+    /** The source is contacted at least this often within {@code --trust-for}. */
+    private static final int TRUSTED_CONTACTS_MIN = 4;
+
     @Parameters(
             arity = "0..1",
             paramLabel = "SOURCE",
@@ -70,6 +74,13 @@ final class ImportOptions {
             description = "Keep copies from Kubernetes or Tagbahn this long after the last contact. Default: 15m.")
     private @Nullable Duration maxStale;
 
+    @Option(
+            names = "--trust-for",
+            paramLabel = "DURATION",
+            description =
+                    "Trust those copies this long after the last contact; then lookups use them only as a last resort. Default: 20s, or four intervals if that is longer.")
+    private @Nullable Duration trust;
+
     @Option(names = "--interval", paramLabel = "DURATION", description = "Pause this long between polls. Default: 5s.")
     private @Nullable Duration interval;
 
@@ -98,7 +109,7 @@ final class ImportOptions {
             names = "--name",
             paramLabel = "NAME",
             description =
-                    "Recognize this source's copies by this name, even if its address changes. Default: SOURCE, or a hash of Kubernetes's CA.")
+                    "Recognize this source's copies by this name, even if its address changes. Default: SOURCE, or a hash that identifies the Kubernetes cluster.")
     private @Nullable String name;
 
     @Option(
@@ -154,10 +165,17 @@ final class ImportOptions {
             throw new UsageError("--source-cert and --source-key must be given together");
         }
         checkRange("--max-stale", maxStale(), STALE_MIN, "1s");
+        if (trust != null) {
+            checkRange("--trust-for", trust, STALE_MIN, "1s");
+        }
         checkRange("--interval", interval(), INTERVAL_MIN, "10ms");
         if (!product.isPolled() && interval().multipliedBy(CONTACTS_MIN).compareTo(maxStale()) > 0) {
             throw new InvalidArgument(
                     "--interval", "must be at most a fifth of --max-stale, got " + UsageError.format(interval()));
+        }
+        if (interval().multipliedBy(TRUSTED_CONTACTS_MIN).compareTo(trust()) > 0) {
+            throw new InvalidArgument(
+                    "--interval", "must be at most a quarter of --trust-for, got " + UsageError.format(interval()));
         }
         if (grace().compareTo(WAIT_MAX) > 0) {
             throw new InvalidArgument("--grace", "must be at most 1d, got " + UsageError.format(grace()));
@@ -183,6 +201,7 @@ final class ImportOptions {
         allow("--allow-filtered", allowFiltered, Product.CONSUL, Product.EUREKA);
         allow("--source-namespace", !sourceNamespaces.isEmpty(), Product.KUBERNETES, Product.TAGBAHN);
         allow("--max-stale", maxStale != null, Product.KUBERNETES, Product.TAGBAHN);
+        allow("--trust-for", trust != null, Product.KUBERNETES, Product.TAGBAHN);
         allow("--kubeconfig", kubeconfig != null, Product.KUBERNETES);
         allow("--source-tls", tls, Product.TAGBAHN);
         allow("--source-cert", certificate != null, Product.TAGBAHN);
@@ -216,10 +235,19 @@ final class ImportOptions {
         return maxStale != null ? maxStale : STALE_DEFAULT;
     }
 
+    Duration trust() {
+        return trust != null
+                ? trust
+                : Collections.max(
+                        List.of(ImportMetadata.TRUST_DEFAULT, interval().multipliedBy(TRUSTED_CONTACTS_MIN)));
+    }
+
     Duration interval() {
+        Duration trusted = Objects.requireNonNullElse(trust, ImportMetadata.TRUST_DEFAULT);
         return interval != null
                 ? interval
-                : Collections.min(List.of(INTERVAL_DEFAULT, maxStale().dividedBy(CONTACTS_MIN)));
+                : Collections.min(List.of(
+                        INTERVAL_DEFAULT, maxStale().dividedBy(CONTACTS_MIN), trusted.dividedBy(TRUSTED_CONTACTS_MIN)));
     }
 
     Duration grace() {

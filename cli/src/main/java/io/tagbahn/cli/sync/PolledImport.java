@@ -54,7 +54,8 @@ final class PolledImport {
                 options.address(),
                 options.credentials(environment),
                 options.authorities(),
-                environment.stop());
+                environment.stop(),
+                environment::printWarning);
         try (ImportOutput output = new ImportOutput(environment, options)) {
             PolledImport polled = new PolledImport(environment, options, output, client, registry);
             if (!options.follow) {

@@ -29,6 +29,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
 
@@ -41,6 +42,11 @@ final class SourceClient {
     static final int RESPONSE_BYTES_MAX = 64 << 20;
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
+    /** A source that takes longer is reported, although its response is still awaited. */
+    private static final Duration SLOW = Duration.ofSeconds(10);
+
+    private static final String CHECK_SOURCE = "; check the network, and the source's health";
+
     /** @param filtered whether Consul says that its ACLs have removed results */
     record Response(LenientJson document, boolean filtered) {}
 
@@ -49,11 +55,19 @@ final class SourceClient {
     private final HttpRequest.Builder requests = HttpRequest.newBuilder().header("Accept", "application/json");
     private final HttpClient http;
     private final StopSignal stop;
+    private final Consumer<String> warnings;
 
     /** @param credentials Consul's token, or Eureka's {@code USER:PASSWORD} */
-    SourceClient(Product kind, String url, Optional<String> credentials, Optional<Path> authorities, StopSignal stop) {
+    SourceClient(
+            Product kind,
+            String url,
+            Optional<String> credentials,
+            Optional<Path> authorities,
+            StopSignal stop,
+            Consumer<String> warnings) {
         this.kind = kind;
         this.stop = stop;
+        this.warnings = warnings;
         URI uri = parse(url);
         String path = uri.getRawPath().replaceFirst(kind == Product.CONSUL ? "(/v1)?/*$" : "(/apps)?/*$", "");
         base = uri.getScheme() + "://" + uri.getHost() + (uri.getPort() < 0 ? "" : ":" + uri.getPort())
@@ -132,7 +146,7 @@ final class SourceClient {
             throw new UsageError(base + " " + answered + "; pass valid credentials with --credentials-file FILE");
         }
         if (status == 408 || status == 429 || status >= 500) {
-            throw unavailable(base + " " + answered);
+            throw unavailable(base + " " + answered + CHECK_SOURCE);
         }
         if (status != 200) {
             throw unexpected(answered);
@@ -164,14 +178,20 @@ final class SourceClient {
                     }
                 })));
         try {
-            stop.awaitOr(
-                    CompletableFuture.anyOf(response, abandoned).orTimeout(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS));
+            CompletableFuture<Object> ended =
+                    CompletableFuture.anyOf(response, abandoned).orTimeout(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+            stop.awaitOr(ended.copy().orTimeout(SLOW.toMillis(), TimeUnit.MILLISECONDS));
+            stop.check();
+            if (!ended.isDone()) {
+                warnings.accept(base + " has not responded for " + UsageError.format(SLOW) + CHECK_SOURCE);
+                stop.awaitOr(ended);
+            }
             stop.check();
             if (abandoned.isDone()) {
                 throw new UsageError(base + " sent a response of more than " + (RESPONSE_BYTES_MAX >> 20) + " MiB");
             }
             if (!response.isDone()) {
-                throw unavailable(base + " did not respond within " + UsageError.format(TIMEOUT));
+                throw unavailable(base + " did not respond within " + UsageError.format(TIMEOUT) + CHECK_SOURCE);
             }
             return response.join();
         } catch (CompletionException e) {
@@ -189,7 +209,7 @@ final class SourceClient {
         return unavailable(
                 cause instanceof ConnectException
                         ? "cannot connect to " + base + "; check the host and port, and that the source is running"
-                        : "cannot read " + base + ": " + Causes.reason(cause));
+                        : "cannot read " + base + ": " + Causes.reason(cause) + CHECK_SOURCE);
     }
 
     private static NotReady unavailable(String message) {

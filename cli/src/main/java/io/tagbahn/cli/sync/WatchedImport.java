@@ -11,18 +11,15 @@ import io.tagbahn.client.RegistryClientConfig;
 import io.tagbahn.importer.Change;
 import io.tagbahn.importer.LeasedImport;
 import io.tagbahn.importer.LeasedImport.Mode;
-import io.tagbahn.importer.Origin;
 import io.tagbahn.importer.Source;
 import io.tagbahn.importer.Staleness;
 import io.tagbahn.importer.kubernetes.KubernetesSource;
 import io.tagbahn.importer.remote.ClusterSource;
-import io.tagbahn.model.HostPort;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.Namespace;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
 
 /** Imports Kubernetes or another Tagbahn cluster. */
 final class WatchedImport implements LeasedImport.Listener {
@@ -60,8 +57,13 @@ final class WatchedImport implements LeasedImport.Listener {
 
     private void importKubernetes(RegistryClient registry) throws InterruptedException {
         try (KubernetesSource source = new KubernetesSource(
-                options.kubeconfig(), environment.variables(), options.sourceNamespaces(), into, options.interval())) {
-            copy(source, source.name(), registry);
+                options.kubeconfig(),
+                environment.variables(),
+                options.sourceNamespaces(),
+                into,
+                options.interval(),
+                environment::printWarning)) {
+            copy(source, registry);
         }
     }
 
@@ -69,13 +71,7 @@ final class WatchedImport implements LeasedImport.Listener {
         Namespace target = into.orElseThrow(() -> new UsageError("--from tagbahn requires --into NAMESPACE"));
         RegistryClientConfig config = sourceConfig();
         try (ClusterSource source = new ClusterSource(config, target, options.interval(), options.grace())) {
-            copy(
-                    source,
-                    config.registries().stream()
-                            .map(HostPort::toString)
-                            .sorted()
-                            .collect(Collectors.joining(",")),
-                    registry);
+            copy(source, registry);
         }
     }
 
@@ -93,10 +89,15 @@ final class WatchedImport implements LeasedImport.Listener {
         return options.sourceTls().map(config::withTls).orElse(config);
     }
 
-    private void copy(Source source, String defaultName, RegistryClient registry) throws InterruptedException {
-        Origin origin = new Origin(options.name().orElse(defaultName), options.sourceNamespaces());
+    private void copy(Source source, RegistryClient registry) throws InterruptedException {
         Mode mode = options.follow ? Mode.FOLLOW : options.dryRun ? Mode.DRY_RUN : Mode.ONCE;
-        new LeasedImport(registry, origin, new Staleness(options.maxStale()), mode, output.status(), this)
+        new LeasedImport(
+                        registry,
+                        options.name(),
+                        new Staleness(options.maxStale(), options.trust()),
+                        mode,
+                        output.status(),
+                        this)
                 .run(source, environment.stop()::isRaised);
         if (!options.follow) {
             environment.stop().check();

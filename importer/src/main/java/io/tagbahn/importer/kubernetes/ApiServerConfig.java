@@ -1,12 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.importer.kubernetes;
 
-import io.fabric8.kubernetes.client.Config;
-import io.fabric8.kubernetes.client.internal.KubeConfigUtils;
+import io.tagbahn.importer.Origin;
 import io.tagbahn.model.InvalidArgument;
-import io.tagbahn.text.BadTextFile;
-import io.tagbahn.text.TextFile;
-import java.io.IOException;
+import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,18 +11,35 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.Base64;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import tools.jackson.core.JacksonException;
 
-/** Finds the API server and the credentials. Nothing is guessed, so an importer never reads an unintended cluster. */
-final class ApiServerConfig {
+/**
+ * How to reach the API server. Nothing is guessed, so an importer never reads an unintended cluster.
+ *
+ * @param authority if empty, the public CAs are trusted
+ * @param serverName the name that the server's certificate must have, if not its host
+ * @param headers are sent with every request
+ * @param account the UID of the pod's service account
+ */
+record ApiServerConfig(
+        URI server,
+        Optional<URI> proxy,
+        Optional<PemSource> authority,
+        Optional<String> serverName,
+        boolean insecure,
+        List<Map.Entry<String, String>> headers,
+        Credentials.Source credentials,
+        Optional<String> account) {
+
+    static final int FILE_BYTES_MAX = 3 << 20;
 
     private static final Path SERVICE_ACCOUNT = Path.of("/var/run/secrets/kubernetes.io/serviceaccount");
-    private static final int FILE_BYTES_MAX = 3 << 20;
-    private static final int TIMEOUT_MILLIS = 15_000;
 
-    private ApiServerConfig() {}
-
-    static Config ofPod(Map<String, String> variables) {
+    static ApiServerConfig ofPod(Map<String, String> variables) {
         String host = variables.getOrDefault("KUBERNETES_SERVICE_HOST", "");
         if (host.isEmpty()) {
             throw new InvalidArgument("--kubeconfig", "is required outside a pod; pass a file such as ~/.kube/config");
@@ -36,74 +50,59 @@ final class ApiServerConfig {
                     "--kubeconfig",
                     "is required, because " + token + " is missing; or set automountServiceAccountToken");
         }
-        Config config = Config.empty();
-        config.setMasterUrl("https://" + (host.contains(":") ? "[" + host + "]" : host) + ":"
-                + variables.getOrDefault("KUBERNETES_SERVICE_PORT", "443") + "/");
-        config.setCaCertFile(SERVICE_ACCOUNT.resolve("ca.crt").toString());
-        config.setOauthTokenProvider(() -> readToken(token));
-        return withLimits(config);
+        return new ApiServerConfig(
+                URI.create("https://" + (host.contains(":") ? "[" + host + "]" : host) + ":"
+                        + variables.getOrDefault("KUBERNETES_SERVICE_PORT", "443")),
+                Optional.empty(),
+                Optional.of(PemSource.file(SERVICE_ACCOUNT.resolve("ca.crt"))),
+                Optional.empty(),
+                false,
+                List.of(),
+                patience -> Credentials.bearer(Credentials.readToken(token, Optional.empty()), Optional.empty()),
+                accountOf(Credentials.readToken(token, Optional.empty())));
     }
 
-    static Config ofFile(Path file) {
+    /** Returns the UID in the claims of a service account's token. */
+    static Optional<String> accountOf(String token) {
+        String[] parts = token.split("\\.", -1);
         try {
-            TextFile.read(file, FILE_BYTES_MAX);
-        } catch (BadTextFile e) {
-            throw new InvalidArgument(e.location(), e.reason());
-        }
-        Config config;
-        io.fabric8.kubernetes.api.model.Config document;
-        try {
-            config = Config.fromKubeconfig(file.toFile());
-            document = KubeConfigUtils.parseConfig(file.toFile());
-        } catch (RuntimeException e) {
-            // The parser's message may quote a secret.
-            throw new InvalidArgument(
-                    "--kubeconfig", file + " is not a valid kubeconfig; check it with 'kubectl config view'");
-        }
-        if (config.getCurrentContext() == null
-                || config.getCurrentContext().getContext() == null
-                || document.getClusters().stream()
-                        .noneMatch(cluster -> cluster.getName()
-                                .equals(config.getCurrentContext().getContext().getCluster()))) {
-            throw new InvalidArgument(
-                    "--kubeconfig", file + " has no current context with a cluster; run 'kubectl config use-context'");
-        }
-        // The client ignores a user's tokenFile.
-        document.getUsers().stream()
-                .filter(user -> user.getName()
-                        .equals(config.getCurrentContext().getContext().getUser()))
-                .filter(user -> user.getUser() != null && user.getUser().getTokenFile() != null)
-                .map(user -> file.resolveSibling(user.getUser().getTokenFile()))
-                .forEach(token -> config.setOauthTokenProvider(() -> readToken(token)));
-        return withLimits(config);
-    }
-
-    /** Tokens rotate on disk, so this runs for each request. */
-    private static String readToken(Path file) {
-        try {
-            return TextFile.read(file, FILE_BYTES_MAX).onlyValue("token");
-        } catch (BadTextFile e) {
-            throw new InvalidArgument(e.location(), e.reason());
+            return parts.length != 3
+                    ? Optional.empty()
+                    : Optional.ofNullable(ApiServer.JSON
+                            .readTree(Base64.getUrlDecoder().decode(parts[1]))
+                            .at("/kubernetes.io/serviceaccount/uid")
+                            .stringValue(null));
+        } catch (JacksonException | IllegalArgumentException e) {
+            return Optional.empty();
         }
     }
 
-    /** {@link ListWatch} retries by itself, because it must know of every failure. */
-    private static Config withLimits(Config config) {
-        config.setWatchReconnectLimit(0);
-        config.setRequestRetryBackoffLimit(0);
-        config.setRequestTimeout(TIMEOUT_MILLIS);
-        config.setUserAgent("tagbahn-import");
-        return config;
+    /** Returns the server's URL, without credentials or a slash at its end. */
+    String base() {
+        return server.getScheme() + "://" + HttpGet.authority(server)
+                + server.getRawPath().replaceFirst("/+$", "");
     }
 
-    /** Derives a name from the cluster's CA, because the API server has the same address inside most clusters. */
-    static String clusterName(Config config) throws IOException {
-        byte[] identity = config.getMasterUrl().getBytes(StandardCharsets.UTF_8);
-        if (config.getCaCertData() != null) {
-            identity = Base64.getMimeDecoder().decode(config.getCaCertData());
-        } else if (config.getCaCertFile() != null) {
-            identity = Files.readAllBytes(Path.of(config.getCaCertFile()));
-        }
+    /**
+     * Names the cluster. Its CA alone is not enough, because clusters can share one, and neither is its address, which is the
+     * same inside most clusters. Earlier releases did use the CA alone.
+     *
+     * @param clusterUid the UID of the Service {@code default/kubernetes}, if the importer may read it
+     */
+    Origin origin(Optional<String> clusterUid, Set<String> namespaces) {
+        String byAuthority =
+                name(authority.map(PemSource::bytes).orElse((base() + "/").getBytes(StandardCharsets.UTF_8)));
+        String byAccess = name(account.orElse(byAuthority + " " + base()));
+        return clusterUid.isPresent()
+                ? new Origin(name(clusterUid.get()), namespaces, Set.copyOf(List.of(byAuthority, byAccess)))
+                : new Origin(byAccess, namespaces, Set.of(byAuthority));
+    }
+
+    private static String name(String identity) {
+        return name(identity.getBytes(StandardCharsets.UTF_8));
+    }
+
+    private static String name(byte[] identity) {
         try {
             return "kubernetes-"
                     + HexFormat.of()

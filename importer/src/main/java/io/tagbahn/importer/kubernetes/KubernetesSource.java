@@ -5,31 +5,28 @@ import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.api.model.ServiceList;
 import io.fabric8.kubernetes.api.model.discovery.v1.EndpointSlice;
 import io.fabric8.kubernetes.api.model.discovery.v1.EndpointSliceList;
-import io.fabric8.kubernetes.client.Config;
-import io.fabric8.kubernetes.client.KubernetesClient;
-import io.fabric8.kubernetes.client.KubernetesClientBuilder;
-import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.tagbahn.concurrent.Threads;
 import io.tagbahn.importer.Feed;
+import io.tagbahn.importer.Origin;
 import io.tagbahn.importer.Source;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Namespace;
 import io.tagbahn.model.RegistryException;
-import io.tagbahn.text.Causes;
-import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
+import tools.jackson.databind.JsonNode;
 
 /** Follows the Services and EndpointSlices of a Kubernetes cluster. */
 public final class KubernetesSource implements Source {
@@ -37,13 +34,19 @@ public final class KubernetesSource implements Source {
     /** Each named namespace needs two watches and two threads. */
     private static final int NAMESPACES_MAX = 100;
 
-    private final KubernetesClient client;
-    private final String name;
+    /** How long the API server may be silent when a response is due. It leaves time to report the failure within 15 seconds. */
+    private static final Duration PATIENCE = Duration.ofSeconds(10);
+
+    private final ApiServerConfig config;
+    private final ApiServer server;
     private final Set<String> namespaces;
     private final Optional<Namespace> into;
     private final Duration interval;
     private final List<Thread> threads = new ArrayList<>();
     private final Semaphore watchesOpened = new Semaphore(0);
+
+    /** Empty until the first contact. */
+    private volatile Optional<Origin> origin = Optional.empty();
 
     /**
      * @param kubeconfig if empty, the service account of the pod that runs this
@@ -51,6 +54,7 @@ public final class KubernetesSource implements Source {
      * @param namespaces empty for all
      * @param into if empty, each namespace goes to the one with its name
      * @param interval the time between checks that the API server responds
+     * @param warnings is called on any thread, for fields of the kubeconfig and for messages of its credential plugin
      * @throws InvalidArgument if there is no usable configuration
      */
     public KubernetesSource(
@@ -58,27 +62,39 @@ public final class KubernetesSource implements Source {
             Map<String, String> variables,
             Set<String> namespaces,
             Optional<Namespace> into,
-            Duration interval) {
+            Duration interval,
+            Consumer<String> warnings) {
+        this(
+                kubeconfig
+                        .map(file -> Kubeconfig.read(file, variables, warnings))
+                        .orElseGet(() -> ApiServerConfig.ofPod(variables)),
+                namespaces,
+                into,
+                interval,
+                PATIENCE);
+    }
+
+    KubernetesSource(
+            ApiServerConfig config,
+            Set<String> namespaces,
+            Optional<Namespace> into,
+            Duration interval,
+            Duration patience) {
         if (namespaces.size() > NAMESPACES_MAX) {
             throw new InvalidArgument(
                     "--source-namespace",
                     "can be given at most " + NAMESPACES_MAX + " times; omit it to import all namespaces");
         }
-        try {
-            Config config = kubeconfig.map(ApiServerConfig::ofFile).orElseGet(() -> ApiServerConfig.ofPod(variables));
-            this.name = ApiServerConfig.clusterName(config);
-            this.client = new KubernetesClientBuilder().withConfig(config).build();
-        } catch (IOException | KubernetesClientException e) {
-            throw new InvalidArgument("--kubeconfig", "cannot use the certificates or the key: " + Causes.describe(e));
-        }
+        this.config = config;
+        this.server = new ApiServer(config, patience);
         this.namespaces = new TreeSet<>(namespaces);
         this.into = into;
         this.interval = interval;
     }
 
-    /** Returns a name that is the same wherever the importer runs, and differs between clusters. */
-    public String name() {
-        return name;
+    @Override
+    public Origin origin() {
+        return origin.orElseThrow();
     }
 
     @Override
@@ -94,29 +110,42 @@ public final class KubernetesSource implements Source {
     @Override
     public void start(Feed feed) {
         ServiceCatalog catalog = new ServiceCatalog(into, feed);
-        ListWatch.Kind<Service, ServiceSettings> services =
-                new ListWatch.Kind<>("services", ServiceSettings::of, service -> 1, catalog::servicesChanged);
+        ListWatch.Kind<Service, ServiceSettings> services = new ListWatch.Kind<>(
+                "/api/v1",
+                "services",
+                Service.class,
+                ServiceList.class,
+                ServiceSettings::of,
+                service -> 1,
+                catalog::servicesChanged);
         ListWatch.Kind<EndpointSlice, Slice> slices = new ListWatch.Kind<>(
+                "/apis/discovery.k8s.io/v1",
                 "endpointslices",
+                EndpointSlice.class,
+                EndpointSliceList.class,
                 Slice::of,
                 slice -> Math.max(1, slice.backends().size()),
                 catalog::slicesChanged);
         AtomicInteger serviceCount = new AtomicInteger();
         AtomicInteger endpointCount = new AtomicInteger();
         List<ListWatch<?, ?>> watches = new ArrayList<>();
-        Map<String, ListWatch<?, ?>> servicesByNamespace = new HashMap<>();
+        Map<String, ListWatch<?, ?>> servicesByNamespace = new TreeMap<>();
         List<Optional<String>> scopes = namespaces.isEmpty()
                 ? List.of(Optional.empty())
                 : namespaces.stream().map(Optional::of).toList();
         for (Optional<String> scope : scopes) {
-            ListWatch<?, ?> watch =
-                    new ListWatch<>(services, scope, client.resources(Service.class, ServiceList.class), serviceCount);
+            ListWatch<?, ?> watch = new ListWatch<>(services, scope, server, serviceCount);
             scope.ifPresent(namespace -> servicesByNamespace.put(namespace, watch));
             watches.add(watch);
-            watches.add(new ListWatch<>(
-                    slices, scope, client.resources(EndpointSlice.class, EndpointSliceList.class), endpointCount));
+            watches.add(new ListWatch<>(slices, scope, server, endpointCount));
         }
-        watches.forEach(watch -> run("import-watch", () -> watch.follow(watchesOpened::release, feed::failed)));
+        watches.forEach(watch -> run(
+                "import-watch",
+                () -> watch.follow(watchesOpened::release, error -> {
+                    if (!isSetAside(watch)) {
+                        feed.failed(error);
+                    }
+                })));
         run("import-probe", () -> probe(watches, servicesByNamespace, feed));
     }
 
@@ -127,20 +156,69 @@ public final class KubernetesSource implements Source {
                 watchesOpened.drainPermits();
             }
             try {
-                if (watches.stream().allMatch(ListWatch::isCurrent)) {
-                    watches.get(0).probe();
-                    // The API server lists a namespace that does not exist as empty.
-                    servicesByNamespace.forEach((namespace, watch) -> feed.problem(
-                            namespace,
-                            watch.isEmpty()
-                                    ? Optional.of("the Kubernetes namespace " + namespace
-                                            + " has no Service; check --source-namespace")
-                                    : Optional.empty()));
-                    feed.contact();
-                }
+                confirm(watches, servicesByNamespace, feed);
             } catch (RegistryException e) {
                 feed.failed(e);
             }
+        }
+    }
+
+    /** Deleting a namespace also deletes its Roles. That must not end the import of the other namespaces. */
+    private boolean isSetAside(ListWatch<?, ?> watch) {
+        return origin.isPresent()
+                && watch.namespace().isPresent()
+                && watch.denial().isPresent();
+    }
+
+    /** Reports a contact if the watches are open and the server responds. */
+    private void confirm(List<ListWatch<?, ?>> watches, Map<String, ListWatch<?, ?>> servicesByNamespace, Feed feed)
+            throws InterruptedException {
+        Map<String, InvalidArgument> denials = new TreeMap<>();
+        for (ListWatch<?, ?> watch : watches) {
+            watch.denial()
+                    .filter(error -> isSetAside(watch))
+                    .ifPresent(error -> denials.putIfAbsent(watch.namespace().orElseThrow(), error));
+        }
+        List<ListWatch<?, ?>> readable = watches.stream()
+                .filter(watch -> watch.namespace().filter(denials::containsKey).isEmpty())
+                .toList();
+        if (readable.isEmpty()) {
+            throw denials.values().iterator().next();
+        }
+        if (!readable.stream().allMatch(ListWatch::isCurrent)) {
+            return;
+        }
+        readable.get(0).probe();
+        if (origin.isEmpty()) {
+            origin = Optional.of(config.origin(clusterUid(), namespaces));
+        }
+        // The API server lists a namespace that does not exist as empty.
+        servicesByNamespace.forEach((namespace, watch) -> feed.problem(
+                namespace,
+                Optional.ofNullable(denials.get(namespace))
+                        .map(Throwable::getMessage)
+                        .or(() -> watch.isEmpty()
+                                ? Optional.of("the Kubernetes namespace " + namespace
+                                        + " has no Service; check --source-namespace")
+                                : Optional.empty())));
+        feed.contactExcept(denials.keySet());
+    }
+
+    /** Returns the UID of the Service that every cluster creates for its API server, unless it may not be read. */
+    private Optional<String> clusterUid() throws InterruptedException {
+        try {
+            JsonNode list = server.get(
+                    "identify",
+                    "/api/v1/namespaces/default/services?fieldSelector=metadata.name%3Dkubernetes",
+                    (response, request) -> ApiServer.JSON.readTree(response));
+            JsonNode metadata = list.at("/items/0/metadata");
+            return Optional.ofNullable(metadata.path("uid").stringValue(null))
+                    .filter(uid -> metadata.path("name").asString("").equals("kubernetes"));
+        } catch (ApiServer.Refusal e) {
+            if (e.status == 403 || e.status == 404) {
+                return Optional.empty();
+            }
+            throw server.unreachable("it responded with " + e.getMessage(), "check the health of the API server");
         }
     }
 
@@ -163,6 +241,6 @@ public final class KubernetesSource implements Source {
     @Override
     public void close() {
         threads.forEach(Thread::interrupt);
-        client.close();
+        server.close();
     }
 }

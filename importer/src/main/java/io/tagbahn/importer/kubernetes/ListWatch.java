@@ -3,19 +3,14 @@ package io.tagbahn.importer.kubernetes;
 
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.KubernetesResourceList;
-import io.fabric8.kubernetes.api.model.ListOptions;
-import io.fabric8.kubernetes.api.model.ListOptionsBuilder;
-import io.fabric8.kubernetes.client.KubernetesClientException;
-import io.fabric8.kubernetes.client.Watch;
-import io.fabric8.kubernetes.client.Watcher;
-import io.fabric8.kubernetes.client.WatcherException;
-import io.fabric8.kubernetes.client.dsl.FilterWatchListDeletable;
-import io.fabric8.kubernetes.client.dsl.MixedOperation;
 import io.tagbahn.importer.Source;
 import io.tagbahn.model.InvalidArgument;
-import io.tagbahn.model.NotReady;
 import io.tagbahn.model.RegistryException;
-import io.tagbahn.text.Causes;
+import java.io.BufferedInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.ProtocolException;
+import java.net.SocketTimeoutException;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.HashMap;
@@ -23,23 +18,21 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.ToIntFunction;
 import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Follows the objects of one kind: lists them, and then watches from the list's version. It keeps only a small summary of each
  * object, and passes on differences. Unlike an informer, it tells whether it is current.
  *
- * <p>A watch is renewed every minute, because a server or proxy can fall silent without closing it. After ten renewals, or any
- * other end of a watch, the objects are listed again.
+ * <p>The server is asked to end each watch after half a minute, because a server or proxy can fall silent without closing it.
+ * After a watch that does not end in time, after an error, and after twenty watches, the objects are listed again.
  */
 final class ListWatch<R extends HasMetadata, T> {
 
@@ -47,22 +40,33 @@ final class ListWatch<R extends HasMetadata, T> {
     static final int SIZE_MAX = 2 * Source.INSTANCES_MAX;
 
     private static final long PAGE_SIZE = 200;
-    private static final Duration WATCH_DURATION = Duration.ofMinutes(1);
-    private static final int WATCHES_PER_LIST = 10;
+    private static final int EVENT_BYTES_MAX = 16 << 20;
+    private static final int WATCHES_PER_LIST = 20;
+
+    /** A watch lasts this multiple of the {@linkplain ApiServer#patience patience}. */
+    private static final int WATCH_DURATION_FACTOR = 3;
+
     private static final Duration PAUSE_MIN = Duration.ofMillis(250);
     private static final Duration PAUSE_MAX = Duration.ofSeconds(4);
 
     /**
+     * @param group the path of the API group
      * @param resource the name in RBAC rules
      * @param size how much an object counts towards {@link #SIZE_MAX}
      * @param listener receives the removed or replaced summaries, and the new ones
      */
-    record Kind<R, T>(
-            String resource, Function<R, T> summary, ToIntFunction<T> size, BiConsumer<List<T>, List<T>> listener) {}
+    record Kind<R extends HasMetadata, T>(
+            String group,
+            String resource,
+            Class<R> type,
+            Class<? extends KubernetesResourceList<R>> listType,
+            Function<R, T> summary,
+            ToIntFunction<T> size,
+            BiConsumer<List<T>, List<T>> listener) {}
 
     private final Kind<R, T> kind;
     private final Optional<String> namespace;
-    private final FilterWatchListDeletable<R, ? extends KubernetesResourceList<R>, ?> objects;
+    private final ApiServer server;
     private final AtomicInteger totalSize;
 
     // Guarded by this.
@@ -70,16 +74,13 @@ final class ListWatch<R extends HasMetadata, T> {
     private String version = "";
 
     private volatile boolean current;
+    private volatile Optional<InvalidArgument> denial = Optional.empty();
 
     /** @param totalSize shared by the namespaces of one kind */
-    ListWatch(
-            Kind<R, T> kind,
-            Optional<String> namespace,
-            MixedOperation<R, ? extends KubernetesResourceList<R>, ?> operation,
-            AtomicInteger totalSize) {
+    ListWatch(Kind<R, T> kind, Optional<String> namespace, ApiServer server, AtomicInteger totalSize) {
         this.kind = kind;
         this.namespace = namespace;
-        this.objects = namespace.isPresent() ? operation.inNamespace(namespace.get()) : operation.inAnyNamespace();
+        this.server = server;
         this.totalSize = totalSize;
     }
 
@@ -93,8 +94,17 @@ final class ListWatch<R extends HasMetadata, T> {
     }
 
     /** Checks that the server responds, which an open watch does not prove. */
-    void probe() {
-        list(new ListOptionsBuilder().withLimit(1L).build());
+    void probe() throws InterruptedException {
+        list("limit=1");
+    }
+
+    Optional<String> namespace() {
+        return namespace;
+    }
+
+    /** Returns the error if the last attempt failed for lack of a permission. */
+    Optional<InvalidArgument> denial() {
+        return denial;
     }
 
     /** Runs until the thread is interrupted. */
@@ -108,7 +118,11 @@ final class ListWatch<R extends HasMetadata, T> {
                 }
             } catch (RuntimeException e) {
                 current = false;
-                onFailure.accept(e instanceof RegistryException described ? described : describe("read", e));
+                onFailure.accept(
+                        e instanceof RegistryException described
+                                ? described
+                                : server.unreachable(
+                                        "an object is malformed", "check that the URL leads to an API server"));
             }
             current = false;
             TimeUnit.MILLISECONDS.sleep(pause.toMillis());
@@ -116,29 +130,24 @@ final class ListWatch<R extends HasMetadata, T> {
         }
     }
 
-    private KubernetesResourceList<R> list(ListOptions options) {
-        try {
-            KubernetesResourceList<R> page = objects.list(options);
+    private KubernetesResourceList<R> list(String query) throws InterruptedException {
+        return get("list", query, (response, request) -> {
+            KubernetesResourceList<R> page = ApiServer.JSON.readValue(response, kind.listType());
             if (page == null || page.getMetadata() == null || page.getMetadata().getResourceVersion() == null) {
-                throw new IllegalStateException("the response is not a list");
+                throw new ProtocolException("the response is not a list");
             }
             return page;
-        } catch (RuntimeException e) {
-            throw describe("list", e);
-        }
+        });
     }
 
-    private void relist() {
+    private void relist() throws InterruptedException {
         Map<String, T> listed = new HashMap<>();
         int size = 0;
         KubernetesResourceList<R> page;
         String next = null;
         do {
-            page = list(new ListOptionsBuilder()
-                    .withLimit(PAGE_SIZE)
-                    .withContinue(next)
-                    .build());
-            for (R object : page.getItems()) {
+            page = list("limit=" + PAGE_SIZE + (next == null ? "" : "&continue=" + ApiServer.encoded(next)));
+            for (R object : Objects.requireNonNullElse(page.getItems(), List.<R>of())) {
                 T summary = kind.summary().apply(object);
                 listed.put(key(object), summary);
                 size += kind.size().applyAsInt(summary);
@@ -181,64 +190,57 @@ final class ListWatch<R extends HasMetadata, T> {
         }
     }
 
-    /** Returns true if the watch has lasted its full time, so that the next one can continue from its version. */
+    /** Returns true if the next watch can continue from this one's version. */
     private boolean watch(Runnable onCurrent) throws InterruptedException {
-        CompletableFuture<Void> ended = new CompletableFuture<>();
-        Watch watch = open(ended);
-        try {
+        Duration duration = server.patience().multipliedBy(WATCH_DURATION_FACTOR);
+        String query = "watch=true&allowWatchBookmarks=true&timeoutSeconds=" + Math.max(1, duration.toSeconds())
+                + "&resourceVersion=" + ApiServer.encoded(version());
+        boolean continues = get("watch", query, (response, request) -> {
+            request.allowSilence(duration.plus(server.patience()));
+            denial = Optional.empty();
             current = true;
             onCurrent.run();
-            ended.get(WATCH_DURATION.toMillis(), TimeUnit.MILLISECONDS);
-            return false;
-        } catch (TimeoutException e) {
-            return true;
-        } catch (ExecutionException e) {
-            throw describe("watch", e);
-        } finally {
-            ended.complete(null);
-            watch.close();
+            return readEvents(new BufferedInputStream(response));
+        });
+        // Without a pause, a proxy that ends every watch at once would be asked in a tight loop.
+        TimeUnit.MILLISECONDS.sleep(PAUSE_MIN.toMillis());
+        return continues;
+    }
+
+    private synchronized String version() {
+        return version;
+    }
+
+    /** Returns false after an error event, which includes 410 Gone, and after a silence. */
+    private boolean readEvents(InputStream events) throws IOException {
+        while (true) {
+            Optional<byte[]> line;
+            try {
+                line = HttpResponse.line(events, EVENT_BYTES_MAX);
+            } catch (SocketTimeoutException e) {
+                return false;
+            } catch (ProtocolException e) {
+                throw e;
+            } catch (IOException e) {
+                return true; // if the server is down, the next request reports that
+            }
+            if (line.isEmpty()) {
+                return true;
+            }
+            JsonNode event = ApiServer.JSON.readTree(line.get());
+            String type = event.path("type").asString("");
+            if (List.of("ADDED", "MODIFIED", "DELETED", "BOOKMARK").contains(type)) {
+                apply(type, ApiServer.JSON.treeToValue(event.path("object"), kind.type()));
+            } else if (!event.isMissingNode()) {
+                return false;
+            }
         }
     }
 
-    private Watch open(CompletableFuture<Void> ended) {
-        ListOptionsBuilder options = new ListOptionsBuilder()
-                .withAllowWatchBookmarks(true)
-                .withTimeoutSeconds(2 * WATCH_DURATION.toSeconds());
-        synchronized (this) {
-            options.withResourceVersion(version);
-        }
-        try {
-            return objects.watch(options.build(), new Watcher<>() {
-                @Override
-                public void eventReceived(Action action, R object) {
-                    try {
-                        apply(action, object, ended);
-                    } catch (RuntimeException e) {
-                        ended.completeExceptionally(e);
-                    }
-                }
-
-                /** This includes 410 Gone. If the server is down, the next list reports that. */
-                @Override
-                public void onClose(WatcherException cause) {
-                    current = false;
-                    ended.complete(null);
-                }
-            });
-        } catch (RuntimeException e) {
-            ended.complete(null);
-            throw describe("watch", e);
-        }
-    }
-
-    private synchronized void apply(Watcher.Action action, R object, CompletableFuture<Void> ended) {
-        if (ended.isDone() || action == Watcher.Action.ERROR) {
-            ended.complete(null);
-            return;
-        }
-        if (action != Watcher.Action.BOOKMARK) {
+    private synchronized void apply(String type, R object) {
+        if (!type.equals("BOOKMARK")) {
             T old = summaries.get(key(object));
-            T summary = action == Watcher.Action.DELETED ? null : kind.summary().apply(object);
+            T summary = type.equals("DELETED") ? null : kind.summary().apply(object);
             if (!Objects.equals(old, summary)) {
                 publish(
                         Stream.ofNullable(old).toList(),
@@ -246,26 +248,31 @@ final class ListWatch<R extends HasMetadata, T> {
                 summaries.compute(key(object), (key, replaced) -> summary);
             }
         }
-        version = object.getMetadata().getResourceVersion();
+        version = Objects.requireNonNullElse(object.getMetadata().getResourceVersion(), version);
     }
 
-    private RegistryException describe(String verb, Exception error) {
-        if (error.getCause() instanceof RegistryException cause) {
-            return cause;
-        }
+    private <V> V get(String verb, String query, ApiServer.Reader<V> reader) throws InterruptedException {
         String request = verb + " " + kind.resource()
                 + namespace.map(name -> " in the namespace " + name).orElse(" in all namespaces");
-        int code = error instanceof KubernetesClientException refusal ? refusal.getCode() : 0;
-        if (code == 403) {
-            return new InvalidArgument(
+        String path =
+                kind.group() + namespace.map(name -> "/namespaces/" + name).orElse("") + "/" + kind.resource();
+        try {
+            return server.get(request, path + "?" + query, reader);
+        } catch (ApiServer.Refusal e) {
+            if (e.status != 403) {
+                throw server.unreachable(
+                        "it responded with " + e.getMessage(),
+                        e.status >= 500 || e.status == 429 || e.status == 410
+                                ? "check the health of the API server and of any proxy before it"
+                                : "check that the URL leads to an API server of Kubernetes 1.21 or newer, and its scheme");
+            }
+            InvalidArgument error = new InvalidArgument(
                     "Kubernetes",
                     "this account may not " + request + "; grant it list and watch on services and endpointslices"
-                            + (namespace.isEmpty() ? " in a ClusterRole, or pass --source-namespace" : ""));
+                            + (namespace.isEmpty() ? " in a ClusterRole, or pass --source-namespace" : "")
+                            + ". The server responded with " + e.getMessage());
+            denial = Optional.of(error);
+            throw error;
         }
-        if (code == 401) {
-            return new InvalidArgument(
-                    "Kubernetes", "the credentials were rejected, so the importer cannot " + request);
-        }
-        return new NotReady("cannot " + request + " of Kubernetes: " + Causes.describe(error), Optional.empty());
     }
 }

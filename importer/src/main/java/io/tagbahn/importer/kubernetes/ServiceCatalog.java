@@ -17,6 +17,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -29,6 +30,10 @@ import java.util.function.BinaryOperator;
 final class ServiceCatalog {
 
     private static final String POD = "kubernetes.pod";
+    private static final String APP_PROTOCOL = "kubernetes.app-protocol";
+
+    /** The metadata that selects TLS for the router and for Spring and Eureka's clients, and the named port that does the same. */
+    private static final String SECURE = "secure";
 
     /** A service of the registry. */
     private record Name(Namespace namespace, String service) {}
@@ -187,6 +192,22 @@ final class ServiceCatalog {
         if (!backend.pod().isEmpty()) {
             metadata.put(POD, backend.pod());
         }
+        Map<String, String> protocols = new HashMap<>(backend.protocols());
+        protocols.putAll(mapping.protocols());
+        Optional.ofNullable(protocols.get(mapping.mainPort())).ifPresent(name -> metadata.put(APP_PROTOCOL, name));
+        Map<String, String> main = protocolMetadata(protocols.getOrDefault(mapping.mainPort(), ""));
+        // The router prefers the named ports http and grpc, and would apply the metadata to them too.
+        boolean fitsRoutedPorts = (!ports.containsKey("http")
+                        || protocolMetadata(protocols.getOrDefault("http", "")).equals(main))
+                && (!ports.containsKey("grpc")
+                        || protocolMetadata(protocols.getOrDefault("grpc", "")).containsKey(SECURE)
+                                == main.containsKey(SECURE));
+        if (fitsRoutedPorts) {
+            metadata.putAll(main);
+        } else if (main.containsKey(SECURE)) {
+            ports.putIfAbsent(SECURE, instance.port());
+        }
+        metadata.putAll(mapping.metadata());
         return new Entry(
                 instance.withNamedPorts(ports)
                         .withLocality(new Locality(
@@ -194,5 +215,14 @@ final class ServiceCatalog {
                         .withMetadata(metadata)
                         .withStatus(backend.status()),
                 mapping.tags());
+    }
+
+    private static Map<String, String> protocolMetadata(String appProtocol) {
+        return switch (appProtocol.toLowerCase(Locale.ROOT)) {
+            case "https", "kubernetes.io/wss" -> Map.of(SECURE, "true");
+            case "kubernetes.io/h2c", "h2c", "http2", "grpc" -> Map.of("protocol", "h2");
+            case "h2", "grpcs" -> Map.of("protocol", "h2", SECURE, "true");
+            default -> Map.of();
+        };
     }
 }

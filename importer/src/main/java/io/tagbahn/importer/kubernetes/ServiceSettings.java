@@ -9,6 +9,7 @@ import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Tag;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -30,12 +31,22 @@ record ServiceSettings(
     private static final String TAGS = PREFIX + "tags";
     private static final String PORT = PREFIX + "port";
     private static final String IGNORE = PREFIX + "ignore";
+    private static final String METADATA = PREFIX + "metadata";
+
+    /** The registry and the importer give these metadata keys a meaning. */
+    private static final List<String> RESERVED = List.of("tagbahn.", "kubernetes.", "consul.", "eureka.");
 
     /**
      * @param mainPort the name of the main port, which is empty for an unnamed one
      * @param families the address types to use, best first
+     * @param protocols the {@code appProtocol} of the ports that have one, by name
      */
-    record Mapping(List<Tag> tags, String mainPort, List<String> families) {}
+    record Mapping(
+            List<Tag> tags,
+            String mainPort,
+            List<String> families,
+            Map<String, String> protocols,
+            Map<String, String> metadata) {}
 
     static ServiceSettings of(Service service) {
         ObjectMeta metadata = service.getMetadata();
@@ -47,10 +58,10 @@ record ServiceSettings(
             mapping = mapping(Objects.requireNonNullElseGet(service.getSpec(), ServiceSpec::new), annotations);
             problem = annotations.keySet().stream()
                     .filter(key -> key.startsWith(PREFIX)
-                            && !Set.of(TAGS, PORT, IGNORE).contains(key))
+                            && !Set.of(TAGS, PORT, METADATA, IGNORE).contains(key))
                     .min(Comparator.naturalOrder())
-                    .map(key -> subject + "the annotation " + key + " has no effect; use " + TAGS + ", " + PORT + " or "
-                            + IGNORE);
+                    .map(key -> subject + "the annotation " + key + " has no effect; use " + TAGS + ", " + PORT + ", "
+                            + METADATA + " or " + IGNORE);
         } catch (InvalidArgument e) {
             problem = Optional.of("skipped " + subject + e.getMessage());
         }
@@ -87,6 +98,35 @@ record ServiceSettings(
                 .toList();
         List<String> families = new ArrayList<>(Objects.requireNonNullElse(spec.getIpFamilies(), List.of()));
         families.addAll(List.of("IPv4", "IPv6", "FQDN"));
-        return Optional.of(new Mapping(Tag.parseAll(TAGS, tags), mainPort, families));
+        Map<String, String> protocols = new HashMap<>();
+        spec.getPorts().stream()
+                .filter(port -> port.getAppProtocol() != null)
+                .forEach(port -> protocols.put(Objects.requireNonNullElse(port.getName(), ""), port.getAppProtocol()));
+        return Optional.of(new Mapping(
+                Tag.parseAll(TAGS, tags),
+                mainPort,
+                families,
+                protocols,
+                metadata(annotations.getOrDefault(METADATA, ""))));
+    }
+
+    private static Map<String, String> metadata(String annotation) {
+        Map<String, String> metadata = new HashMap<>();
+        for (String pair : annotation.split("[,\n]", -1)) {
+            if (pair.isBlank()) {
+                continue;
+            }
+            String[] parts = pair.split("=", 2);
+            String key = parts[0].strip();
+            if (parts.length < 2 || key.isEmpty()) {
+                throw new InvalidArgument(
+                        METADATA, "must be KEY=VALUE pairs, separated by commas, got '" + pair.strip() + "'");
+            }
+            if (RESERVED.stream().anyMatch(key::startsWith)) {
+                throw new InvalidArgument(METADATA, "the key '" + key + "' is reserved; choose another");
+            }
+            metadata.put(key, parts[1].strip());
+        }
+        return metadata;
     }
 }

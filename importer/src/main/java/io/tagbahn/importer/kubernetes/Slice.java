@@ -24,6 +24,7 @@ record Slice(String namespace, String name, String service, String family, List<
     record Backend(
             String address,
             Map<String, Integer> ports,
+            Map<String, String> protocols,
             InstanceStatus status,
             boolean terminating,
             String pod,
@@ -38,16 +39,20 @@ record Slice(String namespace, String name, String service, String family, List<
 
     static Slice of(EndpointSlice slice) {
         Map<String, Integer> ports = new HashMap<>();
+        Map<String, String> protocols = new HashMap<>();
         for (EndpointPort port : Objects.requireNonNullElse(slice.getPorts(), List.<EndpointPort>of())) {
             if (port.getPort() != null) {
                 ports.put(text(port.getName()), port.getPort());
+            }
+            if (port.getAppProtocol() != null) {
+                protocols.put(text(port.getName()), port.getAppProtocol());
             }
         }
         Map<String, Integer> shared = Map.copyOf(ports);
         List<Backend> backends = Objects.requireNonNullElse(slice.getEndpoints(), List.<Endpoint>of()).stream()
                 .filter(endpoint -> endpoint.getAddresses() != null
                         && !endpoint.getAddresses().isEmpty())
-                .map(endpoint -> backend(endpoint, shared))
+                .map(endpoint -> backend(endpoint, shared, protocols))
                 .toList();
         ObjectMeta metadata = slice.getMetadata();
         String service =
@@ -56,7 +61,7 @@ record Slice(String namespace, String name, String service, String family, List<
     }
 
     /** Absent conditions mean ready, serving and not terminating. Kubernetes uses only the first address. */
-    private static Backend backend(Endpoint endpoint, Map<String, Integer> ports) {
+    private static Backend backend(Endpoint endpoint, Map<String, Integer> ports, Map<String, String> protocols) {
         EndpointConditions conditions =
                 Objects.requireNonNullElseGet(endpoint.getConditions(), EndpointConditions::new);
         boolean terminating = Objects.requireNonNullElse(conditions.getTerminating(), false);
@@ -71,6 +76,7 @@ record Slice(String namespace, String name, String service, String family, List<
         return new Backend(
                 endpoint.getAddresses().get(0),
                 ports,
+                protocols,
                 status,
                 terminating,
                 pod,

@@ -8,6 +8,7 @@ import io.tagbahn.client.Watch;
 import io.tagbahn.client.WatchListener;
 import io.tagbahn.concurrent.Threads;
 import io.tagbahn.importer.Feed;
+import io.tagbahn.importer.Origin;
 import io.tagbahn.importer.Source;
 import io.tagbahn.model.HostPort;
 import io.tagbahn.model.InstanceId;
@@ -15,9 +16,11 @@ import io.tagbahn.model.InstanceSelector;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.ListedInstance;
 import io.tagbahn.model.Namespace;
+import io.tagbahn.model.NamespaceStatus;
 import io.tagbahn.model.NotFound;
 import io.tagbahn.model.NotReady;
 import io.tagbahn.model.RegistryException;
+import io.tagbahn.model.RegistryFault;
 import io.tagbahn.model.ServiceName;
 import io.tagbahn.model.ServiceSummary;
 import io.tagbahn.model.ServicesPage;
@@ -25,6 +28,7 @@ import io.tagbahn.model.ServicesQuery;
 import io.tagbahn.model.TagPeers;
 import io.tagbahn.model.Unauthorized;
 import io.tagbahn.text.Causes;
+import java.net.ConnectException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -45,11 +49,12 @@ import java.util.stream.Collectors;
  *
  * <p>Watches on the service names tell which available instances have changed, and only those are read. A watch shows neither
  * new services nor unavailable instances, so a poll compares each service's counts. A change of tags alone shows in neither,
- * and is found by a full listing every minute.
+ * so a poll lists all instances instead, as often as a budget allows.
  */
 public final class ClusterSource implements Source {
 
-    private static final Duration LISTING_INTERVAL = Duration.ofMinutes(1);
+    /** The budget for full listings. With the default interval, every poll lists a source of up to 10,000 instances. */
+    private static final Duration LISTING_PAUSE_PER_INSTANCE = Duration.ofNanos(500_000);
 
     /** Service names are spread over this many watches, because each response repeats all instances of its watch. */
     private static final int WATCHES_MAX = 32;
@@ -59,7 +64,7 @@ public final class ClusterSource implements Source {
 
     private record Watched(Set<String> names, Watch watch) {}
 
-    private final RegistryClient client;
+    private final RegistryClient connection;
     private final String addresses;
     private final Namespace into;
     private final Duration interval;
@@ -72,8 +77,13 @@ public final class ClusterSource implements Source {
     // Confined to the thread.
     private final Map<Integer, Watched> watches = new HashMap<>();
     private final SourceInstances known;
+    private RegistryClient client;
+    private boolean wasRead;
     private long pollNanos;
     private long listingNanos;
+
+    /** Empty until the source has told which namespace the token reads. */
+    private volatile Optional<Namespace> namespace;
 
     private volatile long trustAbsenceNanos;
     private volatile boolean closed;
@@ -85,9 +95,12 @@ public final class ClusterSource implements Source {
      */
     public ClusterSource(RegistryClientConfig config, Namespace into, Duration interval, Duration grace) {
         // The addresses that the nodes advertise may be unreachable from another datacenter.
-        this.client = RegistryClient.connect(
+        this.connection = RegistryClient.connect(
                 config.withFallback(false).withNodes(config.nodes().withoutFollowing()));
-        this.addresses = config.registries().stream().map(HostPort::toString).collect(Collectors.joining(","));
+        this.client = connection;
+        this.namespace = config.namespace();
+        this.addresses =
+                config.registries().stream().map(HostPort::toString).sorted().collect(Collectors.joining(","));
         this.into = into;
         this.interval = interval;
         this.grace = grace;
@@ -98,7 +111,12 @@ public final class ClusterSource implements Source {
     }
 
     private long now() {
-        return client.nanos().getAsLong();
+        return connection.nanos().getAsLong();
+    }
+
+    @Override
+    public Origin origin() {
+        return new Origin(addresses, Set.of(namespace.orElseThrow().name()));
     }
 
     @Override
@@ -117,10 +135,9 @@ public final class ClusterSource implements Source {
                 try {
                     step(feed);
                 } catch (RuntimeException e) {
-                    distrustAbsence();
                     listingNanos = now();
                     pollNanos = now() + Math.min(interval.toNanos(), TimeUnit.SECONDS.toNanos(1));
-                    feed.failed(describe(e));
+                    failed(e, feed);
                 }
                 if (wakeUps.tryAcquire(pollNanos - now(), TimeUnit.NANOSECONDS)) {
                     wakeUps.drainPermits();
@@ -131,12 +148,26 @@ public final class ClusterSource implements Source {
         }
     }
 
+    /** A namespace that is gone has no instances, unless its cluster may just be restarting. */
+    private void failed(RuntimeException error, Feed feed) {
+        if (!(error instanceof NotFound)) {
+            distrustAbsence();
+        } else if (wasRead && now() - trustAbsenceNanos >= 0) {
+            known.update(List.of(), List.copyOf(known.ids()), feed);
+            watchServices();
+            feed.contact();
+        }
+        feed.failed(describe(error));
+    }
+
     private void distrustAbsence() {
         trustAbsenceNanos = now() + grace.toNanos();
     }
 
     private RegistryException describe(RuntimeException error) {
-        String reason = addresses + ": " + Causes.reason(error);
+        // The client words a refused connection in two ways, and each change of the wording would be printed.
+        Throwable cause = error.getCause() instanceof ConnectException refused ? refused : error;
+        String reason = addresses + ": " + Causes.reason(cause);
         if (error instanceof Unauthorized) {
             return new InvalidArgument(
                     "--credentials-file", reason + "; pass a token that may read the source's namespace");
@@ -146,10 +177,33 @@ public final class ClusterSource implements Source {
         }
         return error instanceof InvalidArgument
                 ? new InvalidArgument("source", reason)
-                : new NotReady("cannot read the source " + reason, Optional.empty());
+                : new NotReady(
+                        "cannot read the source " + reason
+                                + "; check that it is running at that address, and pass --source-tls or --source-ca only if it uses TLS",
+                        Optional.empty());
+    }
+
+    /** Fixes the namespace that a token implies, so that a replaced token cannot lead to another. */
+    private void chooseNamespace() {
+        Namespace chosen = Namespace.DEFAULT;
+        try {
+            List<NamespaceStatus> usable = connection.namespaces().list();
+            if (usable.size() == 1) {
+                chosen = usable.get(0).definition().name();
+            }
+            client = connection.inNamespace(chosen);
+        } catch (RegistryFault e) {
+            if (!e.isUnknownMethod()) {
+                throw e;
+            }
+        }
+        namespace = Optional.of(chosen);
     }
 
     private void step(Feed feed) {
+        if (namespace.isEmpty()) {
+            chooseNamespace();
+        }
         for (Integer group : List.copyOf(results.keySet())) {
             TagPeers result = results.remove(group);
             Watched watched = watches.get(group);
@@ -160,6 +214,7 @@ public final class ClusterSource implements Source {
         }
         if (now() - pollNanos >= 0) {
             poll(feed);
+            wasRead = true;
             feed.contact();
             pollNanos = now() + interval.toNanos();
             watchServices();
@@ -170,7 +225,10 @@ public final class ClusterSource implements Source {
         Set<String> changed = known.differences(services());
         if (changed.size() > SERVICE_LISTINGS_MAX || now() - listingNanos >= 0) {
             apply(client.inventory().all(InstanceSelector.ALL), known.ids(), feed);
-            listingNanos = now() + LISTING_INTERVAL.toNanos();
+            listingNanos = now()
+                    + LISTING_PAUSE_PER_INSTANCE
+                            .multipliedBy(known.ids().size())
+                            .toNanos();
         } else {
             for (String service : changed) {
                 apply(client.inventory().all(InstanceSelector.of(new ServiceName(service))), known.ids(service), feed);
@@ -241,7 +299,9 @@ public final class ClusterSource implements Source {
 
             @Override
             public void failed(RegistryException error) {
-                distrustAbsence();
+                if (!(error instanceof NotFound)) {
+                    distrustAbsence();
+                }
             }
         };
     }
@@ -250,6 +310,6 @@ public final class ClusterSource implements Source {
     public void close() {
         closed = true;
         wakeUps.release();
-        client.close();
+        connection.close();
     }
 }

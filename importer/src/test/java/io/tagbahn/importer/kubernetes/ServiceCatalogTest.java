@@ -104,6 +104,29 @@ final class ServiceCatalogTest {
         assertThat(only().instance().status()).isEqualTo(status);
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            https             | http | ''                      | secure=true            | {grpc=9090}
+            kubernetes.io/h2c | http | ''                      | protocol=h2            | {grpc=9090}
+            https             | http | 'secure=false, team=a=b' | secure=false,team=a=b | {grpc=9090}
+            https             | grpc | ''                      | ''                     | {http=8080, secure=9090}
+            """)
+    void protocolAndAnnotationBecomeMetadata(
+            String protocol, String main, String annotation, String metadata, String namedPorts) {
+        String ports = "'ports': [{'name': '%s', 'appProtocol': '%s'}]"
+                .formatted(main, protocol)
+                .replace("]", main.equals("http") ? ", {'name': 'grpc', 'appProtocol': '" + protocol + "'}]" : "]");
+        add(
+                service("shop", "'tagbahn.io/metadata': '" + annotation + "'", ports),
+                slice("a", "IPv4", pod("p", "192.0.2.1", "")));
+
+        Map<String, String> found = new TreeMap<>(only().instance().metadata());
+        assertThat(found).containsEntry("kubernetes.app-protocol", protocol);
+        found.keySet().removeIf(key -> key.contains("."));
+        assertThat(found.toString().replace(" ", "")).isEqualTo("{" + metadata + "}");
+        assertThat(new TreeMap<>(only().instance().namedPorts())).hasToString(namedPorts);
+    }
+
     @Test
     void reusedAddressBelongsToTheLivePodAndSurvivesTheOldOne() {
         Slice old = slice("a", "IPv4", pod("before", "192.0.2.1", "'ready': false, 'terminating': true"));
@@ -136,6 +159,8 @@ final class ServiceCatalogTest {
     @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
             'tagbahn.io/port': 'web'    | 'ports': [{'name': 'http'}] | tagbahn.io/port: must be the name of one of the ports [http]
             'tagbahn.io/tags': 'a,<b'   | 'ports': [{'name': 'http'}] | tagbahn.io/tags[1]
+            'tagbahn.io/metadata': 'a'  | 'ports': [{'name': 'http'}] | tagbahn.io/metadata: must be KEY=VALUE pairs
+            'tagbahn.io/metadata': 'tagbahn.import=a' | 'ports': [{'name': 'http'}] | is reserved
             'tagbahn.io/ignore': 'yes'  | 'ports': [{'name': 'http'}] | tagbahn.io/ignore: must be
             'other': ''                 | 'clusterIP': 'None'         | spec.ports: is empty
             'other': ''                 | 'ports': [{'name': 'web'}]  | lack its main port 'web'
