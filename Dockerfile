@@ -19,9 +19,11 @@ ARG BASE_IMAGE=debian:bookworm-slim
 FROM ${BUILD_IMAGE} AS build
 # Extra Maven arguments, such as --offline if the build image has a populated repository.
 ARG TAGBAHN_MAVEN_ARGS=
+# The commit that `tagbahn --version` and `tagbahn members` show. The build cannot ask git, because .git is not copied.
+ARG TAGBAHN_COMMIT=
 WORKDIR /src
 COPY . .
-RUN TAGBAHN_CDS=off TAGBAHN_MAVEN_ARGS="${TAGBAHN_MAVEN_ARGS}" ./tagbahn --version
+RUN TAGBAHN_CDS=off TAGBAHN_MAVEN_ARGS="${TAGBAHN_MAVEN_ARGS} -Dgit.commit=${TAGBAHN_COMMIT}" ./tagbahn --version
 # Link a runtime with the modules that jdeps finds, plus elliptic curves for TLS and jcmd for diagnostics
 # (docker exec NODE jcmd 1 Thread.print). jdeps prints its warnings before the list.
 RUN set -eu; lib=cli/target/tagbahn/lib; \

@@ -19,6 +19,7 @@ importer:
 metrics:
   enabled: true
   podMonitor: {enabled: true, labels: {release: prometheus}}
+  prometheusRule: {enabled: true, labels: {release: prometheus}}
 networkPolicy:
   enabled: true
   clients:

@@ -46,7 +46,7 @@ class LocalPods:
         self.get = get
         self.running: dict[str, RunningPod] = {}
         self.network = f"127.{os.getpid() % 200 + 20}.0"
-        self.addresses = {f"tagbahn-{i}": f"{self.network}.{i + 1}" for i in range(3)}
+        self.addresses = {f"tagbahn-{i}": f"{self.network}.{i + 1}" for i in range(5)}
         hosts = [f"127.0.0.1 localhost {socket.gethostname()}"]
         for name, address in self.addresses.items():
             hosts.append(f"{address} {name}.tagbahn-nodes.{namespace}.svc.cluster.local")

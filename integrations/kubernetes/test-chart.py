@@ -5,33 +5,37 @@
 Needs Linux, a built distribution, micromamba, dig, and the helm that .ci/install-tools installs.
 """
 
-import base64
 import http.server
 import json
-import os
-import shutil
 import ssl
 import subprocess
-import tempfile
 import threading
-import time
-from collections.abc import Callable
 from pathlib import Path
 
-from local_pods import Json, LocalPods, fetch
+from chart_testing import (
+    CHART,
+    HERE,
+    NAMESPACE,
+    check,
+    control_plane,
+    create_restricted_namespace,
+    get,
+    helm,
+    kubectl,
+    names,
+    run,
+    secrets,
+    until,
+)
+from local_pods import LocalPods, fetch
 
-HERE = Path(__file__).resolve().parent
-ROOT = HERE.parent.parent
-LAUNCHER = ROOT / "cli/target/tagbahn/bin/tagbahn"
-CHART = str(ROOT / "cli/src/main/dist/share/helm/tagbahn")
 MANIFEST = "cli/src/main/dist/share/kubernetes/tagbahn.yaml"
 ALL_FEATURES = ("--values", str(HERE / "all-features.yaml"))
 IMPORT_ALL = (*ALL_FEATURES, "--set-json", "importer.sourceNamespaces=[]")
 RELEASED = "37a0be0"
-NAMESPACE = "registry"
 NODES = ["tagbahn-0", "tagbahn-1", "tagbahn-2"]
 
-# The definition accepts any PodMonitor. Nothing connects to the EndpointSlice's address.
+# The definitions accept any PodMonitor and PrometheusRule. Nothing connects to the EndpointSlice's address.
 FIXTURES = """
 apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
@@ -40,6 +44,19 @@ spec:
   group: monitoring.coreos.com
   scope: Namespaced
   names: {plural: podmonitors, kind: PodMonitor}
+  versions:
+    - name: v1
+      served: true
+      storage: true
+      schema: {openAPIV3Schema: {type: object, x-kubernetes-preserve-unknown-fields: true}}
+---
+apiVersion: apiextensions.k8s.io/v1
+kind: CustomResourceDefinition
+metadata: {name: prometheusrules.monitoring.coreos.com}
+spec:
+  group: monitoring.coreos.com
+  scope: Namespaced
+  names: {plural: prometheusrules, kind: PrometheusRule}
   versions:
     - name: v1
       served: true
@@ -58,58 +75,6 @@ addressType: IPv4
 ports: [{name: http, port: 8080}]
 endpoints: [{addresses: [192.0.2.7]}]
 """
-
-
-def run(*command: str | Path, stdin: str = "") -> str:
-    result = subprocess.run(command, input=stdin, capture_output=True, text=True, cwd=ROOT)
-    assert result.returncode == 0, f"{command}: {result.stdout}{result.stderr}"
-    assert "would violate PodSecurity" not in result.stderr, result.stderr
-    return result.stdout
-
-
-def kubectl(*arguments: str, namespace: str = NAMESPACE, stdin: str = "") -> str:
-    return run("kubectl", "--namespace", namespace, *arguments, stdin=stdin)
-
-
-def helm(*arguments: str, namespace: str = NAMESPACE) -> str:
-    return run("helm", "--namespace", namespace, *arguments)
-
-
-def get(kind: str, name: str, namespace: str = NAMESPACE) -> Json:
-    resource: Json = json.loads(kubectl("get", kind, name, "--output=json", namespace=namespace))
-    return resource
-
-
-def names(kinds: str, workload: str = "", namespace: str = NAMESPACE) -> list[str]:
-    selector = f"app.kubernetes.io/name={workload}" if workload else "app.kubernetes.io/part-of=tagbahn"
-    return kubectl("get", kinds, "-l", selector, "-o=jsonpath={.items[*].metadata.name}", namespace=namespace).split()
-
-
-def secrets() -> dict[str, dict[str, str]]:
-    return {
-        name: {key: base64.b64decode(value).decode() for key, value in get("secret", name)["data"].items()}
-        for name in names("secrets")
-    }
-
-
-def until(description: str, condition: Callable[[], object]) -> None:
-    deadline = time.monotonic() + 240
-    while not condition():
-        assert time.monotonic() < deadline, f"timed out: {description}"
-        time.sleep(1)
-    print(f"ok: {description}", flush=True)
-
-
-def check(description: str, condition: object) -> None:
-    assert condition, description
-    print(f"ok: {description}", flush=True)
-
-
-def create_restricted_namespace(name: str) -> None:
-    kubectl("create", "namespace", name)
-    kubectl(
-        "label", "namespace", name, *(f"pod-security.kubernetes.io/{mode}=restricted" for mode in ("enforce", "warn"))
-    )
 
 
 def importer_can(verb: str, resource: str, *scope: str) -> bool:
@@ -264,17 +229,7 @@ class ChartTest:
 
 
 def main() -> None:
-    work = Path(tempfile.mkdtemp(prefix="tagbahn-chart-"))
-    control_plane = HERE / "control-plane"
-    os.environ["PATH"] = f"{run(control_plane, 'bin').strip()}:{ROOT}/target/helm/bin:{os.environ['PATH']}"
-    os.environ["KUBECONFIG"] = str(work / "kubeconfig")
-    pods = LocalPods(LAUNCHER, work / "pods", NAMESPACE, get)
-    print(f"If a check fails, the logs stay in {work}.", flush=True)
-    try:
-        # Creates the class archive once, and not in three nodes at the same time.
-        run(LAUNCHER, "--version")
-        run(control_plane, "start", work)
-        create_restricted_namespace(NAMESPACE)
+    with control_plane() as (work, pods):
         kubectl("create", "namespace", "shop")
         kubectl("apply", "-f", "-", namespace="shop", stdin=FIXTURES)
         test = ChartTest(work, pods)
@@ -286,11 +241,6 @@ def main() -> None:
         test.import_all_namespaces()
         test.uninstall()
         test.upgrade_released_manifest()
-    finally:
-        pods.kill_all()
-        run(control_plane, "stop", work)
-    shutil.rmtree(work)
-    print("passed")
 
 
 if __name__ == "__main__":

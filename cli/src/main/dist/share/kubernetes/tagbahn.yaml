@@ -56,6 +56,8 @@ metadata:
   labels:
     app.kubernetes.io/name: tagbahn
     app.kubernetes.io/part-of: tagbahn
+  annotations:
+    tagbahn.io/template-checksum: "06dce0f609ac0b68"
 spec:
   serviceName: tagbahn-nodes
   replicas: 3
@@ -113,6 +115,7 @@ spec:
             - --id=$(POD_NAME)
             - --listen=0.0.0.0:21300
             - --advertise=$(POD_NAME).tagbahn-nodes.$(POD_NAMESPACE).svc.cluster.local:21300
+            # Always three, so that a change of the number of nodes restarts none of them.
             - --seed=tagbahn-0.tagbahn-nodes.$(POD_NAMESPACE).svc.cluster.local:21300
             - --seed=tagbahn-1.tagbahn-nodes.$(POD_NAMESPACE).svc.cluster.local:21300
             - --seed=tagbahn-2.tagbahn-nodes.$(POD_NAMESPACE).svc.cluster.local:21300

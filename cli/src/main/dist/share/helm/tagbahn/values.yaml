@@ -20,6 +20,8 @@ podSecurityContext:
   runAsGroup: 10001
   fsGroup: 10001
   seccompProfile: {type: RuntimeDefault}
+# On OpenShift, leaves out the IDs above that are 10001, so that it can assign its own.
+adaptToOpenShift: true
 
 nodes:
   replicas: 3
@@ -148,6 +150,10 @@ metrics:
   podMonitor:
     enabled: false
     interval: 30s
+    labels: {}
+  # The alerts of files/alerts.yaml, as a PrometheusRule.
+  prometheusRule:
+    enabled: false
     labels: {}
 
 # Opens the cluster port to nodes only, and the other ports to the release's own pods and to the peers below.

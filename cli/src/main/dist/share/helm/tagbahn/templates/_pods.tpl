@@ -7,10 +7,16 @@
 
 {{/* The fields that all pods share. Takes the root context and the component's values. */}}
 {{- define "tagbahn.pod" -}}
-{{- $root := first . }}{{ $values := last . -}}
+{{- $root := first . }}{{ $values := last . }}
+{{- $context := $root.Values.podSecurityContext }}
+{{- if and $root.Values.adaptToOpenShift ($root.Capabilities.APIVersions.Has "security.openshift.io/v1") }}
+  {{- range $key := list "runAsUser" "runAsGroup" "fsGroup" }}
+    {{- if eq (get $context $key | int) 10001 }}{{ $context = omit $context $key }}{{ end }}
+  {{- end }}
+{{- end -}}
 enableServiceLinks: false
 securityContext:
-  {{- toYaml $root.Values.podSecurityContext | nindent 2 }}
+  {{- toYaml $context | nindent 2 }}
 {{- with $root.Values.image.pullSecrets }}
 imagePullSecrets:
   {{- range . }}

@@ -6,6 +6,11 @@
   {{- fail (printf "%s must start with a letter and have at most 52 letters, digits and hyphens; choose another release name" $name) }}
 {{- end }}
 
+{{- /* A parent chart's condition skips this chart, so it is rendered with enabled=false only if there is no such condition. */}}
+{{- if eq (toString .Values.enabled) "false" }}
+  {{- fail "enabled=false has an effect only as a parent chart's condition; add 'condition: tagbahn.enabled' to the dependency" }}
+{{- end }}
+
 {{- $managed := list "node.id" "node.listen" "node.advertise" "node.data-dir" "node.zone" "node.region" "cluster.seeds" "cluster.listen"
   "cluster.keys-dir" "tls.cert" "tls.key" "http.listen" "dns.listen" "access.mode" "access.anonymous" "access.anonymous-namespaces" }}
 {{- range $key, $_ := .Values.nodes.settings }}
@@ -47,6 +52,9 @@
 
 {{- if and .Values.metrics.podMonitor.enabled (not .Values.metrics.enabled) }}
   {{- fail "metrics.podMonitor.enabled needs metrics.enabled" }}
+{{- end }}
+{{- if and (.Values.metrics.prometheusRule).enabled (not .Values.metrics.podMonitor.enabled) }}
+  {{- fail "metrics.prometheusRule.enabled needs metrics.podMonitor.enabled" }}
 {{- end }}
 {{- if and .Values.networkPolicy.clients (not .Values.networkPolicy.enabled) }}
   {{- fail "networkPolicy.clients needs networkPolicy.enabled" }}

@@ -1,13 +1,9 @@
 {{- /* SPDX-License-Identifier: Apache-2.0 */ -}}
 {{- $name := include "tagbahn.name" . }}
 {{- $nodes := .Values.nodes }}
-{{- $domain := printf "%s-nodes.$(POD_NAMESPACE).svc.%s" $name .Values.clusterDomain }}
-{{- $tokens := include "tagbahn.tokens" . | fromJson }}
-{{- /* A new token changes these annotations, which restarts the pods and so runs their init containers. */}}
-{{- $annotations := deepCopy $nodes.podAnnotations }}
-{{- range $component, $token := $tokens }}
-  {{- $_ := set $annotations (printf "tagbahn.io/%s-token-id" $component) (substr 4 14 $token.text) }}
-{{- end -}}
+{{- $template := include "tagbahn.nodeTemplate" . }}
+{{- $checksum := fromYaml $template | toJson | sha256sum | trunc 16 }}
+{{- include "tagbahn.checkRollout" (list . $checksum) -}}
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:
@@ -26,6 +22,8 @@ metadata:
   name: {{ $name }}
   labels:
     {{- include "tagbahn.labels" $name | nindent 4 }}
+  annotations:
+    tagbahn.io/template-checksum: {{ quote $checksum }}
 spec:
   serviceName: {{ $name }}-nodes
   replicas: {{ $nodes.replicas }}
@@ -34,128 +32,7 @@ spec:
   selector:
     matchLabels: {app.kubernetes.io/name: {{ $name }}}
   template:
-    metadata:
-      labels:
-        {{- include "tagbahn.labels" $name | nindent 8 }}
-        {{- with $nodes.podLabels }}{{ toYaml . | nindent 8 }}{{ end }}
-      {{- with $annotations }}
-      annotations:
-        {{- toYaml . | nindent 8 }}
-      {{- end }}
-    spec:
-      automountServiceAccountToken: false
-      # Longer than cluster.handover + node.drain.
-      terminationGracePeriodSeconds: {{ $nodes.terminationGracePeriodSeconds }}
-      {{- include "tagbahn.pod" (list . $nodes) | nindent 6 }}
-      {{- include "tagbahn.spread" (list $name $nodes.zoneSpread) | nindent 6 }}
-      {{- with $tokens }}
-      # Each of these leaves the hash of one token in the data directory, where the node picks it up.
-      initContainers:
-        {{- range $component, $token := . }}
-        - name: {{ $component }}-token
-          {{- include "tagbahn.container" (list $ $nodes) | nindent 10 }}
-          args:
-            - token
-            - bootstrap
-            - --data-dir=/var/lib/tagbahn
-            - --in=/etc/tagbahn/token/token
-            - --note={{ $name }}-{{ $component }}
-            {{- range $token.rules }}
-            - {{ include "tagbahn.literal" (printf "--allow=%s" .) }}
-            {{- end }}
-          volumeMounts:
-            - {name: data, mountPath: /var/lib/tagbahn}
-            - {name: {{ $component }}-token, mountPath: /etc/tagbahn/token, readOnly: true}
-        {{- end }}
-      {{- end }}
-      containers:
-        - name: node
-          {{- include "tagbahn.container" (list . $nodes) | nindent 10 }}
-          args:
-            - serve
-            - --id=$(POD_NAME)
-            - --listen=0.0.0.0:21300
-            - --advertise=$(POD_NAME).{{ $domain }}:21300
-            {{- range until (min 3 $nodes.replicas | int) }}
-            - --seed={{ $name }}-{{ . }}.{{ $domain }}:21300
-            {{- end }}
-            - --data-dir=/var/lib/tagbahn
-            - --set=node.zone=$(NODE_ZONE)
-            - --set=node.region=$(NODE_REGION)
-            - --set=cluster.keys-dir=/etc/tagbahn/keys
-            - --set=tls.cert=/etc/tagbahn/tls/tls.crt
-            - --set=tls.key=/etc/tagbahn/tls/tls.key
-            - --set=access.mode=tokens
-            - --set=http.listen=0.0.0.0:8500
-            {{- with .Values.anonymousRead }}
-            - --set=access.anonymous=read
-            {{- with without . "default" }}
-            - --set=access.anonymous-namespaces={{ has "*" . | ternary "*" (join "," .) }}
-            {{- end }}
-            {{- end }}
-            {{- if .Values.dns.enabled }}
-            - --set=dns.listen=0.0.0.0:8600
-            {{- end }}
-            {{- range $key, $value := $nodes.settings }}
-            - {{ include "tagbahn.literal" (printf "--set=%s=%s" $key (kindIs "string" $value | ternary $value (toJson $value))) }}
-            {{- end }}
-          env:
-            # Cache DNS results for 5 s instead of 30 s.
-            - name: TAGBAHN_JVM_OPTS
-              value: {{ include "tagbahn.literal" (printf "-Dsun.net.inetaddr.ttl=5 %s" $nodes.jvmOptions | trim) }}
-            - name: POD_NAME
-              valueFrom: {fieldRef: {fieldPath: metadata.name}}
-            - name: POD_NAMESPACE
-              valueFrom: {fieldRef: {fieldPath: metadata.namespace}}
-            {{- include "tagbahn.localityVariables" . | nindent 12 }}
-            # For tagbahn commands that run in the pod. Every node's certificate covers this name.
-            - name: TAGBAHN_REGISTRY
-              value: $(POD_NAME).{{ $domain }}:21300
-            {{- include "tagbahn.trustVariable" . | nindent 12 }}
-          ports:
-            - {name: thrift, containerPort: 21300}
-            - {name: members, containerPort: 21301}
-            - {name: gossip, containerPort: 21301, protocol: UDP}
-            - {name: http, containerPort: 8500}
-            {{- if .Values.dns.enabled }}
-            - {name: dns, containerPort: 8600, protocol: UDP}
-            - {name: dns-tcp, containerPort: 8600}
-            {{- end }}
-          startupProbe:
-            httpGet: {path: /health/live, port: http, scheme: HTTPS}
-            periodSeconds: 2
-            timeoutSeconds: 5
-            failureThreshold: 60
-          livenessProbe:
-            httpGet: {path: /health/live, port: http, scheme: HTTPS}
-            periodSeconds: 10
-            timeoutSeconds: 5
-            failureThreshold: 6
-          # A node is ready once it has copied its share of the data.
-          readinessProbe:
-            httpGet: {path: /health/ready, port: http, scheme: HTTPS}
-            # A restarted pod has a new address, and the next pod must not stop until the other nodes have found it. The old
-            # address is cached by the cluster's DNS (usually 30 s), then the JVM (5 s), then the node (10 s).
-            # minReadySeconds would not do: evictions ignore it, and so may rollouts of Parallel pods (kubernetes#119234).
-            initialDelaySeconds: 50
-            periodSeconds: 2
-            timeoutSeconds: 5
-          volumeMounts:
-            - {name: data, mountPath: /var/lib/tagbahn}
-            - {name: tmp, mountPath: /tmp}
-            - {name: keys, mountPath: /etc/tagbahn/keys, readOnly: true}
-            - {name: tls, mountPath: /etc/tagbahn/tls, readOnly: true}
-      volumes:
-        - name: tmp
-          emptyDir: {}
-        - name: keys
-          secret: {secretName: {{ include "tagbahn.keysSecret" . | quote }}, defaultMode: 0440}
-        - name: tls
-          secret: {secretName: {{ include "tagbahn.tlsSecret" . | quote }}, defaultMode: 0440}
-        {{- range $component, $_ := $tokens }}
-        - name: {{ $component }}-token
-          secret: {secretName: {{ include "tagbahn.tokenSecret" (list $ $component) | quote }}, defaultMode: 0440}
-        {{- end }}
+    {{- $template | nindent 4 }}
   volumeClaimTemplates:
     - metadata:
         name: data

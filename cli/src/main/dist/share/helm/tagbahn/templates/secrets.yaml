@@ -1,5 +1,6 @@
 {{- /* SPDX-License-Identifier: Apache-2.0 */ -}}
 {{- /* Each Secret is generated once and then read back from the cluster. Like the volumes, it outlives the release. */ -}}
+{{- /* A rendering that cannot read them has none, because new ones would replace the keys of a running cluster. */ -}}
 
 {{- define "tagbahn.secret" -}}
 apiVersion: v1
@@ -7,15 +8,24 @@ kind: Secret
 metadata:
   name: {{ . }}
   labels:
-    {{- include "tagbahn.labels" . | nindent 4 }}
+    {{- include "tagbahn.labels" (trunc 63 . | trimSuffix "-") | nindent 4 }}
   annotations:
     helm.sh/resource-policy: keep
 {{- end }}
 
 {{- $name := include "tagbahn.name" . }}
 {{- $namespace := .Release.Namespace }}
+{{- $connected := include "tagbahn.connected" . }}
+{{- $tokens := include "tagbahn.tokens" . | fromJson }}
 
-{{- if not .Values.keys.existingSecret }}
+{{- if and (not $connected) (or $tokens (not .Values.keys.existingSecret) (not .Values.tls.existingSecret)) }}
+# This rendering has no Secrets, and its pods wait until they exist. To create the missing ones, run this with the same values:
+#
+#   helm template {{ .Release.Name }} CHART -n {{ $namespace }} --dry-run=server --take-ownership --show-only templates/secrets.yaml |
+#       kubectl -n {{ $namespace }} apply --server-side -f -
+{{- end }}
+
+{{- if and $connected (not .Values.keys.existingSecret) }}
 {{- $secret := include "tagbahn.keysSecret" . }}
 ---
 {{ include "tagbahn.secret" $secret }}
@@ -33,7 +43,7 @@ data:
   {{- end }}
 {{- end }}
 
-{{- if not .Values.tls.existingSecret }}
+{{- if and $connected (not .Values.tls.existingSecret) }}
 {{- $secret := include "tagbahn.tlsSecret" . }}
 {{- $stored := lookup "v1" "Secret" $namespace $secret }}
 {{- $storedNames := dig "metadata" "annotations" "tagbahn.io/names" "" $stored }}
@@ -73,10 +83,12 @@ data:
   {{- end }}
 {{- end }}
 
-{{- range $component, $token := include "tagbahn.tokens" . | fromJson }}
+{{- range $component, $token := $tokens }}
+{{- if $connected }}
 ---
 {{ include "tagbahn.secret" (include "tagbahn.tokenSecret" (list $ $component)) }}
     tagbahn.io/rules: {{ toJson $token.rules | quote }}
 data:
   token: {{ b64enc $token.text }}
+{{- end }}
 {{- end }}
