@@ -124,6 +124,26 @@
         <artifactId>maven-antrun-plugin</artifactId>
         <executions>
           <execution>
+            <!-- The wheel and the npm package, which become share/clients. -->
+            <id>client-packages</id>
+            <phase>prepare-package</phase>
+            <goals>
+              <goal>run</goal>
+            </goals>
+            <configuration>
+              <target>
+                <delete dir="${project.build.directory}/clients" quiet="true"/>
+                <exec executable="${java.home}/bin/java" failonerror="true">
+                  <arg line="-XX:TieredStopAtLevel=1 -XX:+UseSerialGC"/>
+                  <arg file="${project.basedir}/../integrations/packages/Build.java"/>
+                  <arg file="${project.basedir}/.."/>
+                  <arg value="${project.version}"/>
+                  <arg file="${project.build.directory}/clients"/>
+                </exec>
+              </target>
+            </configuration>
+          </execution>
+          <execution>
             <!-- Records when the build started. The launcher rebuilds if a source is newer. -->
             <id>stamp</id>
             <phase>package</phase>

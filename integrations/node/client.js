@@ -4,10 +4,12 @@
 // A client of the whole wire API over several nodes: what a service needs besides single calls. It keeps a deadline, obeys
 // what nodes say when they refuse, keeps leases, and watches.
 
+const fs = require('node:fs');
 const { connect, types } = require('./registry.js');
 
 const ATTEMPTS_MAX = 3;
 const BACKOFF_MAX_MILLIS = 5000;
+const LOOKUPS_KEPT_MAX = 1000;
 const WATCH_WAIT_MILLIS = 30000;
 
 /** Ends early where the signal is given. */
@@ -44,18 +46,25 @@ function remedy(error) {
 
 class RegistryClient {
   /**
-   * @param {{nodes?: string[], caller?: string, token?: string, timeoutMillis?: number, tls?: object}} options
-   *   nodes: HOST:PORT of one or several; caller and token go into the context of every call; tls as for connect()
+   * @param {{nodes?: string[], caller?: string, token?: string, timeoutMillis?: number, tls?: object, namespace?: string, tokenFile?: string}} options
+   *   nodes: HOST:PORT of one or several; caller and token go into the context of every call; tls as for connect(); tokenFile is read for every call
    */
-  constructor({ nodes = ['127.0.0.1:21300'], caller, token, timeoutMillis = 5000, tls } = {}) {
+  constructor({ nodes = ['127.0.0.1:21300'], caller, token, timeoutMillis = 5000, tls, namespace, tokenFile, ...unknown } = {}) {
+    refuseUnknown(unknown);
+    if (token !== undefined && tokenFile !== undefined) {
+      throw new TypeError('token cannot be used together with tokenFile');
+    }
     this.nodes = nodes;
     this.caller = caller;
-    this.token = token;
+    this.token = tokenFile === undefined ? token : readToken(tokenFile);
+    this.tokenFile = tokenFile;
+    this.namespace = namespace;
     this.tls = tls;
     this.timeoutMillis = timeoutMillis;
     this.connections = new Map();
     this.place = Math.floor(Math.random() * nodes.length);
     this.ended = new AbortController();
+    this.lastGood = new Map();
     this.leases = new Set();
     this.watching = new Set();
     this.watches = 0;
@@ -63,12 +72,20 @@ class RegistryClient {
 
   /** The context of a call: how long the caller still waits, who it is, and which attempt this is. */
   context(deadlineMillis, attempt) {
+    if (this.tokenFile !== undefined) {
+      try {
+        this.token = readToken(this.tokenFile);
+      } catch {
+        // The file may be in the middle of being replaced.
+      }
+    }
     return new types.CallContext({
       deadlineMillis: Math.max(1, Math.floor(deadlineMillis)),
       criticality: types.Criticality.NORMAL,
       caller: this.caller,
       token: this.token,
       attempt,
+      ns: this.namespace,
     });
   }
 
@@ -104,7 +121,7 @@ class RegistryClient {
       const share = attempt + 1 < attemptsMax && kind === 'call' ? left / 2 : left;
       try {
         const args = [argument(this.context(share, attempt))].flat();
-        return await within(share, method, this.connection(node, kind).call(method, ...args));
+        return await within(share, method, this.send(this.connection(node, kind), share, method, args));
       } catch (error) {
         const next = remedy(error);
         if (next.reconnect) {
@@ -121,6 +138,38 @@ class RegistryClient {
         }
         await sleep(wait, this.ended.signal);
       }
+    }
+  }
+
+  /** Fails for a node of a release without namespaces, which would ignore the namespace and use `default`. */
+  async send(connection, deadlineMillis, method, args) {
+    if (this.namespace && this.namespace !== 'default' && !connection.knowsNamespaces) {
+      await connection.call('listNamespaces', new types.ListNamespacesQuery({ context: this.context(deadlineMillis, 0) }));
+      connection.knowsNamespaces = true;
+    }
+    return connection.call(method, ...args);
+  }
+
+  /** During an outage, returns the last result of the same lookup, with `stale` set. */
+  async lookUp(method, argument) {
+    const key = `${method} ${JSON.stringify(argument())}`;
+    try {
+      const result = await this.call(method, argument);
+      this.lastGood.delete(key);
+      this.lastGood.set(key, new result.constructor(result));
+      if (this.lastGood.size > LOOKUPS_KEPT_MAX) {
+        this.lastGood.delete(this.lastGood.keys().next().value);
+      }
+      return result;
+    } catch (error) {
+      if (!remedy(error).again && !(error instanceof types.Overloaded)) {
+        this.lastGood.delete(key);
+      }
+      const last = this.lastGood.get(key);
+      if (!last) {
+        throw error;
+      }
+      return Object.assign(new last.constructor(last), { stale: true });
     }
   }
 
@@ -150,16 +199,16 @@ class RegistryClient {
   }
 
   discover(serviceName) {
-    return this.call('discover', (context) => new types.DiscoveryQuery({ serviceName, context }));
+    return this.lookUp('discover', (context) => new types.DiscoveryQuery({ serviceName, context }));
   }
 
   tagDiscover(serviceTags) {
-    return this.call('tagDiscover', (context) => new types.TagDiscoveryQuery({ serviceTags, context }));
+    return this.lookUp('tagDiscover', (context) => new types.TagDiscoveryQuery({ serviceTags, context }));
   }
 
   /** @param {{mode?: number, explain?: boolean, limit?: number, subjects?: boolean, near?: object}} more */
   semanticDiscover(pattern, more = {}) {
-    return this.call('semanticDiscover', (context) => new types.SemanticQuery({ pattern, ...more, context }));
+    return this.lookUp('semanticDiscover', (context) => new types.SemanticQuery({ pattern, ...more, context }));
   }
 
   serviceNames(prefix, cursor) {
@@ -233,7 +282,8 @@ class RegistryClient {
    * @param {string[]} serviceTags
    * @param {{leaseMillis?: number, onEvent?: (event: string) => void}} options
    */
-  async keepRegistered(instance, serviceTags, { leaseMillis = 30000, onEvent = () => {} } = {}) {
+  async keepRegistered(instance, serviceTags, { leaseMillis = 30000, onEvent = () => {}, ...unknown } = {}) {
+    refuseUnknown(unknown);
     const lease = new KeptLease(this, instance, serviceTags, leaseMillis, onEvent);
     await lease.register();
     this.leases.add(lease);
@@ -269,8 +319,8 @@ class RegistryClient {
             break;
           }
           onError(error);
-          if (!remedy(error).again) {
-            break;
+          if (error instanceof types.InvalidArgument && /^(target|serviceTags)/.test(error.field)) {
+            break; // other refusals may pass: a token is rotated, or a concept is loaded
           }
           // What a token means is known to the node that gave it; another one begins with its present answer.
           this.place++;
@@ -351,7 +401,7 @@ class KeptLease {
       } catch (error) {
         failures++;
         this.onEvent('failed');
-        if (error instanceof types.StaleGeneration || error instanceof types.InvalidArgument || error instanceof types.Unauthorized) {
+        if (error instanceof types.StaleGeneration) {
           this.onEvent('refused');
           this.stopped.abort();
         }
@@ -375,6 +425,21 @@ class KeptLease {
 function critical(context) {
   context.criticality = types.Criticality.CRITICAL;
   return context;
+}
+
+function refuseUnknown(options) {
+  const [name] = Object.keys(options);
+  if (name !== undefined) {
+    throw new TypeError(`unknown option '${name}'`);
+  }
+}
+
+function readToken(file) {
+  const tokens = fs.readFileSync(file, 'utf8').split('\n').map((line) => line.trim()).filter((line) => line && !line.startsWith('#'));
+  if (tokens.length !== 1) {
+    throw new Error(`${file} must hold exactly one token`);
+  }
+  return tokens[0];
 }
 
 function within(millis, method, promise) {

@@ -30,6 +30,7 @@ function connect(options = {}) {
   });
   const client = thrift.createClient(Registry, connection);
   const pending = new Set();
+  let broken;
   const failAll = (error) => {
     for (const fail of [...pending]) {
       fail(error);
@@ -38,13 +39,19 @@ function connect(options = {}) {
   };
   connection.on('error', failAll);
   connection.on('timeout', () => failAll(new Error(`timed out connecting to ${host}:${port}`)));
-  connection.on('close', () => failAll(new Error(`the connection to ${host}:${port} was closed`)));
+  connection.on('close', () => {
+    broken = new Error(`the connection to ${host}:${port} was closed`);
+    failAll(broken);
+  });
 
   return {
     types,
     /** Calls a method of the IDL: call('tagDiscover', new types.TagDiscoveryQuery({...})). */
     call(method, ...args) {
       return new Promise((resolve, reject) => {
+        if (broken) {
+          throw broken;
+        }
         const settle = (end) => (value) => {
           clearTimeout(timer);
           pending.delete(fail);

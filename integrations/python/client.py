@@ -4,6 +4,7 @@
 It keeps a deadline, obeys what nodes say when they refuse, keeps leases, and watches. Safe for use by many threads.
 """
 
+import copy
 import random
 import threading
 import time
@@ -13,6 +14,7 @@ from registry import Connection, types
 ATTEMPTS_MAX = 3
 BACKOFF_MAX_SECONDS = 5.0
 IDLE_CONNECTIONS_MAX = 4
+LOOKUPS_KEPT_MAX = 1000
 WATCH_WAIT_SECONDS = 30.0
 REFUSED = (
     types.NoPeersAvailable,
@@ -55,18 +57,25 @@ def jittered(seconds):
 class RegistryClient:
     """`with RegistryClient(["127.0.0.1:21300"], caller="shop") as registry: registry.discover("books")`.
 
-    caller and token go into the context of every call; tls encrypts, as for Connection.
+    caller and token go into the context of every call; tls encrypts, as for Connection. token_file is read for every call.
     """
 
-    def __init__(self, nodes=("127.0.0.1:21300",), caller=None, token=None, timeout_seconds=5.0, tls=None):
+    def __init__(
+        self, nodes=("127.0.0.1:21300",), caller=None, token=None, timeout_seconds=5.0, tls=None, namespace=None, token_file=None
+    ):
+        if token is not None and token_file is not None:
+            raise ValueError("token cannot be used together with token_file")
         self.nodes = list(nodes)
         self.caller = caller
-        self.token = token
+        self.token = token if token_file is None else read_token(token_file)
+        self.token_file = token_file
+        self.namespace = namespace
         self.tls = tls
         self.timeout_seconds = timeout_seconds
         self._place = random.randrange(len(self.nodes))
         self._lock = threading.Lock()
         self._idle = {}
+        self._last_good = {}
         self._leases = set()
         self._ended = threading.Event()
 
@@ -78,13 +87,20 @@ class RegistryClient:
 
     def context(self, deadline_seconds, attempt, criticality=types.Criticality.NORMAL):
         """How long the caller still waits, who it is, and which attempt this is."""
-        return types.CallContext(
+        if self.token_file is not None:
+            try:
+                self.token = read_token(self.token_file)
+            except (OSError, ValueError):  # the file may be in the middle of being replaced
+                pass
+        context = types.CallContext(
             deadlineMillis=max(1, int(deadline_seconds * 1000)),
             criticality=criticality,
             caller=self.caller,
             token=self.token,
             attempt=attempt,
         )
+        context.ns = self.namespace
+        return context
 
     # ---------------------------------------------------------------- calls
 
@@ -123,6 +139,7 @@ class RegistryClient:
         connection = self._taken(node)
         connection.set_timeout(max(1, int(seconds * 1000)))
         try:
+            self._check_namespaces(connection, seconds)
             answer = getattr(connection.client, method)(*arguments)
         except DECLARED:
             self._put_back(node, connection)  # an answer like any other
@@ -132,6 +149,34 @@ class RegistryClient:
             raise
         self._put_back(node, connection)
         return answer
+
+    def _check_namespaces(self, connection, seconds):
+        """Fails for a node of a release without namespaces, which would ignore the namespace and use `default`."""
+        if self.namespace not in (None, "default") and not getattr(connection, "knows_namespaces", False):
+            connection.client.listNamespaces(types.ListNamespacesQuery(context=self.context(seconds, 0)))
+            connection.knows_namespaces = True
+
+    def _look_up(self, method, argument):
+        """During an outage, returns the last result of the same lookup, with `stale` set."""
+        key = repr(argument(None))
+        try:
+            result = self.call(method, argument)
+        except REFUSED:
+            with self._lock:
+                self._last_good.pop(key, None)
+            raise
+        except Exception:
+            last = copy.deepcopy(self._last_good.get(key))
+            if last is None:
+                raise
+            last.stale = True
+            return last
+        with self._lock:
+            self._last_good.pop(key, None)
+            self._last_good[key] = copy.deepcopy(result)
+            if len(self._last_good) > LOOKUPS_KEPT_MAX:
+                del self._last_good[next(iter(self._last_good))]
+        return result
 
     def _taken(self, node):
         with self._lock:
@@ -168,13 +213,13 @@ class RegistryClient:
         return self.call("deregister", lambda context: types.DeregisterQuery(lease=lease, context=critical(context)))
 
     def discover(self, service_name):
-        return self.call("discover", lambda context: types.DiscoveryQuery(serviceName=service_name, context=context))
+        return self._look_up("discover", lambda context: types.DiscoveryQuery(serviceName=service_name, context=context))
 
     def tag_discover(self, tags):
-        return self.call("tagDiscover", lambda context: types.TagDiscoveryQuery(serviceTags=tags, context=context))
+        return self._look_up("tagDiscover", lambda context: types.TagDiscoveryQuery(serviceTags=tags, context=context))
 
     def semantic_discover(self, pattern, **more):
-        return self.call("semanticDiscover", lambda context: types.SemanticQuery(pattern=pattern, context=context, **more))
+        return self._look_up("semanticDiscover", lambda context: types.SemanticQuery(pattern=pattern, context=context, **more))
 
     def service_names(self, prefix=None, cursor=None):
         return self.call(
@@ -276,8 +321,8 @@ class RegistryClient:
                         return
                     on_error(error)
                     remedy = Remedy.of(error)
-                    if not remedy.again:
-                        return
+                    if isinstance(error, types.InvalidArgument) and error.field.startswith(("target", "serviceTags")):
+                        return  # other refusals may pass: a token is rotated, or a concept is loaded
                     # What a token means is known to the node that gave it; another one begins with its present answer.
                     self._place += 1
                     stop.wait(remedy.after_seconds + jittered(min(BACKOFF_MAX_SECONDS, 0.1 * 2**failures)))
@@ -345,7 +390,7 @@ class KeptLease:
             try:
                 self._beat(every)
                 failures = 0
-            except (types.StaleGeneration, types.InvalidArgument, types.Unauthorized):
+            except types.StaleGeneration:
                 self._on_event("refused")
                 self._stopped.set()
             except Exception:
@@ -371,6 +416,14 @@ class KeptLease:
         self._thread.join()
         if not ended:
             self._client.deregister(self.grant.instanceId, self.generation)
+
+
+def read_token(file):
+    with open(file, encoding="utf-8-sig") as lines:
+        tokens = [line for line in map(str.strip, lines) if line and not line.startswith("#")]
+    if len(tokens) != 1:
+        raise ValueError(f"{file} must hold exactly one token")
+    return tokens[0]
 
 
 def critical(context):

@@ -3,7 +3,7 @@
 and by what it means, watches it come and go, and leaves.
 
     ./tagbahn serve &          a node on 127.0.0.1:21300
-    mkdir -p gen && thrift -r --gen py -out gen ../../thrift/src/main/thrift/registry.thrift
+    cp -r ../../thrift/target/clients/python gen
     python3 example.py
 """
 

@@ -21,6 +21,8 @@
         <include>CONTRIBUTING.md</include>
         <include>docs/**</include>
         <include>examples/**</include>
+        <include>integrations/conformance/**</include>
+        <include>integrations/packages/*/README.md</include>
         <include>integrations/node/**</include>
         <include>integrations/python/**</include>
         <include>integrations/plain-java/src/main/**</include>

@@ -16,6 +16,11 @@
       <fileMode>0644</fileMode>
     </fileSet>
     <fileSet>
+      <directory>${project.build.directory}/clients</directory>
+      <outputDirectory>share/clients</outputDirectory>
+      <fileMode>0644</fileMode>
+    </fileSet>
+    <fileSet>
       <!-- Class archives go here; see bin/tagbahn. -->
       <directory>src/main/dist</directory>
       <outputDirectory>cache</outputDirectory>

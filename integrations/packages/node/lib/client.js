@@ -1,0 +1,194 @@
+// SPDX-License-Identifier: Apache-2.0
+'use strict';
+
+const { tlsSource, tokenSource, variable } = require('./access.js');
+const checks = require('./checks.js');
+const { InvalidArgument } = require('./errors.js');
+const { Lookup } = require('./lookup.js');
+const { Nodes } = require('./nodes.js');
+const { Registration } = require('./registration.js');
+const { keepingAlive } = require('./retries.js');
+const { Target } = require('./target.js');
+const { Watch } = require('./watch.js');
+
+/** @import * as api from '../api' */
+
+/**
+ * What the registrations and watches of a client have in common.
+ *
+ * @typedef {object} Shared
+ * @property {Nodes} nodes
+ * @property {api.Locality} here
+ * @property {api.Logger} logger
+ * @property {Set<Registration | Watch>} open
+ */
+
+const LOOKUPS_MAX = 1000;
+const NAMESPACE = /^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$/;
+const CLIENT_OPTIONS = [
+  'registry', 'namespace', 'token', 'tokenFile', 'tls', 'tlsCa', 'tlsCert', 'tlsKey', 'locality', 'caller',
+  'timeoutMillis', 'logger',
+];
+const REGISTER_OPTIONS = ['concepts', 'tags', 'id', 'metadata', 'namedPorts', 'weight', 'leaseMillis'];
+
+/** @type {api.Logger} */
+const WARNINGS_TO_CONSOLE = { info() {}, warn: (message) => console.warn(`tagbahn: ${message}`) };
+
+/**
+ * The entry point of the package. api.d.ts documents it.
+ *
+ * @implements {api.Client}
+ */
+class Client {
+  /** @type {Shared} */
+  #shared;
+  /**
+   * The least recently used comes first.
+   *
+   * @type {Map<string, Lookup>}
+   */
+  #lookups = new Map();
+
+  /** @param {api.ClientOptions} options */
+  constructor(options = {}) {
+    checks.options('options', options, CLIENT_OPTIONS);
+    const { timeoutMillis = 5000 } = options;
+    const logger = checkedLogger(options.logger);
+    const nodes = new Nodes({
+      seeds: checkedSeeds(options.registry),
+      token: tokenSource(options),
+      tls: tlsSource(options, logger),
+      namespace: checkedNamespace(options.namespace),
+      caller: checks.optionalText('caller', options.caller),
+      timeoutMillis: checks.millis('timeoutMillis', timeoutMillis),
+    });
+    this.#shared = { nodes, here: checkedLocality(options.locality), logger, open: new Set() };
+  }
+
+  /**
+   * @param {string} service
+   * @param {string} address
+   * @param {api.RegisterOptions} options
+   * @returns {Promise<api.Registration>}
+   */
+  async register(service, address, options = {}) {
+    const serviceName = checks.text('service', service);
+    const location = checks.address('address', address);
+    checks.options('options', options, REGISTER_OPTIONS);
+    const { id = `${serviceName}/${checks.formatAddress(location)}`, weight = 100, leaseMillis = 30_000 } = options;
+    const instance = {
+      id: checks.text('id', id),
+      serviceName,
+      ...location,
+      namedPorts: checks.mapping('namedPorts', options.namedPorts, checks.port),
+      locality: this.#shared.here,
+      weight: checks.integer('weight', weight, 0, 65535),
+      metadata: checks.mapping('metadata', options.metadata, checks.text),
+    };
+    if ([...this.#shared.open].some((other) => other instanceof Registration && other.id === id)) {
+      throw new InvalidArgument('id', `this client has already registered ${id}; close that first`);
+    }
+    const tags = checks.texts('tags', options.tags);
+    const concepts = checks.texts('concepts', options.concepts);
+    return this.#start(new Registration(this.#shared, instance, tags, concepts, checks.millis('leaseMillis', leaseMillis)));
+  }
+
+  /**
+   * @param {string | api.Conditions} conditions
+   * @param {never[]} extra
+   * @returns {Promise<api.Result>}
+   */
+  async discover(conditions, ...extra) {
+    if (extra.length > 0) {
+      throw new InvalidArgument('target', 'must be the only argument; pass {service, ...conditions}');
+    }
+    const target = new Target(conditions);
+    const key = JSON.stringify(target.request);
+    const lookup = this.#lookups.get(key) ?? new Lookup(target, this.#shared.nodes, this.#shared.here);
+    this.#lookups.delete(key);
+    this.#lookups.set(key, lookup);
+    if (this.#lookups.size > LOOKUPS_MAX) {
+      const [oldest] = this.#lookups.keys();
+      this.#lookups.delete(oldest);
+    }
+    return keepingAlive(lookup.fetch());
+  }
+
+  /**
+   * @param {string | api.Conditions} conditions
+   * @param {(result: api.Result) => unknown} [onChange]
+   * @returns {Promise<api.Watch>}
+   */
+  async watch(conditions, onChange) {
+    if (onChange !== undefined && typeof onChange !== 'function') {
+      throw new InvalidArgument('onChange', `must be a function, got ${typeof onChange}`);
+    }
+    return this.#start(new Watch(this.#shared, new Target(conditions), onChange));
+  }
+
+  async close() {
+    // The application may add a task while the others are closing.
+    while (this.#shared.open.size > 0) {
+      await Promise.all([...this.#shared.open].map((task) => task.close()));
+    }
+    this.#shared.nodes.close();
+  }
+
+  /**
+   * @template {Registration | Watch} Task
+   * @param {Task} task
+   */
+  async #start(task) {
+    this.#shared.nodes.checkUsable();
+    this.#shared.open.add(task);
+    try {
+      await keepingAlive(task.start());
+    } catch (error) {
+      await task.close();
+      throw error;
+    }
+    return task;
+  }
+}
+
+/** @param {string | readonly string[]} registry */
+function checkedSeeds(registry = variable('REGISTRY') ?? '127.0.0.1:21300') {
+  const texts = typeof registry === 'string' ? registry.split(',') : checks.texts('registry', registry);
+  const seeds = texts.filter((text) => text.trim()).map((text) => checks.formatAddress(checks.address('registry', text)));
+  if (seeds.length === 0) {
+    throw new InvalidArgument('registry', 'must have at least one HOST:PORT');
+  }
+  return [...new Set(seeds)];
+}
+
+/** Returns a logger that never fails, because an error in a background task would end the process. */
+function checkedLogger(logger = WARNINGS_TO_CONSOLE) {
+  if (typeof logger?.info !== 'function' || typeof logger.warn !== 'function') {
+    throw new InvalidArgument('logger', 'must have the methods info and warn');
+  }
+  /** @type {(level: keyof api.Logger) => (message: string) => Promise<void>} */
+  const guarded = (level) => async (message) => {
+    try {
+      await logger[level](message);
+    } catch {
+      // There is nowhere left to report it.
+    }
+  };
+  return { info: guarded('info'), warn: guarded('warn') };
+}
+
+function checkedNamespace(namespace = variable('NAMESPACE')) {
+  const name = checks.optionalText('namespace', namespace)?.toLowerCase();
+  if (name !== undefined && !NAMESPACE.test(name)) {
+    throw new InvalidArgument('namespace', `must be a DNS label such as 'prod', got '${namespace}'`);
+  }
+  return name;
+}
+
+/** @param {api.Locality} locality */
+function checkedLocality(locality = { node: variable('NODE'), zone: variable('ZONE'), region: variable('REGION') }) {
+  checks.options('locality', locality, ['node', 'zone', 'region']);
+  return checks.mapping('locality', locality, checks.optionalText);
+}
+
+exports.Client = Client;

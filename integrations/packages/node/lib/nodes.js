@@ -1,0 +1,227 @@
+// SPDX-License-Identifier: Apache-2.0
+'use strict';
+
+const { Connection } = require('./connection.js');
+const { RegistryError, Unavailable } = require('./errors.js');
+const { between, pause } = require('./retries.js');
+const { types } = require('./wire.js');
+
+/** @import { SecureContext } from 'node:tls' */
+
+/**
+ * @typedef {object} Settings
+ * @property {string[]} seeds
+ * @property {() => string | undefined} token
+ * @property {() => SecureContext | undefined} tls
+ * @property {string | undefined} namespace
+ * @property {string | undefined} caller
+ * @property {number} timeoutMillis
+ */
+
+const ATTEMPTS_MIN = 3;
+const NODES_MAX = 16;
+const REFRESH_MILLIS_MIN = 2000;
+const REFRESH_MILLIS_MAX = 30_000;
+const LEASE_METHODS = ['advertise', 'heartbeat', 'deregister'];
+
+/** @type {<Item>(items: Item[]) => Item[]} */
+const shuffled = (items) => items
+  .map((item) => ({ item, order: Math.random() }))
+  .sort((one, other) => one.order - other.order)
+  .map(({ item }) => item);
+
+/**
+ * Calls to the registry as a whole: deadlines, failover, and learning the cluster's nodes. All calls go to one node, and
+ * move on only if it fails, because another node may lag behind.
+ */
+class Nodes {
+  /** The latest start of a node that this client has called. */
+  nodeStartedAt = -Infinity;
+  #settings;
+  /** The first one is in use. */
+  #addresses;
+  /** @type {Map<string, string>} */
+  #nodeIds = new Map();
+  /** @type {Map<string, Connection>} */
+  #connections = new Map();
+  #closed = new AbortController();
+  #following = false;
+
+  /** @param {Settings} settings */
+  constructor(settings) {
+    this.#settings = settings;
+    this.#addresses = shuffled(settings.seeds);
+  }
+
+  /**
+   * Calls a method, and retries within one deadline while another attempt can help.
+   *
+   * @param {string} method
+   * @param {object | undefined} request without one, the context is the method's argument
+   * @param {{timeoutMillis?: number, namespace?: string}} options
+   */
+  async call(method, request, { timeoutMillis = Infinity, namespace } = {}) {
+    const deadline = performance.now() + Math.min(timeoutMillis, this.#settings.timeoutMillis);
+    const attempts = Math.max(ATTEMPTS_MIN, this.#addresses.length);
+    for (let attempt = 0; ; attempt++) {
+      const isLast = attempt + 1 === attempts;
+      // An attempt leaves half of the time to the next ones, in case its node is frozen.
+      const millis = (deadline - performance.now()) / (isLast ? 1 : 2);
+      const context = this.#context(method, millis, attempt, namespace);
+      try {
+        return await this.#attempt(this.#connections, 'call', method, request, context);
+      } catch (error) {
+        if (!(error instanceof Unavailable)) {
+          throw error;
+        }
+        const pauseMillis = between(0, 50) + (error.signal === 'RETRY_AFTER' ? error.retryAfterMillis : 0);
+        if (isLast || error.signal === 'STOP' || performance.now() + pauseMillis >= deadline) {
+          throw error;
+        }
+        await pause(pauseMillis);
+      }
+    }
+  }
+
+  /**
+   * Makes one attempt at a watch's long poll. Each watch has its own connection, because a node keeps a poll until its
+   * connection closes, and limits the calls in flight on a connection.
+   *
+   * @param {{waitMillis: number}} request
+   * @param {Map<string, Connection>} connections the watch's own
+   */
+  poll(request, connections) {
+    const millis = request.waitMillis + this.#settings.timeoutMillis;
+    closeExcept(connections, [this.#addresses[0]]);
+    return this.#attempt(connections, 'poll', 'watch', request, this.#context('watch', millis, 0));
+  }
+
+  checkUsable() {
+    if (this.#closed.signal.aborted) {
+      throw new RegistryError('the client is closed');
+    }
+  }
+
+  close() {
+    this.#closed.abort();
+    closeExcept(this.#connections, []);
+  }
+
+  /**
+   * @param {string} method
+   * @param {number} millis
+   * @param {number} attempt
+   */
+  #context(method, millis, attempt, namespace = this.#settings.namespace) {
+    return {
+      deadlineMillis: Math.max(1, Math.floor(millis)),
+      criticality: LEASE_METHODS.includes(method) ? types.Criticality.CRITICAL : types.Criticality.NORMAL,
+      caller: this.#settings.caller,
+      token: this.#settings.token(),
+      attempt,
+      ns: namespace,
+    };
+  }
+
+  /**
+   * @param {Map<string, Connection>} connections
+   * @param {'call' | 'poll'} kind
+   * @param {string} method
+   * @param {object | undefined} request
+   * @param {{deadlineMillis: number, ns?: string}} context
+   */
+  async #attempt(connections, kind, method, request, context) {
+    this.checkUsable();
+    const deadline = performance.now() + context.deadlineMillis;
+    const [address] = this.#addresses;
+    let connection = connections.get(address);
+    if (!connection?.isOpen) {
+      connection = new Connection(address, this.#settings.tls());
+      connections.set(address, connection);
+    }
+    try {
+      const node = await connection.identify(deadline);
+      this.#nodeIds.set(address, node.id);
+      await connection.checkNamespaces(context, deadline);
+      this.nodeStartedAt = Math.max(this.nodeStartedAt, node.startedAt);
+      if (!this.#following) {
+        this.#following = true;
+        this.#followMembers();
+      }
+      return await connection[kind](method, request ? { ...request, context } : context, deadline);
+    } catch (error) {
+      // A connection that this client has closed and removed is not the node's fault.
+      const isNodesFault = error instanceof Unavailable && error.signal === 'TRY_ELSEWHERE' && connections.has(address);
+      if (isNodesFault && this.#addresses[0] === address) {
+        this.#addresses = [...this.#addresses.slice(1), address];
+      }
+      throw error;
+    }
+  }
+
+  async #followMembers() {
+    let pauseMillis;
+    do {
+      try {
+        await this.#learn(await this.call('members', undefined));
+        // A node that has just started may not have met the others yet.
+        pauseMillis = Math.min(REFRESH_MILLIS_MAX, Math.max(REFRESH_MILLIS_MIN, performance.now() - this.nodeStartedAt));
+      } catch {
+        pauseMillis = 2 * REFRESH_MILLIS_MIN;
+      }
+    } while (await pause(between(pauseMillis / 2, pauseMillis), this.#closed.signal));
+  }
+
+  /** @param {{id: string, address: string, state: number}[]} members */
+  async #learn(members) {
+    const wanted = new Set(this.#settings.seeds);
+    const seedIds = this.#settings.seeds.map((seed) => this.#nodeIds.get(seed));
+    for (const { id, address, state } of shuffled(members)) {
+      const isLive = state === types.MemberState.ALIVE || state === types.MemberState.SUSPECT;
+      if (isLive && !seedIds.includes(id) && wanted.size < NODES_MAX && (await this.#leadsTo(address, id))) {
+        wanted.add(address);
+      }
+    }
+    this.#addresses = [...new Set([...this.#addresses, ...wanted])].filter((address) => wanted.has(address));
+    this.#nodeIds = new Map([...this.#nodeIds].filter(([address]) => wanted.has(address)));
+    closeExcept(this.#connections, this.#addresses);
+  }
+
+  /**
+   * An advertised address may be unreachable from here, or lead to another host. The check sends no token.
+   *
+   * @param {string} address
+   * @param {string} nodeId
+   */
+  async #leadsTo(address, nodeId) {
+    if (this.#nodeIds.get(address) !== nodeId) {
+      let connection;
+      try {
+        this.checkUsable();
+        connection = new Connection(address, this.#settings.tls());
+        this.#nodeIds.set(address, (await connection.identify(performance.now() + this.#settings.timeoutMillis)).id);
+      } catch {
+        return false;
+      } finally {
+        connection?.close();
+      }
+    }
+    return this.#nodeIds.get(address) === nodeId;
+  }
+}
+
+/**
+ * @param {Map<string, Connection>} connections
+ * @param {string[]} keptAddresses
+ */
+function closeExcept(connections, keptAddresses) {
+  for (const [address, connection] of connections) {
+    if (!keptAddresses.includes(address)) {
+      connections.delete(address);
+      connection.close();
+    }
+  }
+}
+
+exports.Nodes = Nodes;
+exports.closeExcept = closeExcept;

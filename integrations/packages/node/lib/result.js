@@ -1,0 +1,87 @@
+// SPDX-License-Identifier: Apache-2.0
+'use strict';
+
+const { formatAddress } = require('./checks.js');
+const { NoInstances } = require('./errors.js');
+
+/** @import * as api from '../api' */
+
+/** @implements {api.Result} */
+class Result {
+  #here;
+  /** @type {api.Instance[] | undefined} */
+  #candidates;
+
+  /**
+   * @param {Partial<Omit<api.Result, 'pick'>>} fields
+   * @param {api.Locality} here
+   */
+  constructor({ instances = [], stale = false, degraded = false, diagnostics = [] }, here) {
+    this.instances = Object.freeze(instances);
+    this.stale = stale;
+    this.degraded = degraded;
+    this.diagnostics = Object.freeze(diagnostics);
+    this.#here = here;
+    Object.freeze(this);
+  }
+
+  pick() {
+    const candidates = (this.#candidates ??= bestOf(this.instances, this.#here));
+    let rest = Math.floor(Math.random() * candidates.reduce((sum, { weight }) => sum + weight, 0));
+    for (const instance of candidates) {
+      rest -= instance.weight;
+      if (rest < 0) {
+        return instance;
+      }
+    }
+    throw new NoInstances(['no instance is available', ...this.diagnostics].join('; '));
+  }
+}
+
+/** @type {(instances: readonly api.Instance[], here: api.Locality) => api.Instance[]} */
+function bestOf(instances, here) {
+  /** @type {(one: api.Instance, other: api.Instance) => number} */
+  const compare = (one, other) =>
+    other.preferred - one.preferred || distance(here, one.locality) - distance(here, other.locality);
+  const ranked = instances.filter(({ weight }) => weight > 0).sort(compare);
+  return ranked.filter((instance) => compare(instance, ranked[0]) === 0);
+}
+
+/**
+ * Returns 0 for the same node, 1 for the same zone, 2 for the same region, and otherwise 3.
+ *
+ * @param {api.Locality} here
+ * @param {api.Locality} there
+ */
+function distance(here, there) {
+  let nearest = 3;
+  for (const [level, part] of /** @type {const} */ ([[2, 'region'], [1, 'zone'], [0, 'node']])) {
+    if (here[part] && there[part]) {
+      if (here[part] !== there[part]) {
+        break;
+      }
+      nearest = level;
+    }
+  }
+  return nearest;
+}
+
+/** @type {(peer: any, preferred?: number) => api.Instance} */
+function instanceFromWire({ instance }, preferred = 0) {
+  return Object.freeze({
+    id: instance.id,
+    service: instance.serviceName,
+    namespace: instance.ns ?? 'default',
+    host: instance.host,
+    port: instance.port,
+    address: formatAddress(instance),
+    weight: instance.weight ?? 100,
+    locality: Object.freeze(Object.fromEntries(Object.entries(instance.locality ?? {}).filter(([, name]) => name))),
+    namedPorts: Object.freeze(instance.namedPorts ?? {}),
+    metadata: Object.freeze(instance.metadata ?? {}),
+    preferred,
+  });
+}
+
+exports.Result = Result;
+exports.instanceFromWire = instanceFromWire;

@@ -1,0 +1,221 @@
+# SPDX-License-Identifier: Apache-2.0
+"""The entry point of the package."""
+
+import functools
+import inspect
+import re
+import threading
+from collections.abc import Callable, Mapping, Sequence
+from typing import Self, Unpack
+
+from . import _checks, ttypes
+from ._access import File, tls_source, token_source, variable
+from ._errors import InvalidArgument
+from ._lookup import Lookup
+from ._nodes import Nodes
+from ._registration import Registration
+from ._result import Locality, Result
+from ._target import Conditions, Target
+from ._watch import Watch
+
+LOOKUPS_MAX = 1000
+NAMESPACE = re.compile(r"[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?")
+
+
+class Client:
+    """A client of a Tagbahn cluster. It is thread-safe, so use one per process. It connects at the first call.
+
+    Args:
+        registry: HOST:PORT of one or more nodes, as a list or separated by commas. The client learns the other nodes.
+            Default: TAGBAHN_REGISTRY, or 127.0.0.1:21300.
+        namespace: Default: TAGBAHN_NAMESPACE, or the token's only namespace, or `default`.
+        token: Default: TAGBAHN_TOKEN.
+        token_file: A file with the token, which is reloaded when it changes. Default: TAGBAHN_TOKEN_FILE.
+        tls: Whether to use TLS. Default: TAGBAHN_TLS, or True if a TLS file is given.
+        tls_ca: A PEM file of the CAs to trust. Default: TAGBAHN_TLS_CA, or the system's CAs.
+        tls_cert: A PEM client certificate.
+        tls_key: The unencrypted PEM key of the client certificate.
+        locality: Where this process runs. Default: TAGBAHN_NODE, TAGBAHN_ZONE and TAGBAHN_REGION.
+        caller: The name of this service in the registry's quotas and metrics.
+        timeout_seconds: The deadline of one call to the registry, including its retries.
+    """
+
+    def __init__(
+        self,
+        registry: str | Sequence[str] | None = None,
+        *,
+        namespace: str | None = None,
+        token: str | None = None,
+        token_file: File | None = None,
+        tls: bool | None = None,
+        tls_ca: File | None = None,
+        tls_cert: File | None = None,
+        tls_key: File | None = None,
+        locality: Locality | None = None,
+        caller: str | None = None,
+        timeout_seconds: float = 5.0,
+    ) -> None:
+        self._here = checked_locality(locality)
+        self._nodes = Nodes(
+            checked_seeds(registry),
+            token_source(token, token_file),
+            tls_source(tls, tls_ca, tls_cert, tls_key),
+            checked_namespace(namespace),
+            _checks.optional_text("caller", caller),
+            _checks.seconds("timeout_seconds", timeout_seconds),
+        )
+        self._lookup_of = functools.lru_cache(LOOKUPS_MAX)(lambda target: Lookup(target, self._nodes, self._here))
+        self._lock = threading.Lock()
+        self._open: set[Registration | Watch] = set()
+
+    def register(
+        self,
+        service: str,
+        address: str,
+        *,
+        concepts: Sequence[str] = (),
+        tags: Sequence[str] = (),
+        id: str | None = None,
+        metadata: Mapping[str, str] | None = None,
+        named_ports: Mapping[str, int] | None = None,
+        weight: int = 100,
+        lease_seconds: float = 30.0,
+    ) -> Registration:
+        """Registers an instance at HOST:PORT, and keeps it registered in the background.
+
+        Concepts are names or IRIs. A name is added as soon as an ontology defines it. The default id is
+        SERVICE/HOST:PORT.
+
+        Returns after the first attempt. It raises InvalidArgument for bad input, and Unauthorized if the token is
+        missing or does not allow this instance. Any other failure is logged and retried.
+        """
+        self._nodes.check_usable()
+        location = _checks.address("address", address)
+        instance = ttypes.Instance(
+            serviceName=_checks.text("service", service),
+            id=f"{service}/{location}" if id is None else _checks.text("id", id),
+            host=location.host,
+            port=location.port,
+            namedPorts=_checks.mapping("named_ports", named_ports, _checks.port),
+            locality=ttypes.Locality(self._here.node, self._here.zone, self._here.region),
+            weight=_checks.integer("weight", weight, 0, 65535),
+            metadata=_checks.mapping("metadata", metadata, _checks.text),
+        )
+        registration = Registration(
+            self._nodes,
+            instance,
+            _checks.texts("tags", tags),
+            _checks.texts("concepts", concepts),
+            _checks.seconds("lease_seconds", lease_seconds),
+            self._forget,
+        )
+        with self._lock:
+            if any(isinstance(other, Registration) and other.id == registration.id for other in self._open):
+                raise InvalidArgument("id", f"this client has already registered {registration.id}; close that first")
+            self._open.add(registration)
+        self._start(registration)
+        return registration
+
+    def discover(self, service: str | None = None, **conditions: Unpack[Conditions]) -> Result:
+        """Finds the instances of a service, or those that meet the conditions. The result may be empty.
+
+        During an outage it returns the last result of the same lookup, marked as stale, or raises Unavailable if there
+        is none. It raises InvalidArgument for an unknown concept, NotFound for an unknown namespace, and Unauthorized.
+        """
+        self._nodes.check_usable()
+        return self._lookup_of(Target.of(service, conditions)).fetch()
+
+    def watch(
+        self,
+        service: str | None = None,
+        *,
+        on_change: Callable[[Result], object] | None = None,
+        **conditions: Unpack[Conditions],
+    ) -> Watch:
+        """Keeps the result of a lookup current, and calls `on_change` with each new one on a separate thread.
+
+        A slow listener does not delay the watch, and skips to the latest result. It must not be `async def`.
+
+        Returns after the first attempt. It raises InvalidArgument for bad input. Any other failure, such as a concept
+        that is not loaded yet, is logged and retried.
+        """
+        self._nodes.check_usable()
+        if on_change is not None:
+            check_listener(on_change)
+        watch = Watch(Target.of(service, conditions), self._nodes, self._here, on_change, self._forget)
+        with self._lock:
+            self._open.add(watch)
+        self._start(watch)
+        return watch
+
+    def close(self) -> None:
+        """Deregisters this client's instances, ends its watches and closes its connections."""
+        # Another thread may add a task while the others are closing.
+        while True:
+            with self._lock:
+                tasks = list(self._open)
+                if not tasks:
+                    self._nodes.close()
+                    return
+            for task in tasks:
+                task.close()
+
+    def __enter__(self) -> Self:
+        return self
+
+    def __exit__(self, *_: object) -> None:
+        self.close()
+
+    def _start(self, task: Registration | Watch) -> None:
+        try:
+            task._start()
+            self._nodes.check_usable()  # Another thread may have closed the client without seeing this task.
+        except BaseException:
+            task.close()
+            raise
+
+    def _forget(self, task: Registration | Watch) -> None:
+        with self._lock:
+            self._open.discard(task)
+
+
+def check_listener(on_change: object) -> None:
+    if not callable(on_change):
+        raise InvalidArgument("on_change", f"must be a function, got {on_change!r}")
+    for is_deferred in (inspect.iscoroutinefunction, inspect.isasyncgenfunction, inspect.isgeneratorfunction):
+        if is_deferred(on_change) or is_deferred(type(on_change).__call__):
+            raise InvalidArgument(
+                "on_change",
+                "must not be async or a generator; pass a plain function, which may call loop.call_soon_threadsafe",
+            )
+
+
+def checked_seeds(registry: str | Sequence[str] | None) -> list[_checks.Address]:
+    if registry is None:
+        registry = variable("REGISTRY") or "127.0.0.1:21300"
+    texts = registry.split(",") if isinstance(registry, str) else _checks.texts("registry", registry)
+    seeds = {_checks.address("registry", text) for text in texts if text.strip()}
+    if not seeds:
+        raise InvalidArgument("registry", "must have at least one HOST:PORT")
+    return list(seeds)
+
+
+def checked_namespace(namespace: str | None) -> str | None:
+    if namespace is None:
+        namespace = variable("NAMESPACE")
+    if namespace is None:
+        return None
+    name = _checks.text("namespace", namespace).lower()
+    if not NAMESPACE.fullmatch(name):
+        raise InvalidArgument("namespace", f"must be a DNS label such as 'prod', got {namespace!r}")
+    return name
+
+
+def checked_locality(locality: Locality | None) -> Locality:
+    if locality is None:
+        return Locality(variable("NODE"), variable("ZONE"), variable("REGION"))
+    if not isinstance(locality, Locality):
+        raise InvalidArgument("locality", f"must be a tagbahn.Locality, got {locality!r}")
+    for name, value in vars(locality).items():
+        _checks.optional_text(f"locality.{name}", value)
+    return locality

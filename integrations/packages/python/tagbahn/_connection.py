@@ -1,0 +1,159 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Framed binary Thrift over one socket. The Thrift library only encodes, because its transports have no deadlines."""
+
+import contextlib
+import socket
+import ssl
+import struct
+import threading
+import time
+from typing import Any
+
+from thrift.protocol.TBinaryProtocol import TBinaryProtocol, TBinaryProtocolAccelerated
+from thrift.Thrift import TApplicationException, TMessageType
+from thrift.transport.TTransport import TMemoryBuffer
+
+from . import Discovery, ttypes
+from ._checks import Address
+from ._errors import from_wire
+
+NEXT_ADDRESS_SECONDS_MAX = 2.0
+FRAME_BYTES_MAX = 16_384_000
+PING_SECONDS = 1.0
+SILENCE_SECONDS_MAX = 3.0
+
+
+class Connection:
+    """A connection to one node, for one thread at a time. Deadlines are times of `time.monotonic`.
+
+    A method raises RegistryError if the node refused the call. After an OSError, the connection must be closed.
+    """
+
+    def __init__(self, address: Address, tls: ssl.SSLContext | None, deadline: float) -> None:
+        try:
+            self._socket = connect(address, deadline)
+        except UnicodeError as error:
+            raise ConnectionError("the host name is invalid") from error
+        self._received = bytearray()
+        self._sequence = 0
+        self._heard_at = 0.0
+        try:
+            self._socket.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
+            if tls:
+                self._socket.settimeout(seconds_until(deadline))
+                self._socket = tls.wrap_socket(self._socket, server_hostname=address.host)
+            status = self.call("status", ttypes.CallContext(), deadline)
+        except BaseException as error:
+            self.close()
+            if not tls and isinstance(error, ConnectionError):
+                raise ConnectionError(f"{error} (if it uses TLS, set tls_ca or TAGBAHN_TLS_CA)") from error
+            raise
+        self.node_id: str = status.id
+        self.node_started_at: float = time.monotonic() - status.uptimeMillis / 1000
+        self.knows_namespaces = False
+
+    def call(self, method: str, request: Any, deadline: float) -> Any:
+        return self._receive(method, self._send(method, request, deadline), deadline)
+
+    def poll(self, method: str, request: Any, deadline: float, stop: threading.Event) -> Any:
+        """Makes a long poll. A frozen node looks like one with nothing to report, so the node is pinged meanwhile."""
+        sequence = self._send(method, request, deadline)
+        self._heard_at = time.monotonic()
+        while True:
+            try:
+                return self._receive(method, sequence, min(deadline, time.monotonic() + PING_SECONDS))
+            except TimeoutError:
+                if stop.is_set() or time.monotonic() - self._heard_at >= SILENCE_SECONDS_MAX:
+                    raise
+                self._send("status", ttypes.CallContext(), deadline)
+
+    def close(self) -> None:
+        self._socket.close()
+
+    def _send(self, method: str, request: Any, deadline: float) -> int:
+        self._sequence = (self._sequence + 1) % 2**31
+        buffer = TMemoryBuffer()
+        protocol = TBinaryProtocol(buffer)
+        protocol.writeMessageBegin(method, TMessageType.CALL, self._sequence)
+        getattr(Discovery, f"{method}_args")(request).write(protocol)
+        message = buffer.getvalue()
+        self._socket.settimeout(seconds_until(deadline))
+        self._socket.sendall(struct.pack("!I", len(message)) + message)
+        return self._sequence
+
+    def _receive(self, method: str, sequence: int, deadline: float) -> Any:
+        result = None
+        while result is None:
+            result = decode(self._read_frame(deadline), method, sequence)
+        if isinstance(result, TApplicationException):
+            raise ConnectionError(f"the node cannot run {method}: {result.message}")
+        for field, value in vars(result).items():
+            if field != "success" and value is not None:
+                raise from_wire(value)
+        if getattr(result, "success", True) is None:
+            raise ConnectionError(f"the response to {method} has no result")
+        return getattr(result, "success", None)
+
+    def _read_frame(self, deadline: float) -> bytes:
+        self._fill(4, deadline)
+        (size,) = struct.unpack_from("!I", self._received)
+        if size > FRAME_BYTES_MAX:
+            raise ConnectionError("the response is not a Thrift frame; check the port and the TLS settings")
+        self._fill(4 + size, deadline)
+        frame = bytes(self._received[4 : 4 + size])
+        del self._received[: 4 + size]
+        return frame
+
+    def _fill(self, size: int, deadline: float) -> None:
+        while len(self._received) < size:
+            self._socket.settimeout(seconds_until(deadline))
+            data = self._socket.recv(65536)
+            if not data:
+                raise ConnectionError("the node closed the connection")
+            self._received += data
+            self._heard_at = time.monotonic()
+
+
+def connect(address: Address, deadline: float) -> socket.socket:
+    """Tries each IP address of the host. They share the time, because some may be silent."""
+    *others, last = socket.getaddrinfo(address.host, address.port, type=socket.SOCK_STREAM)
+    for tried, candidate in enumerate(others):
+        share = seconds_until(deadline) / (len(others) + 1 - tried)
+        with contextlib.suppress(OSError):
+            return open_socket(candidate, min(share, NEXT_ADDRESS_SECONDS_MAX))
+    return open_socket(last, seconds_until(deadline))
+
+
+def open_socket(address_info: tuple[Any, ...], seconds: float) -> socket.socket:
+    family, kind, protocol, _, address = address_info
+    opened = socket.socket(family, kind, protocol)
+    try:
+        opened.settimeout(seconds)
+        opened.connect(address)
+    except BaseException:
+        opened.close()
+        raise
+    return opened
+
+
+def decode(frame: bytes, method: str, sequence: int) -> Any:
+    """Returns the result of the call with this sequence number, or None if the frame answers a ping."""
+    protocol = TBinaryProtocolAccelerated(
+        TMemoryBuffer(frame), string_length_limit=len(frame), container_length_limit=len(frame)
+    )
+    try:
+        _, kind, answered = protocol.readMessageBegin()
+        if answered != sequence:
+            return None
+        result = TApplicationException() if kind == TMessageType.EXCEPTION else getattr(Discovery, f"{method}_result")()
+        result.read(protocol)
+    except Exception as error:  # The library's errors have no common type.
+        raise ConnectionError(f"the response is malformed: {error!r}") from error
+    return result
+
+
+def seconds_until(deadline: float) -> float:
+    seconds = deadline - time.monotonic()
+    if seconds <= 0:
+        raise TimeoutError("timed out")
+    return seconds

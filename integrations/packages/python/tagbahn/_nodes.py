@@ -1,0 +1,220 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Calls to the registry as a whole: deadlines, failover, and learning the cluster's nodes."""
+
+import contextlib
+import copy
+import math
+import os
+import random
+import ssl
+import threading
+import time
+from collections.abc import Callable, Sequence
+from typing import Any
+
+from . import _checks, ttypes
+from ._checks import Address
+from ._connection import Connection
+from ._errors import InvalidArgument, RegistryError, Unavailable, log
+
+ATTEMPTS_MIN = 3
+IDLE_CONNECTIONS_MAX = 4
+NODES_MAX = 16
+REFRESH_SECONDS_MIN = 2.0
+REFRESH_SECONDS_MAX = 30.0
+LEASE_METHODS = ("advertise", "heartbeat", "deregister")
+
+
+class Nodes:
+    """Sends all calls to one node, and moves on only if it fails, because another node may lag behind. Thread-safe."""
+
+    def __init__(
+        self,
+        seeds: Sequence[Address],
+        token: Callable[[], str | None],
+        tls: Callable[[], ssl.SSLContext | None],
+        namespace: str | None,
+        caller: str | None,
+        timeout_seconds: float,
+    ) -> None:
+        self.timeout_seconds = timeout_seconds
+        self.node_started_at = -math.inf
+        """The latest start of a node that this client has called."""
+        self._seeds = random.sample(seeds, len(seeds))
+        self._token = token
+        self._tls = tls
+        self._namespace = namespace
+        self._caller = caller
+        self._process = os.getpid()
+        self._closed = threading.Event()
+        self._lock = threading.Lock()
+        self._addresses = list(self._seeds)  # The first one is in use.
+        self._node_ids: dict[Address, str] = {}
+        self._idle: dict[Address, list[Connection]] = {}
+        self._following = False
+
+    def call(self, method: str, request: Any, timeout_seconds: float = math.inf, namespace: str | None = None) -> Any:
+        """Calls a method, and retries within one deadline while another attempt can help."""
+        deadline = time.monotonic() + min(timeout_seconds, self.timeout_seconds)
+        attempts = max(ATTEMPTS_MIN, len(self._addresses))
+        attempt = 0
+        while True:
+            is_last = attempt + 1 == attempts
+            # An attempt leaves half of the time to the next ones, in case its node is frozen.
+            seconds = (deadline - time.monotonic()) / (1 if is_last else 2)
+            try:
+                return self._attempt(method, request, self._context(method, seconds, attempt, namespace))
+            except Unavailable as error:
+                pause = random.uniform(0, 0.05)
+                if error.signal == "RETRY_AFTER":
+                    pause += error.retry_after_seconds
+                if is_last or error.signal == "STOP" or time.monotonic() + pause >= deadline:
+                    raise
+                self._closed.wait(pause)
+            attempt += 1
+
+    def poll(self, request: Any, stop: threading.Event) -> Any:
+        """Makes one attempt at a watch's long poll."""
+        seconds = request.waitMillis / 1000 + self.timeout_seconds
+        return self._attempt("watch", request, self._context("watch", seconds, 0, None), stop)
+
+    def is_forked(self) -> bool:
+        return os.getpid() != self._process
+
+    def check_process(self) -> None:
+        if self.is_forked():
+            raise RegistryError("the client belongs to another process; create it after the fork")
+
+    def check_usable(self) -> None:
+        self.check_process()
+        if self._closed.is_set():
+            raise RegistryError("the client is closed")
+
+    def close(self) -> None:
+        self._closed.set()
+        for address in list(self._idle):
+            self._close_idle(address)
+
+    def _context(self, method: str, seconds: float, attempt: int, namespace: str | None) -> Any:
+        return ttypes.CallContext(
+            deadlineMillis=max(1, int(seconds * 1000)),
+            criticality=ttypes.Criticality.CRITICAL if method in LEASE_METHODS else ttypes.Criticality.NORMAL,
+            caller=self._caller,
+            token=self._token(),
+            attempt=attempt,
+            ns=namespace or self._namespace,
+        )
+
+    def _attempt(self, method: str, request: Any, context: Any, stop: threading.Event | None = None) -> Any:
+        """Sends a request with its context. Without a request, the context is the method's argument."""
+        self.check_usable()
+        deadline = time.monotonic() + context.deadlineMillis / 1000
+        argument = context
+        if request is not None:
+            argument = copy.copy(request)
+            argument.context = context
+        address = self._addresses[0]
+        connection = None
+        try:
+            connection = self._take(address) or self._connect(address, deadline)
+            check_namespaces(connection, context, deadline)
+            self._connected(connection)
+            if stop:
+                response = connection.poll(method, argument, deadline, stop)
+            else:
+                response = connection.call(method, argument, deadline)
+        except RegistryError as error:
+            if connection:
+                self._release(address, connection)
+            if isinstance(error, Unavailable) and error.signal == "TRY_ELSEWHERE":
+                self._move_on_from(address)
+            raise
+        except BaseException as error:
+            if connection:
+                connection.close()
+            if not isinstance(error, OSError):
+                raise
+            if not (stop and stop.is_set()):
+                self._close_idle(address)
+                self._move_on_from(address)
+            raise Unavailable(f"{address}: {error}") from None
+        self._release(address, connection)
+        return response
+
+    def _connect(self, address: Address, deadline: float) -> Connection:
+        connection = Connection(address, self._tls(), deadline)
+        self._node_ids[address] = connection.node_id
+        return connection
+
+    def _take(self, address: Address) -> Connection | None:
+        with self._lock:
+            idle = self._idle.get(address)
+            return idle.pop() if idle else None
+
+    def _release(self, address: Address, connection: Connection) -> None:
+        with self._lock:
+            idle = self._idle.setdefault(address, [])
+            if len(idle) < IDLE_CONNECTIONS_MAX and not self._closed.is_set():
+                idle.append(connection)
+                return
+        connection.close()
+
+    def _close_idle(self, address: Address) -> None:
+        with self._lock:
+            idle = self._idle.pop(address, [])
+        for connection in idle:
+            connection.close()
+
+    def _move_on_from(self, address: Address) -> None:
+        with self._lock:
+            if self._addresses[0] == address:
+                self._addresses = [*self._addresses[1:], address]
+
+    def _connected(self, connection: Connection) -> None:
+        with self._lock:
+            self.node_started_at = max(self.node_started_at, connection.node_started_at)
+            following, self._following = self._following, True
+        if not following:
+            threading.Thread(target=self._follow_members, name="tagbahn-members", daemon=True).start()
+
+    def _follow_members(self) -> None:
+        while not self._closed.is_set():
+            try:
+                self._learn(self.call("members", None))
+                # A node that has just started may not have met the others yet.
+                pause = min(REFRESH_SECONDS_MAX, max(REFRESH_SECONDS_MIN, time.monotonic() - self.node_started_at))
+            except RegistryError as error:
+                log.debug("cannot list the registry's nodes: %s", error)
+                pause = 2 * REFRESH_SECONDS_MIN
+            self._closed.wait(random.uniform(pause / 2, pause))
+
+    def _learn(self, members: list[Any]) -> None:
+        wanted = list(self._seeds)
+        seed_ids = {self._node_ids.get(seed) for seed in self._seeds}
+        for member in random.sample(members, len(members)):
+            if member.state in (ttypes.MemberState.ALIVE, ttypes.MemberState.SUSPECT) and member.id not in seed_ids:
+                with contextlib.suppress(InvalidArgument, OSError):
+                    address = _checks.address("address", member.address)
+                    if len(wanted) < NODES_MAX and address not in wanted and self._leads_to(address, member.id):
+                        wanted.append(address)
+        with self._lock:
+            kept = [address for address in self._addresses if address in wanted]
+            self._addresses = kept + [address for address in wanted if address not in kept]
+        for address in self._node_ids.copy().keys() - wanted:
+            del self._node_ids[address]
+            self._close_idle(address)
+
+    def _leads_to(self, address: Address, node_id: str) -> bool:
+        """An advertised address may be unreachable from here, or lead to another host. The check sends no token."""
+        if self._node_ids.get(address) != node_id:
+            self._connect(address, time.monotonic() + self.timeout_seconds).close()
+        return self._node_ids[address] == node_id
+
+
+def check_namespaces(connection: Connection, context: Any, deadline: float) -> None:
+    """Fails for a node of a release without namespaces, which would ignore the namespace and use `default`."""
+    if context.ns not in (None, "default") and not connection.knows_namespaces:
+        # Only a node that has the method can send one of its errors.
+        with contextlib.suppress(RegistryError):
+            connection.call("listNamespaces", ttypes.ListNamespacesQuery(context=context), deadline)
+        connection.knows_namespaces = True

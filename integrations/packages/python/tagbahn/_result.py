@@ -1,0 +1,106 @@
+# SPDX-License-Identifier: Apache-2.0
+"""The immutable results of lookups and watches."""
+
+import itertools
+import random
+from collections.abc import Mapping
+from dataclasses import dataclass, field
+from functools import cached_property
+from types import MappingProxyType
+from typing import Any
+
+from ._checks import Address
+from ._errors import NoInstances
+
+
+@dataclass(frozen=True)
+class Locality:
+    """Where a process runs."""
+
+    node: str | None = None
+    zone: str | None = None
+    region: str | None = None
+
+    def distance_to(self, other: "Locality") -> int:
+        """Returns 0 for the same node, 1 for the same zone, 2 for the same region, and otherwise 3."""
+        pairs = ((self.region, other.region), (self.zone, other.zone), (self.node, other.node))
+        distance = 3
+        for level, (here, there) in zip((2, 1, 0), pairs, strict=True):
+            if here and there:
+                if here != there:
+                    break
+                distance = level
+        return distance
+
+
+@dataclass(frozen=True)
+class Instance:
+    """One running copy of a service."""
+
+    id: str
+    service: str
+    namespace: str
+    host: str
+    port: int
+    weight: int
+    locality: Locality
+    named_ports: Mapping[str, int] = field(hash=False)
+    metadata: Mapping[str, str] = field(hash=False)
+    preferred: int
+    """How many of a query's `prefer` terms the instance meets."""
+
+    @property
+    def address(self) -> str:
+        """HOST:PORT, as in a URL."""
+        return str(Address(self.host, self.port))
+
+
+def instance_from_wire(peer: Any, preferred: int = 0) -> Instance:
+    wire = peer.instance
+    place = wire.locality
+    return Instance(
+        id=wire.id,
+        service=wire.serviceName,
+        namespace=wire.ns or "default",
+        host=wire.host,
+        port=wire.port,
+        weight=100 if wire.weight is None else wire.weight,
+        locality=Locality(place.node, place.zone, place.region) if place else Locality(),
+        named_ports=MappingProxyType(wire.namedPorts or {}),
+        metadata=MappingProxyType(wire.metadata or {}),
+        preferred=preferred,
+    )
+
+
+@dataclass(frozen=True)
+class Result:
+    """The instances that a lookup found, best match first."""
+
+    instances: tuple[Instance, ...] = ()
+    stale: bool = False
+    """The result is from before an outage, or keeps instances that may not have registered again yet."""
+    degraded: bool = False
+    """The registry says that live instances may be missing, or dead ones included."""
+    diagnostics: tuple[str, ...] = ()
+    """The registry's hints, such as unknown terms."""
+    _here: Locality = field(default=Locality(), repr=False)
+
+    def pick(self) -> Instance:
+        """Chooses by weight among the nearest of the instances that meet the most `prefer` terms.
+
+        Raises NoInstances if there is no instance with a weight above 0.
+        """
+        candidates, weight_sums = self._candidates
+        if not candidates:
+            raise NoInstances("; ".join(("no instance is available", *self.diagnostics)))
+        return random.choices(candidates, cum_weights=weight_sums)[0]
+
+    @cached_property
+    def _candidates(self) -> tuple[list[Instance], list[int]]:
+        def rank(instance: Instance) -> tuple[int, int]:
+            return -instance.preferred, self._here.distance_to(instance.locality)
+
+        usable = [instance for instance in self.instances if instance.weight > 0]
+        best = min(map(rank, usable), default=None)
+        candidates = [instance for instance in usable if rank(instance) == best]
+        return candidates, list(itertools.accumulate(instance.weight for instance in candidates))

@@ -1,0 +1,224 @@
+// SPDX-License-Identifier: Apache-2.0
+// Tests the installed npm package. test_packages.py provides the nodes, the variables and the working directory.
+import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
+import fs from 'node:fs';
+import { afterEach, test } from 'node:test';
+import { setTimeout as delay } from 'node:timers/promises';
+import { isDeepStrictEqual } from 'node:util';
+import { Client, NoInstances, NotFound, Unauthorized, Unavailable } from 'tagbahn';
+
+const ADDRESS = '127.0.0.1:9001';
+const clients = [];
+const warnings = [];
+
+function open(options) {
+  clients.push(new Client({ timeoutMillis: 30_000, logger: { info() {}, warn: (text) => warnings.push(text) }, ...options }));
+  return clients.at(-1);
+}
+
+afterEach(async () => {
+  await Promise.all(clients.splice(0).map((client) => client.close()));
+  warnings.length = 0;
+});
+
+async function until(condition) {
+  const deadline = Date.now() + 60_000;
+  while (!(await condition())) {
+    assert.ok(Date.now() < deadline, `did not come true: ${condition}`);
+    await delay(20);
+  }
+}
+
+const invalid = (field) => ({ name: 'InvalidArgument', field });
+const runProgram = (program, variables) => execFileSync(process.execPath, ['-e', program], {
+  encoding: 'utf8', timeout: 60_000, stdio: 'pipe', env: { ...process.env, ...variables },
+});
+
+test('bad options are named', () => {
+  for (const [field, options] of [
+    ['namepsace', { namepsace: 'prod' }],
+    ['options', ADDRESS],
+    ['registry', { registry: '127.0.0.1' }],
+    ['registry', { registry: [] }],
+    ['namespace', { namespace: '' }],
+    ['token', { token: 'a', tokenFile: 'service.token' }],
+    ['tokenFile', { tokenFile: 'missing' }],
+    ['tokenFile', { tokenFile: 'node.pem' }],
+    ['tls', { tls: { ca: '' } }],
+    ['tlsCa', { tlsCa: 'service.token' }],
+    ['tlsCert', { tlsCert: 'node.pem', tlsKey: 'another.key' }],
+    ['rack', { locality: { rack: '4' } }],
+    ['timeoutMillis', { timeoutMillis: 0 }],
+  ]) {
+    assert.throws(() => new Client(options), invalid(field));
+  }
+  assert.throws(() => runProgram('new (require("tagbahn").Client)()', { TAGBAHN_TLS: 'ture', TAGBAHN_TLS_CA: '' }), /true or false/);
+});
+
+test('bad arguments are named', async () => {
+  const client = open();
+  await assert.rejects(client.discover({ concpet: 'payment' }), invalid('concpet'));
+  await assert.rejects(client.discover({}), invalid('service'));
+  await assert.rejects(client.discover('cards', { prefer: ['eu'] }), invalid('target'));
+  await assert.rejects(client.discover({ allOf: 'payment' }), invalid('allOf'));
+  await assert.rejects(client.discover({ concept: 'paymnet' }), invalid('pattern'));
+  await assert.rejects(client.watch({ concept: '<relative>' }), invalid('target.semantic.pattern'));
+  await assert.rejects(client.watch({ service: 'cards', where: { colour: 'red' } }), { name: 'InvalidArgument' });
+  await assert.rejects(client.register('cards', '127.0.0.1:70000'), invalid('address'));
+  await assert.rejects(client.register('cards', ADDRESS, { namespace: 'prod' }), invalid('namespace'));
+  await assert.rejects(client.register('cards', ADDRESS, { metadata: { version: 7 } }), invalid('metadata.version'));
+  await assert.rejects(client.register('cards', ADDRESS, { tags: ['<relative>'] }), invalid('serviceTags[0]'));
+  assert.equal((await client.register('cards', ADDRESS)).state, 'registered');
+  await assert.rejects(client.register('cards', ADDRESS), invalid('id'));
+  await client.close();
+  await assert.rejects(client.discover('cards'), /closed/);
+});
+
+test('a name finds only that service, even in a fallback', async () => {
+  const client = open();
+  await client.register('tagged', ADDRESS, { tags: ['postgres'] });
+  const watch = await client.watch('postgres');
+  assert.deepEqual(watch.result.instances, []);
+  await open({ namespace: 'shared' }).register('postgres', '[::1]:5432', { metadata: { a: 'é' }, namedPorts: { admin: 1 } });
+  const found = (await client.discover('postgres')).pick();
+  assert.deepEqual([found.namespace, found.metadata, found.namedPorts], ['shared', { a: 'é' }, { admin: 1 }]);
+  await until(() => isDeepStrictEqual(watch.result.instances, [found]));
+  const nobody = await client.discover('nobody');
+  assert.throws(() => nobody.pick(), NoInstances);
+});
+
+test('pick takes preferred, then near instances by weight', async () => {
+  const [east, west] = ['east', 'west'].map((zone) => open({ locality: { zone } }));
+  await east.register('cards', ADDRESS, { id: 'near' });
+  await east.register('cards', ADDRESS, { id: 'also-near' });
+  await east.register('cards', ADDRESS, { id: 'idle', weight: 0, tags: ['eu'] });
+  await west.register('wallet', ADDRESS, { id: 'far', tags: ['eu'] });
+  const picked = async (conditions) => {
+    const result = await east.discover(conditions);
+    return [...new Set(Array.from({ length: 200 }, () => result.pick().id))].sort();
+  };
+  assert.deepEqual(await picked({ concept: 'payment' }), ['also-near', 'near']);
+  assert.deepEqual(await picked({ concept: 'payment', prefer: ['eu'] }), ['far']);
+  assert.deepEqual(await picked({ anyOf: ['payment'], noneOf: ['card-payment'] }), ['far']);
+  assert.deepEqual(await picked({ allOf: ['payment'], where: { zone: 'west' } }), ['far']);
+});
+
+test('watches apply changes and survive their listeners', async () => {
+  const client = open();
+  const registrations = await Promise.all(
+    Array.from({ length: 30 }, (_, n) => client.register('express', ADDRESS, { id: `e${n}`, concepts: ['shipping'] })));
+  const targets = ['express', { concept: 'shipping' }, { allOf: ['shipping'], prefer: ['eu'] }];
+  const watches = await Promise.all(targets.map((target) => client.watch(target, async () => assert.fail('listener'))));
+  const before = watches.map(({ result }) => result.instances);
+  for (const number of [3, 17, 29]) {
+    await registrations[number].close();
+    await client.register('express', ADDRESS, { id: `e${number}x`, tags: ['eu'] });
+    const expected = await Promise.all(targets.map((target) => client.discover(target)));
+    await until(() => isDeepStrictEqual(watches.map(({ result }) => result), expected));
+  }
+  watches.forEach(({ result }, index) => {
+    assert.equal(result.instances.length, 30);
+    // A whole result would have replaced every object.
+    assert.equal(result.instances.filter((instance) => before[index].includes(instance)).length, 27);
+  });
+  assert.match(warnings.join(), /the listener of the watch of express failed/);
+});
+
+test('a slow listener delays only itself, and then gets the latest result', async () => {
+  const client = open();
+  const counts = [];
+  let release;
+  const released = new Promise((resolve) => { release = resolve; });
+  const watch = await client.watch('slow', ({ instances }) => counts.push(instances.length) && released);
+  await until(() => counts.length === 1);
+  for (const count of [1, 2]) {
+    await client.register('slow', ADDRESS, { id: `slow${count}` });
+    await until(() => watch.result.instances.length === count);
+  }
+  release();
+  await until(() => counts.length > 1);
+  assert.deepEqual(counts, [0, 2]);
+});
+
+test('a closed watch is stale', async () => {
+  const client = open();
+  const { id } = await client.register('last', ADDRESS);
+  const watch = await client.watch('last');
+  watch.close();
+  assert.deepEqual([watch.result.stale, watch.pick().id], [true, id]);
+});
+
+test('a failing logger stops nothing', async () => {
+  const client = open({ logger: { info: async () => assert.fail('info'), warn: () => assert.fail('warn') } });
+  const watch = await client.watch('unlogged', () => assert.fail('listener'));
+  await client.register('unlogged', ADDRESS);
+  await until(() => watch.result.instances.length === 1);
+});
+
+test('only recent instances are retained', async (context) => {
+  const client = open({ registry: process.env.RESTARTING_NODE, tls: false, namespace: 'default' });
+  const { instances } = await client.discover('cards');
+  const afterRestart = await client.discover('cards');
+  await client.discover('cards');
+  const now = performance.now.bind(performance);
+  context.mock.method(performance, 'now', () => now() + 86_400_000);
+  await assert.rejects(client.discover('cards'), { name: 'InvalidArgument' });
+  const nextDay = await client.discover('cards');
+  assert.deepEqual([afterRestart.instances, afterRestart.stale, nextDay.instances], [instances, true, []]);
+});
+
+test('a superseded registration leaves its successor alone', async () => {
+  const old = await open().register('twin', ADDRESS, { leaseMillis: 3000 });
+  await open().register('twin', ADDRESS, { weight: 7 });
+  await until(() => old.state === 'superseded');
+  await old.close();
+  assert.equal((await open().discover('twin')).pick().weight, 7);
+});
+
+test('an unknown token is logged once and retried until the file changes', async () => {
+  const tokenFile = 'late-node.token';
+  fs.writeFileSync(tokenFile, 'tgb_unknown');
+  const client = open({ tokenFile });
+  await assert.rejects(client.discover('late'), Unauthorized);
+  const registration = await client.register('late', ADDRESS);
+  const watch = await client.watch('late');
+  assert.deepEqual([registration.state, watch.result.stale], ['registering', true]);
+  fs.writeFileSync(tokenFile, `\ufeff# rotated\r\n${fs.readFileSync('service.token', 'utf8').trim()}\r\n`);
+  await until(() => watch.result.instances[0]?.id === registration.id);
+  assert.equal(warnings.length, 2, warnings.join('\n'));
+});
+
+test('a token that cannot read offers a concept by its short name', async () => {
+  const registration = await open({ tokenFile: 'register.token' }).register('purse', ADDRESS, { concepts: ['wallet-payment'] });
+  const reader = open();
+  await until(async () => (await reader.discover({ concept: 'wallet-payment' })).instances.some(({ id }) => id === registration.id));
+});
+
+test('refusals have their types', async () => {
+  await assert.rejects(open({ token: '' }).register('cards', ADDRESS), Unauthorized);
+  for (const target of ['cards', { concept: 'payment' }, { allOf: ['payment'] }]) {
+    await assert.rejects(open({ namespace: 'missing' }).discover(target), NotFound);
+  }
+  await assert.rejects(open({ tlsCa: 'another.pem' }).discover('cards'), { name: 'Unavailable', message: /certificate/ });
+  await assert.rejects(open({ tls: false }).discover('cards'), { name: 'Unavailable', message: /TLS/ });
+});
+
+test('a node without namespaces gets no request', async () => {
+  await assert.rejects(open({ registry: process.env.OLD_NODE, tls: false }).discover('cards'), Unavailable);
+});
+
+test('garbled responses are an outage', async () => {
+  const client = open({ registry: process.env.GARBLING_NODE, tls: false, timeoutMillis: 100 });
+  for (let round = 0; round < 30; round++) {
+    await assert.rejects(client.discover('cards'), Unavailable);
+  }
+});
+
+test('an open client lets the program end', () => {
+  const output = runProgram(`
+    const client = new (require('tagbahn').Client)({ timeoutMillis: 30000 });
+    client.register('brief', '${ADDRESS}').then(() => client.watch('brief')).then((watch) => console.log(watch.pick().service));
+  `);
+  assert.equal(output, 'brief\n');
+});

@@ -1,0 +1,247 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Tests the installed wheel. test_packages.py provides the nodes, the variables and the working directory."""
+
+import logging
+import os
+import socket
+import ssl
+import subprocess
+import sys
+import threading
+import time
+import unittest
+from pathlib import Path
+from unittest import mock
+
+from tagbahn import Client, InvalidArgument, Locality, NoInstances, NotFound, RegistryError, Unauthorized, Unavailable
+
+ADDRESS = "127.0.0.1:9001"
+
+
+def until(condition):
+    deadline = time.monotonic() + 60
+    while not condition():
+        assert time.monotonic() < deadline, "the condition did not come true"
+        time.sleep(0.02)
+
+
+def ids(result):
+    return [instance.id for instance in result.instances]
+
+
+class ClientTest(unittest.TestCase):
+    def client(self, *registry, **options):
+        return self.enterContext(Client(*registry, **{"timeout_seconds": 30, **options}))
+
+    def assert_invalid(self, field, function, *arguments, **options):
+        with self.assertRaises(InvalidArgument) as raised:
+            function(*arguments, **options)
+        self.assertEqual(field, raised.exception.field)
+
+    def test_bad_options_are_named(self):
+        self.assertRaisesRegex(TypeError, "namepsace", Client, namepsace="prod")
+        self.assert_invalid("registry", Client, "127.0.0.1")
+        self.assert_invalid("registry", Client, [])
+        self.assert_invalid("namespace", Client, namespace="")
+        self.assert_invalid("token", Client, token="a", token_file="service.token")
+        self.assert_invalid("token_file", Client, token_file="missing")
+        self.assert_invalid("token_file", Client, token_file="node.pem")
+        self.assert_invalid("tls_ca", Client, tls_ca="service.token")
+        self.assert_invalid("tls_cert", Client, tls_cert="node.pem", tls_key="another.key")
+        self.assert_invalid("timeout_seconds", Client, timeout_seconds=0)
+        with mock.patch.dict(os.environ, TAGBAHN_TLS="ture", TAGBAHN_TLS_CA=""):
+            self.assert_invalid("TAGBAHN_TLS", Client)
+
+    def test_bad_arguments_are_named(self):
+        client = self.client()
+        self.assertRaisesRegex(TypeError, "concpet", client.discover, concpet="payment")
+        self.assert_invalid("service", client.discover)
+        self.assert_invalid("all_of", client.discover, all_of="payment")
+        self.assert_invalid("pattern", client.discover, concept="paymnet")
+        self.assert_invalid("target.semantic.pattern", client.watch, concept="<relative>")
+        self.assertRaises(InvalidArgument, client.watch, "cards", where={"colour": "red"})
+        self.assert_invalid("address", client.register, "cards", "127.0.0.1:70000")
+        self.assert_invalid("metadata.version", client.register, "cards", ADDRESS, metadata={"version": 7})
+        self.assert_invalid("serviceTags[0]", client.register, "cards", ADDRESS, tags=["<relative>"])
+        self.assertEqual("registered", client.register("cards", ADDRESS).state)
+        self.assert_invalid("id", client.register, "cards", ADDRESS)
+        client.close()
+        self.assertRaisesRegex(RegistryError, "closed", client.discover, "cards")
+
+    def test_a_name_finds_only_that_service_even_in_a_fallback(self):
+        client = self.client()
+        client.register("tagged", ADDRESS, tags=["postgres"])
+        watch = client.watch("postgres")
+        self.assertEqual([], ids(watch.result))
+        shared = self.client(namespace="shared")
+        shared.register("postgres", "[::1]:5432", metadata={"a": "é"}, named_ports={"admin": 1})
+        found = client.discover("postgres").pick()
+        self.assertEqual(("shared", "é", 1), (found.namespace, found.metadata["a"], found.named_ports["admin"]))
+        until(lambda: watch.result.instances == (found,))
+        self.assertRaises(NoInstances, client.discover("nobody").pick)
+
+    def test_pick_takes_preferred_then_near_instances_by_weight(self):
+        east, west = (self.client(locality=Locality(zone=zone)) for zone in ("east", "west"))
+        east.register("cards", ADDRESS, id="near")
+        east.register("cards", ADDRESS, id="also-near")
+        east.register("cards", ADDRESS, id="idle", weight=0, tags=["eu"])
+        west.register("wallet", ADDRESS, id="far", tags=["eu"])
+
+        def picked(**conditions):
+            result = east.discover(**conditions)
+            return {result.pick().id for _ in range(200)}
+
+        self.assertEqual({"near", "also-near"}, picked(concept="payment"))
+        self.assertEqual({"far"}, picked(concept="payment", prefer=["eu"]))
+        self.assertEqual({"far"}, picked(any_of=["payment"], none_of=["card-payment"]))
+        self.assertEqual({"far"}, picked(all_of=["payment"], where={"zone": "west"}))
+
+    def test_watches_apply_changes_and_survive_their_listeners(self):
+        client = self.client()
+        registrations = [client.register("express", ADDRESS, id=f"e{n}", concepts=["shipping"]) for n in range(30)]
+        targets = [{"service": "express"}, {"concept": "shipping"}, {"all_of": ["shipping"], "prefer": ["eu"]}]
+        with self.assertLogs("tagbahn", "ERROR"):
+            watches = [client.watch(on_change=lambda _: 1 / 0, **target) for target in targets]
+            before = [set(map(id, watch.result.instances)) for watch in watches]
+            kept = [watch.result for watch in watches]
+            for number in (3, 17, 29):
+                registrations[number].close()
+                client.register("express", ADDRESS, id=f"e{number}x", tags=["eu"])
+                until(lambda: [watch.result for watch in watches] == [client.discover(**each) for each in targets])
+        for watch, objects, old in zip(watches, before, kept, strict=True):
+            self.assertEqual((30, 30), (len(old.instances), len(watch.result.instances)))
+            # A whole result would have replaced every object.
+            self.assertEqual(27, len(objects.intersection(map(id, watch.result.instances))))
+
+    def test_a_slow_listener_delays_only_itself_and_then_gets_the_latest_result(self):
+        client, counts, released = self.client(), [], threading.Event()
+        watch = client.watch("slow", on_change=lambda result: (counts.append(len(result.instances)), released.wait()))
+        until(lambda: counts)
+        for count in (1, 2):
+            client.register("slow", ADDRESS, id=f"slow{count}")
+            until(lambda count=count: len(watch.result.instances) == count)
+        released.set()
+        until(lambda: len(counts) > 1)
+        self.assertEqual([0, 2], counts)
+
+    def test_a_listener_that_would_never_run_is_refused(self):
+        class Listener:
+            async def __call__(self, _):
+                pass
+
+        for listener in (Listener(), Listener().__call__, lambda _: (yield)):
+            self.assert_invalid("on_change", self.client().watch, "cards", on_change=listener)
+
+    def test_a_listener_that_returns_a_coroutine_is_reported(self):
+        async def handle():
+            pass
+
+        with self.assertLogs("tagbahn", "ERROR") as logs:
+            self.client().watch("cards", on_change=lambda _: handle())
+            until(lambda: any("run_coroutine_threadsafe" in line for line in logs.output))
+
+    def test_a_closed_watch_is_stale(self):
+        client = self.client()
+        registration, watch = client.register("last", ADDRESS), client.watch("last")
+        watch.close()
+        self.assertEqual((True, registration.id), (watch.result.stale, watch.pick().id))
+
+    def test_a_failing_logger_stops_nothing(self):
+        with mock.patch.object(logging.getLogger("tagbahn"), "filters", [lambda _: 1 / 0]):
+            self.assertEqual("registered", self.client().register("unlogged", ADDRESS, concepts=["paymnet"]).state)
+
+    def test_only_recent_instances_are_retained(self):
+        client = self.client(os.environ["RESTARTING_NODE"], tls=False, namespace="default")
+        _, after_restart, _ = (client.discover("cards") for _ in range(3))
+        with mock.patch("time.monotonic", lambda now=time.monotonic: now() + 86_400):
+            self.assertRaises(InvalidArgument, client.discover, "cards")
+            next_day = client.discover("cards")
+        self.assertEqual((["lost"], True, []), (ids(after_restart), after_restart.stale, ids(next_day)))
+
+    def test_closing_the_client_waits_for_a_deregistration_on_another_thread(self):
+        client = self.client()
+        registration = client.register("leaving", ADDRESS)
+        closer = threading.Thread(target=client.close)
+
+        def fail_first_deregistration(connection, data, send=ssl.SSLSocket.sendall):
+            if b"deregister" in data and not closer.ident:
+                closer.start()
+                raise ConnectionResetError
+            send(connection, data)
+
+        with mock.patch("ssl.SSLSocket.sendall", fail_first_deregistration):
+            registration.close()
+        closer.join()
+        self.assertEqual([], ids(self.client().discover("leaving")))
+
+    def test_a_silent_address_of_a_host_is_skipped(self):
+        silent = self.enterContext(socket.create_server(("127.0.0.1", 0), backlog=0)).getsockname()
+        self.enterContext(socket.create_connection(silent))  # Fills the backlog.
+        node = os.environ["TAGBAHN_REGISTRY"].split(":")
+        addresses = [socket.getaddrinfo(*each, type=socket.SOCK_STREAM)[0] for each in (silent, node)]
+        with mock.patch("socket.getaddrinfo", return_value=addresses):
+            self.assertEqual([], ids(self.client().discover("nobody")))
+
+    def test_a_superseded_registration_leaves_its_successor_alone(self):
+        with self.assertLogs("tagbahn", "WARNING"):
+            old = self.client().register("twin", ADDRESS, lease_seconds=3)
+            self.client().register("twin", ADDRESS, weight=7)
+            until(lambda: old.state == "superseded")
+        old.close()
+        self.assertEqual(7, self.client().discover("twin").pick().weight)
+
+    def test_an_unknown_token_is_logged_once_and_retried_until_the_file_changes(self):
+        file = Path("late-python.token")
+        file.write_text("tgb_unknown")
+        client = self.client(token_file=file)
+        self.assertRaises(Unauthorized, client.discover, "late")
+        with self.assertLogs("tagbahn", "WARNING") as logs:
+            registration, watch = client.register("late", ADDRESS), client.watch("late")
+            self.assertEqual(("registering", True), (registration.state, watch.result.stale))
+            file.write_text(f"\ufeff# rotated\r\n{Path('service.token').read_text().strip()}\r\n", "utf-8")
+            until(lambda: ids(watch.result) == [registration.id])
+        self.assertEqual(2, len(logs.output), logs.output)
+
+    def test_a_token_that_cannot_read_offers_a_concept_by_its_short_name(self):
+        registration = self.client(token_file="register.token").register("purse", ADDRESS, concepts=["wallet-payment"])
+        reader = self.client()
+        until(lambda: registration.id in ids(reader.discover(concept="wallet-payment")))
+
+    def test_refusals_have_their_types(self):
+        self.assertRaises(Unauthorized, self.client(token="").register, "cards", ADDRESS)
+        for conditions in ({"service": "cards"}, {"concept": "payment"}, {"all_of": ["payment"]}):
+            self.assertRaises(NotFound, self.client(namespace="missing").discover, **conditions)
+        self.assertRaisesRegex(Unavailable, "certificate", self.client(tls_ca="another.pem").discover, "cards")
+        self.assertRaisesRegex(Unavailable, "TAGBAHN_TLS_CA", self.client(tls=False).discover, "cards")
+
+    def test_a_node_without_namespaces_gets_no_request(self):
+        self.assertRaises(Unavailable, self.client(os.environ["OLD_NODE"], tls=False).discover, "cards")
+
+    def test_garbled_responses_are_an_outage(self):
+        client = self.client(os.environ["GARBLING_NODE"], tls=False, timeout_seconds=0.1)
+        for _ in range(30):
+            self.assertRaises(Unavailable, client.discover, "cards")
+
+    def test_import_starts_no_thread_and_an_open_client_lets_the_program_end(self):
+        program = f"""
+import os, threading, tagbahn
+assert threading.active_count() == 1
+client = tagbahn.Client(timeout_seconds=30)
+registration, watch = client.register("brief", "{ADDRESS}"), client.watch("brief")
+if os.fork() == 0:
+    for use in (lambda: client.discover("brief"), lambda: registration.state, lambda: watch.result, watch.pick):
+        try:
+            use()
+        except tagbahn.RegistryError as error:
+            print(error, flush=True)
+    client.close()
+    os._exit(0)
+os.wait()
+print(client.discover("brief").pick().service)
+"""
+        output = subprocess.check_output([sys.executable, "-c", program], text=True, timeout=60)
+        self.assertRegex(output, "(.*after the fork\n){4}brief\n")
+
+
+if __name__ == "__main__":
+    unittest.main()
