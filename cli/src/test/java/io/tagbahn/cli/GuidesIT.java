@@ -29,6 +29,7 @@ final class GuidesIT {
                 "docs/guides/ontologies.md",
                 "docs/guides/taxonomy.md",
                 "docs/guides/router.md",
+                "docs/guides/find-out-why.md",
             })
     void examplesPrintWhatThePageShows(String page) throws IOException {
         PageExamples.read(Path.of("..", page)).verify(folder);
