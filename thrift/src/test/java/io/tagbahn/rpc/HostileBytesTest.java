@@ -163,10 +163,12 @@ class HostileBytesTest {
                 }
             }
             assertThat(memoryBytes() - before).isLessThan(GROWTH_BYTES_MAX);
-            await().atMost(Duration.ofSeconds(30))
-                    .until(() -> node.server.stats().connectionsOpen() == 1);
-            assertThat(node.closes(CloseReason.NOT_THRIFT)).isEqualTo(875);
-            assertThat(node.closes(CloseReason.FIRST_FRAME_TIMEOUT)).isEqualTo(125);
+            // A close is counted in channelInactive, which Netty runs in a task after the gauge has fallen.
+            await().atMost(Duration.ofSeconds(30)).untilAsserted(() -> {
+                assertThat(node.server.stats().connectionsOpen()).isEqualTo(1);
+                assertThat(node.closes(CloseReason.NOT_THRIFT)).isEqualTo(875);
+                assertThat(node.closes(CloseReason.FIRST_FRAME_TIMEOUT)).isEqualTo(125);
+            });
             assertThat(good.connectionsOpen()).isEqualTo(1);
             for (RawClient stranger : strangers) {
                 stranger.close();

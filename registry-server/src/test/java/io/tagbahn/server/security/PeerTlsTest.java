@@ -261,7 +261,7 @@ final class PeerTlsTest {
                 }
                 return server.stats().closes(CloseReason.FIRST_FRAME_TIMEOUT) == 1;
             });
-            assertThat(server.stats().closes(CloseReason.FIRST_FRAME_TIMEOUT)).isEqualTo(1);
+            await().atMost(WAIT_MAX).until(() -> server.stats().closes(CloseReason.FIRST_FRAME_TIMEOUT) == 1);
         }
     }
 
