@@ -26,7 +26,6 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -192,21 +191,21 @@ public final class Permissions {
     }
 
     /** Permits looking up the given tags by exact match. */
-    public static Permission readTags(String field, List<String> tags) {
-        return readTags(field, tags, TokenReach::mayLookUp);
+    public static Permission readTags(List<String> tags) {
+        return readTags(tags, TokenReach::mayLookUp);
     }
 
     /** Permits narrowing a result to the instances that have the given tags. */
     public static Permission selectByTags(List<String> tags) {
-        return readTags("tag", tags, TokenReach::showsTag);
+        return readTags(tags, TokenReach::showsTag);
     }
 
-    private static Permission readTags(String field, List<String> tags, BiPredicate<TokenReach, Tag> isAllowed) {
+    private static Permission readTags(List<String> tags, BiPredicate<TokenReach, Tag> isAllowed) {
         return limited(READING, (limits, closure) -> {
             TokenReach reach = new TokenReach(limits, closure.get());
-            return IntStream.range(0, tags.size())
-                    .filter(i -> !isAllowed.test(reach, Tag.parse(tags.get(i))))
-                    .mapToObj(i -> "may not read " + field + "[" + i + "] " + abbreviate(tags.get(i)))
+            return tags.stream()
+                    .filter(tag -> !isAllowed.test(reach, Tag.parse(tag)))
+                    .map(tag -> "may not read '" + abbreviate(tag) + "'")
                     .findFirst();
         });
     }

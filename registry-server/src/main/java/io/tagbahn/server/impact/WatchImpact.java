@@ -209,7 +209,7 @@ final class WatchImpact {
         return target instanceof WatchTarget.Semantic semantic
                 ? Permissions.readPattern(semantic.query().pattern())
                         .and(Permissions.selectByTags(semantic.selector().entries()))
-                : Permissions.readTags("tags", ((WatchTarget.Entries) target).entries());
+                : Permissions.readTags(((WatchTarget.Entries) target).entries());
     }
 
     private BitSet result(WatchTarget target, Namespace namespace, QueryForecast forecast) {

@@ -143,7 +143,7 @@ class PermissionsTest {
     void nameWithAColonIsANameEvenIfItLooksLikeAnIri() {
         register(SHOP, "shop-1:v1", "shop-2:v1", "urn:isbn:1");
         assertThatThrownBy(() -> register(SHOP, "till", "payments:v1")).isInstanceOf(Unauthorized.class);
-        Permissions.readTags("serviceTags", List.of("shop-1:v1")).check(SHOP, () -> CLOSURE);
+        Permissions.readTags(List.of("shop-1:v1")).check(SHOP, () -> CLOSURE);
         assertThat(Permissions.mayRead(SHOP, "shop-1:v1", () -> CLOSURE)).isTrue();
         assertThat(Permissions.mayRead(SHOP, "payments:v1", () -> CLOSURE)).isFalse();
     }
@@ -186,15 +186,15 @@ class PermissionsTest {
     @Test
     void limitedTokenReadsOnlyWithinItsLimits() {
         Permissions.readName("till").check(SHOP, () -> CLOSURE);
-        Permissions.readTags("serviceTags", List.of("shop-9", "till")).check(SHOP, () -> CLOSURE);
-        Permissions.readTags("serviceTags", List.of(NS + "Novel")).check(BOOKS, () -> CLOSURE);
+        Permissions.readTags(List.of("shop-9", "till")).check(SHOP, () -> CLOSURE);
+        Permissions.readTags(List.of(NS + "Novel")).check(BOOKS, () -> CLOSURE);
         Permissions.readPattern(TagPattern.parse(NS + "Book")).check(BOOKS, () -> CLOSURE);
         Permissions.readPattern(TagPattern.parse("<" + NS + "Novel> <" + NS + "about> *"))
                 .check(BOOKS, () -> CLOSURE);
 
         List<Permission> outside = List.of(
                 Permissions.readName("payments"),
-                Permissions.readTags("serviceTags", List.of("till", NS + "Payment")),
+                Permissions.readTags(List.of("till", NS + "Payment")),
                 Permissions.readPattern(TagPattern.parse(NS + "Payment")),
                 Permissions.readPattern(TagPattern.parse("* <" + NS + "about> <" + NS + "Book>")),
                 Permissions.readAll("the catalogue"));

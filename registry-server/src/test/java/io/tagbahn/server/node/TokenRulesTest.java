@@ -126,7 +126,7 @@ final class TokenRulesTest {
                 "may not register y");
         succeed(split.http("GET", "lookups?tag=a", ""));
         assertThat(split.http("GET", "lookups?tag=b", "").status()).isEqualTo(404);
-        assertForbidden(split.http("GET", "lookups?tag=a&tag=b", ""), "may not read");
+        assertForbidden(split.http("GET", "lookups?tag=a&tag=b", ""), "may not read '");
     }
 
     @Test

@@ -153,7 +153,7 @@ public final class DiscoveryService {
 
     private CompletionStage<PeersByTag> lookUpTags(
             List<String> tags, Predicate<LookupResult> isMiss, CallContext context) {
-        return guard.read(context, Permissions.readTags("serviceTags", tags), (deadlineNanos, gateway) -> {
+        return guard.read(context, Permissions.readTags(tags), (deadlineNanos, gateway) -> {
             if (tags.isEmpty() || tags.size() > limits.tagsPerQueryMax()) {
                 throw new InvalidArgument(
                         "serviceTags",

@@ -100,7 +100,7 @@ public final class WatchService {
     public CompletionStage<Update> watchTags(
             List<String> tags, Where where, Position position, Optional<Duration> wait, CallContext context) {
         Duration time = wait(wait, WATCH_WAIT_DEFAULT);
-        Permission permission = Permissions.readTags("target.serviceTags", tags);
+        Permission permission = Permissions.readTags(tags);
         return guard.admitted(context, permission, time.plus(DEADLINE_MARGIN), (deadlineNanos, gateway) -> {
             if (tags.isEmpty() || tags.size() > limits.tagsPerQueryMax()) {
                 throw new InvalidArgument(
