@@ -483,6 +483,9 @@ test('an ontology is tried, put, looked at and removed; what is wrong with one i
   await page.getByLabel('Or paste the document').fill('<urn:x> <urn:y> .');
   await page.getByRole('button', { name: 'Dry run' }).click();
   await page.locator('form.put .trouble', { hasText: /line 1/i }).waitFor();
+  await page.getByRole('button', { name: 'Upload…' }).click();
+  await page.locator('dialog', { hasText: /The impact is unknown: .*line 1/is }).waitFor();
+  await page.getByRole('dialog').getByRole('button', { name: 'Cancel' }).click();
 
   await page.getByLabel('Or paste the document').fill(`<${NS}Filme> <http://www.w3.org/2000/01/rdf-schema#subClassOf> <${NS}Tried> .`);
   await page.getByRole('button', { name: 'Dry run' }).click();

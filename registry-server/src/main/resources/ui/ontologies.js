@@ -154,12 +154,12 @@ function form(refresh, signal) {
  * @param {boolean} dry
  */
 function told(receipt, dry) {
-  const { info } = receipt;
+  const { info, warnings } = receipt;
   return [h('h3', null, dry ? 'Dry run result' : 'Upload result'),
     h('p', null, `${count(info.triples)} triples, ${count(info.concepts)} concepts, ${count(info.properties)} properties.`),
     report(receipt),
-    receipt.warnings.length > 0 ? h('h3', null, 'Warnings') : null,
-    receipt.warnings.length > 0 ? h('ul', { class: 'warnings' }, receipt.warnings.slice(0, PAGE).map(each => h('li', null, said(each)))) : null];
+    warnings.length > 0 && h('h3', null, 'Warnings'),
+    warnings.length > 0 && h('ul', { class: 'warnings' }, warnings.slice(0, PAGE).map(each => h('li', null, said(each))))];
 }
 
 /** @param {Receipt} receipt */
@@ -173,6 +173,7 @@ function report({ impact }) {
       unlisted > 0 ? h('li', null, `Changes not shown: ${count(unlisted)}.`) : null));
 }
 
-function unchecked() {
-  return h('p', null, 'The impact could not be checked.');
+/** @param {Error} error */
+function unchecked(error) {
+  return h('p', null, 'The impact is unknown: ', said(error.message));
 }
