@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.cluster.write;
 
+import io.tagbahn.concurrent.Scheduler;
 import io.tagbahn.model.LeaseRef;
 import io.tagbahn.server.cluster.ownership.ClusterContext;
 import io.tagbahn.server.cluster.replica.Replica;
@@ -12,6 +13,7 @@ import io.tagbahn.server.store.Expiry;
 import io.tagbahn.server.store.InstanceSnapshot;
 import io.tagbahn.server.store.Now;
 import io.tagbahn.server.store.RegistrationStore;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -19,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletionStage;
 
 /**
  * Coordinates lease expiry with the other nodes.
@@ -27,6 +30,9 @@ import java.util.Set;
  * heartbeats. After it has expired, it sends the removal to the owners of the instance's entries.
  */
 public final class LeaseExpiry {
+
+    /** A home counts as silent after this time, which leaves the rest of the grace period to act on that. */
+    private static final Duration SILENCE_MAX = RegistrationStore.GRACE_PERIOD.dividedBy(2);
 
     private final ClusterContext context;
     private final Hints hints;
@@ -55,33 +61,49 @@ public final class LeaseExpiry {
                 }
             }
         }
+        byHome.forEach((home, leases) -> context.peers().get(home, view).ifPresent(peer -> ask(view, peer, leases)));
+    }
+
+    private void ask(ClusterView view, Replica home, List<LeaseRef> leases) {
         long untilNanos = context.deadlineAfter(RegistrationStore.GRACE_PERIOD);
-        if (!context.ownership().isBootstrapped()) {
-            awaitSilentHomes(view, byHome, untilNanos);
+        List<LeaseRef> unrenewed = withoutHeartbeats(view, leases);
+        if (home.isStalled()) {
+            postpone(unrenewed, untilNanos);
+            return;
         }
-        byHome.forEach((home, leases) -> context.peers()
-                .get(home, view)
-                .filter(peer -> !peer.isStalled())
-                .ifPresent(peer -> peer.leases(leases, untilNanos)
-                        .thenCompose(left -> context.local().write(untilNanos, (store, now) -> {
-                            prolong(store, leases, left, now);
-                            return left;
-                        }))));
+        CompletionStage<LeaseTtlResponse> response = home.leases(leases, untilNanos);
+        response.thenAccept(left -> context.local().write(untilNanos, (store, now) -> {
+            prolong(store, leases, left, now);
+            return left;
+        }));
+        if (!unrenewed.isEmpty()) {
+            Scheduler.Scheduled silence = context.timer().after(SILENCE_MAX, () -> postpone(unrenewed, untilNanos));
+            response.thenRun(silence::cancel);
+        }
     }
 
     /**
-     * Postpones the expiry of leases until their silent homes respond or are declared dead. A node that is taking over may
-     * hold a record from an earlier ring, for which it has received no heartbeats since.
+     * Returns the leases whose heartbeats may have gone only to other nodes. A former home keeps a record until anti-entropy
+     * moves it, and a node that is taking over may hold one from an earlier ring.
      */
-    private void awaitSilentHomes(ClusterView view, Map<String, List<LeaseRef>> byHome, long untilNanos) {
-        byHome.forEach((home, leases) -> {
-            if (context.peers().get(home, view).filter(Replica::isStalled).isPresent()) {
-                context.local().write(untilNanos, (store, now) -> {
-                    leases.forEach(lease ->
-                            store.prolong(lease, context.config().peerTimeout().toMillis(), now));
-                    return leases;
-                });
-            }
+    private List<LeaseRef> withoutHeartbeats(ClusterView view, List<LeaseRef> leases) {
+        if (!context.ownership().isBootstrapped()) {
+            return leases;
+        }
+        return leases.stream()
+                .filter(lease -> !view.homes(lease.instanceId()).contains(view.self()))
+                .toList();
+    }
+
+    /** Keeps leases until the next check, and so until their silent home responds or is declared dead. */
+    private void postpone(List<LeaseRef> leases, long untilNanos) {
+        if (leases.isEmpty()) {
+            return;
+        }
+        context.local().write(untilNanos, (store, now) -> {
+            leases.forEach(
+                    lease -> store.prolong(lease, context.config().peerTimeout().toMillis(), now));
+            return leases;
         });
     }
 
