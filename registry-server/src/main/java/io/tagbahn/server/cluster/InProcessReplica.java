@@ -300,7 +300,7 @@ final class InProcessReplica implements Replica {
         }
         CopyPages.Request pageRequest = copyRequest(requester);
         Optional<Placement> heldHomes =
-                held.isPresent() ? pageRequest.view().homesOn(held.getAsLong()) : Optional.empty();
+                held.isPresent() ? Optional.of(pageRequest.view().homesOn(held.getAsLong())) : Optional.empty();
         return local.write(deadlineNanos, (store, now) -> CopyPages.page(pageRequest, cursor, heldHomes, store, now));
     }
 

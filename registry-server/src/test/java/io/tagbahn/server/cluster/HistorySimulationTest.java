@@ -110,6 +110,35 @@ class HistorySimulationTest {
         assertThat(report.mustLack()).isGreaterThan(1_000);
     }
 
+    /** The survivors copy only records, also if the replacement joins before they have finished. */
+    @Tag("slow")
+    @ParameterizedTest(name = "seed {0}")
+    @MethodSource("replicaSeeds")
+    void replacementOfNodesThatOwnEverythingCausesNoViolation(long seed) {
+        SplittableRandom random = new SplittableRandom(seed);
+        HistoryScenario scenario = new HistoryScenario(seed, Placement.ALL);
+        scenario.start();
+
+        for (int i = 0; i < 3; i++) {
+            List<SimulatedNode> running = scenario.cluster.running();
+            scenario.kill(running.get(random.nextInt(running.size())));
+            scenario.cluster.run(Duration.ofMillis(random.nextInt(1_500)));
+            scenario.join();
+            scenario.awaitRecovery();
+        }
+        scenario.episode();
+
+        Report report = scenario.finish();
+        assertThat(report.violations()).isEmpty();
+        assertThat(report.mustHold()).isGreaterThan(1_000);
+    }
+
+    /** In this seed, a partition cuts off a node that still has a record for which it no longer gets heartbeats. */
+    @Test
+    void formerHomeThatIsCutOffKeepsALiveInstance() {
+        replacementOfNodesThatOwnEverythingCausesNoViolation(6);
+    }
+
     /** In this seed, a write reaches a node that still takes its sender for dead. */
     @Test
     void writesJustAfterAPartitionCauseNoViolation() {

@@ -123,8 +123,8 @@ public final class SimulatedCluster {
     /** The number of first-page requests: one per source in each state transfer. */
     int firstPages;
 
-    /** The number of copies in all pages of state transfers. */
-    int copiesTransferred;
+    /** The number of copies in all pages of state transfers, by receiving node. */
+    final Map<String, Integer> copiesTransferred = new HashMap<>();
 
     /** The setting of nodes started later. */
     int replicas;

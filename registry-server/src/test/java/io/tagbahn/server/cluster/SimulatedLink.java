@@ -266,7 +266,7 @@ final class SimulatedLink implements RemoteReplica {
         return call(
                 deadlineNanos,
                 node -> fitting(node.copies(asker, place, held, deadlineNanos)).thenApply(page -> {
-                    cluster.copiesTransferred += page.changes().size();
+                    cluster.copiesTransferred.merge(asker, page.changes().size(), Integer::sum);
                     return page;
                 }));
     }

@@ -86,7 +86,7 @@ class TakeoverTest {
         }
         cluster.run(Duration.ofSeconds(1));
         int departedRecords = records(cluster, List.of(cluster.node("n1")));
-        cluster.copiesTransferred = 0;
+        cluster.copiesTransferred.clear();
 
         if (crashes) {
             cluster.kill("n1");
@@ -98,8 +98,43 @@ class TakeoverTest {
                 .isTrue();
 
         // The new home gets a record from each node that has it.
-        assertThat(cluster.copiesTransferred).isBetween(departedRecords, ClusterView.HOMES * departedRecords);
+        assertThat(copiesTransferred(cluster)).isBetween(departedRecords, ClusterView.HOMES * departedRecords);
         assertThat(records(cluster, cluster.running())).isEqualTo(ClusterView.HOMES * INSTANCES);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 50, 100, 200, 400, 1_000})
+    void survivorsDoNotCopyEverythingWhenAReplacementJoins(int delayMillis) {
+        SimulatedCluster cluster = new SimulatedCluster(1, Placement.ALL);
+        cluster.startAll(NODES);
+        for (int i = 0; i < INSTANCES; i++) {
+            register(cluster, i, new TreeSet<>());
+        }
+        cluster.run(Duration.ofSeconds(1));
+        int departedRecords = records(cluster, List.of(cluster.node("n1")));
+        cluster.copiesTransferred.clear();
+
+        cluster.kill("n1");
+        assertThat(cluster.runUntil(
+                        () -> !cluster.node("n0").cluster.view().currentRing().contains("n1"), Duration.ofSeconds(60)))
+                .isTrue();
+        cluster.run(Duration.ofMillis(delayMillis));
+        cluster.start(NODES);
+        assertThat(cluster.runUntil(
+                        () -> cluster.running().size() == NODES && cluster.allReady(), Duration.ofSeconds(60)))
+                .isTrue();
+
+        assertThat(cluster.copiesTransferred.remove("n" + NODES)).isGreaterThanOrEqualTo(INSTANCES);
+        // The join can restart the survivors' transfers once.
+        assertThat(copiesTransferred(cluster)).isLessThanOrEqualTo(2 * ClusterView.HOMES * departedRecords);
+        cluster.run(Duration.ofSeconds(30));
+        assertThat(records(cluster, cluster.running())).isEqualTo(ClusterView.HOMES * INSTANCES);
+    }
+
+    private static int copiesTransferred(SimulatedCluster cluster) {
+        return cluster.copiesTransferred.values().stream()
+                .mapToInt(Integer::intValue)
+                .sum();
     }
 
     /** Postings whose record is gone are dropped, however many owners they have. */

@@ -72,13 +72,12 @@ public final class Coverage {
     }
 
     /**
-     * Returns a complete ring on which every node owns everything, and from which members have departed since. Others
-     * may be joining. This node then lacks nothing but the records of which it has become a home.
+     * Returns a complete ring on which this node owns every entry. Whichever members have left or joined since, it then
+     * lacks nothing but the records of which it has become a home.
      */
-    Optional<Placement> beforeDepartures(ClusterView view) {
+    Optional<Placement> ringWithEveryEntry() {
         return rings.stream()
-                .filter(ring -> ring.replicas() == Placement.ALL)
-                .filter(ring -> includes(view.pending(), ring) || includes(view.current(), ring))
+                .filter(ring -> ring.replicas() == Placement.ALL && ring.ring().contains(self))
                 .min(Comparator.comparingInt(ring -> ring.ring().size()));
     }
 

@@ -46,7 +46,7 @@ import org.slf4j.LoggerFactory;
  * <p>Last, it asks the homes about every local copy that the transfer has not confirmed. If this node may have missed
  * deletions, it drops those that a quorum of their homes does not know.
  *
- * <p>If every node owns every entry and members have only departed, it copies just the records of which it has become a home.
+ * <p>If it already has every entry, it copies just the records of which it has become a home.
  *
  * <p>A failed page is retried with jittered backoff until the transfer is cancelled. The node
  * receives a record from every node that has it, so up to three times.

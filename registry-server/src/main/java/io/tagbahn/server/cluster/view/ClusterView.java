@@ -476,12 +476,17 @@ public final class ClusterView {
         return writeRings;
     }
 
-    /** Returns the homes on a ring that is or was recently in use, by its {@linkplain #hashOf(Placement) hash}. */
-    public Optional<Placement> homesOn(long ring) {
-        return Stream.concat(writeRings.stream(), listableRings.stream().map(listable -> listable.placement))
-                .filter(placement -> hashOf(placement) == ring)
+    /**
+     * Returns the homes on a ring that is or was recently in use, by its {@linkplain #hashOf(Placement) hash}. A ring that
+     * this node does not know, such as one from before it joined, has no homes.
+     */
+    public Placement homesOn(long ringHash) {
+        Ring ring = Stream.concat(writeRings.stream(), listableRings.stream().map(listable -> listable.placement))
+                .filter(placement -> hashOf(placement) == ringHash)
                 .findFirst()
-                .map(placement -> new Placement(placement.ring(), HOMES));
+                .map(Placement::ring)
+                .orElseGet(Ring::empty);
+        return new Placement(ring, HOMES);
     }
 
     /** Returns the rings usable for listings: the current one, then previous ones, newest first. */
