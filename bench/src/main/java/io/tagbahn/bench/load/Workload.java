@@ -23,6 +23,7 @@ final class Workload {
     private final Popularity tags;
     private final RandomGenerator random;
     private final long[] ownGenerations = new long[OWN_INSTANCES];
+    private int current;
 
     Workload(WorkerPlan plan, RandomGenerator random) {
         this.plan = plan;
@@ -43,14 +44,16 @@ final class Workload {
             case HEARTBEAT ->
                 WireCall.heartbeat(Catalogue.service(instance), Catalogue.address(instance), catalogue.generation());
             case SERVICE_NAMES -> WireCall.serviceNames();
-            case REGISTER -> registration(random.nextInt(OWN_INSTANCES));
+            case REGISTER -> registration();
         };
     }
 
-    private WireCall<?, ?> registration(int own) {
+    /** The instances take turns, because a registration that a later one of its instance overtakes is refused. */
+    private WireCall<?, ?> registration() {
+        current = (current + 1) % OWN_INSTANCES;
         List<Tag> some = drawn().stream().map(Tag::parse).toList();
-        long generation = catalogue.generation() + ++ownGenerations[own];
-        return WireCall.register(own(own), OWN_ADDRESS, some, RegisterMode.REPLACE, generation);
+        long generation = catalogue.generation() + ++ownGenerations[current];
+        return WireCall.register(own(current), OWN_ADDRESS, some, RegisterMode.REPLACE, generation);
     }
 
     /** The calls that remove this generator's registrations. */
