@@ -66,6 +66,7 @@ final class PendingConcepts {
             if (error == null) {
                 pending.removeAll(resolved.keySet());
                 reasons.keySet().removeAll(resolved.keySet());
+                resolved.keySet().forEach(concept -> log.info("{} offers the concept {}", registration.id(), concept));
             } else {
                 resolved.keySet().forEach(concept -> report(concept, error));
             }

@@ -231,7 +231,9 @@ public final class AccessService {
     public CompletionStage<List<String>> revoke(String id, CallContext context) {
         Map<String, String> details = new ConcurrentHashMap<>(Map.of("token", redact(id)));
         CompletionStage<List<String>> done = manageTokens(context, (deadlineNanos, caller) -> {
-            Token known = tokens.current().token(id).orElseThrow(() -> new NotFound("no token has this id"));
+            Token known = tokens.current()
+                    .token(id)
+                    .orElseThrow(() -> new NotFound("no token has this id; 'tagbahn token list' shows the ids"));
             Grants.checkRevocable(caller, known.info());
             // A repeated call replicates again, so that its result is as reliable as the first one's.
             boolean repeated = known.info().revoked().isPresent();
