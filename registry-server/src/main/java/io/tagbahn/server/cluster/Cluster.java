@@ -7,9 +7,9 @@ import io.tagbahn.model.InstanceSelector;
 import io.tagbahn.model.Namespace;
 import io.tagbahn.model.NotReady;
 import io.tagbahn.server.changes.ChangeLogs;
+import io.tagbahn.server.cluster.ownership.CatchUpTracker;
 import io.tagbahn.server.cluster.ownership.ClusterContext;
 import io.tagbahn.server.cluster.ownership.Decommission;
-import io.tagbahn.server.cluster.ownership.Freshness;
 import io.tagbahn.server.cluster.ownership.Ownership;
 import io.tagbahn.server.cluster.ownership.StateTransfer;
 import io.tagbahn.server.cluster.ownership.VoterStore;
@@ -218,22 +218,22 @@ public final class Cluster implements AutoCloseable {
         return ownership.quorum().voters().stream().sorted().toList();
     }
 
-    /** See {@link Freshness#epoch}. */
+    /** See {@link CatchUpTracker#epoch}. */
     public long epoch() {
         return context().freshness().epoch();
     }
 
-    /** See {@link Freshness#isCurrent}. */
+    /** See {@link CatchUpTracker#isCurrent}. */
     public boolean isCurrent(long copiedIn) {
         return context().freshness().isCurrent(copiedIn);
     }
 
-    /** See {@link Freshness#isHolding}. */
+    /** See {@link CatchUpTracker#isHolding}. */
     public boolean isHolding() {
         return context().freshness().isHolding();
     }
 
-    /** See {@link Freshness#hold}. */
+    /** See {@link CatchUpTracker#hold}. */
     public CompletionStage<Void> hold(Optional<Duration> patience) {
         return context().freshness().hold(patience);
     }

@@ -34,8 +34,8 @@ final class ConceptImpact {
      * @param before those of its available instances
      * @param used those of all its instances, and the terms of their statements
      */
-    private record Offers(Set<String> before, Set<String> after, Set<String> used) {
-        Offers() {
+    private record OfferedConcepts(Set<String> before, Set<String> after, Set<String> used) {
+        OfferedConcepts() {
             this(new HashSet<>(2), new HashSet<>(2), new HashSet<>(2));
         }
     }
@@ -49,7 +49,7 @@ final class ConceptImpact {
     private final Runnable checkDeadline;
     private final Set<Iri> existing = new TreeSet<>(BY_IRI);
     private final Set<Iri> removed;
-    private final Map<Namespace, Map<String, Offers>> services = new HashMap<>();
+    private final Map<Namespace, Map<String, OfferedConcepts>> services = new HashMap<>();
 
     ConceptImpact(
             Closure before,
@@ -74,8 +74,8 @@ final class ConceptImpact {
 
     void add(Instance instance, List<String> tags, InstanceStatus status) {
         String service = instance.serviceName().value();
-        Offers offers = services.computeIfAbsent(instance.namespace(), first -> new HashMap<>())
-                .computeIfAbsent(service, first -> new Offers());
+        OfferedConcepts offers = services.computeIfAbsent(instance.namespace(), first -> new HashMap<>())
+                .computeIfAbsent(service, first -> new OfferedConcepts());
         Set<String> terms = before.advertisedTerms(service, tags);
         if (status == InstanceStatus.UP) {
             offers.before().addAll(terms);
@@ -108,7 +108,9 @@ final class ConceptImpact {
     // ------------------------------------------------------------ services
 
     private void compare(
-            Namespace namespace, Map<String, Offers> byService, Map<Iri, Map<Namespace, Names>> servicesOfRemoved) {
+            Namespace namespace,
+            Map<String, OfferedConcepts> byService,
+            Map<Iri, Map<Namespace, Names>> servicesOfRemoved) {
         Map<Iri, Names> lost = new TreeMap<>(BY_IRI);
         Map<Iri, Names> gained = new TreeMap<>(BY_IRI);
         new TreeMap<>(byService).forEach((service, offers) -> {
@@ -157,7 +159,7 @@ final class ConceptImpact {
                 Optional.of(namespace.name()),
                 Optional.of(name),
                 Optional.empty(),
-                Users.of(lost, tokens).affected(),
+                Dependents.of(lost, tokens).affected(),
                 "'" + name + "' no longer finds " + lost.phrase("service", "services") + "."
                         + (tokens.isEmpty()
                                 ? ""
@@ -175,7 +177,7 @@ final class ConceptImpact {
                 Optional.of(namespace.name()),
                 Optional.of(name),
                 Optional.empty(),
-                Users.of(gained, new Names()).affected(),
+                Dependents.of(gained, new Names()).affected(),
                 "'" + name + "' gains " + gained.phrase("service", "services") + ".",
                 Optional.empty(),
                 Optional.empty()));
@@ -188,12 +190,12 @@ final class ConceptImpact {
         Set<Namespace> namespaces = new TreeSet<>(servicesByNamespace.keySet());
         namespaces.addAll(users.watchingNamespaces(concept));
         for (Namespace namespace : namespaces) {
-            Users found = users.in(namespace, concept, servicesByNamespace.getOrDefault(namespace, new Names()));
+            Dependents found = users.in(namespace, concept, servicesByNamespace.getOrDefault(namespace, new Names()));
             findings.add(
                     removal(concept, Optional.of(namespace), found, Optional.of("by " + found.phrase()), successor));
         }
         List<Namespace> shown = namespaces.stream().filter(findings::shows).toList();
-        Users others = Users.of(new Names(), users.tokensOutside(concept, shown));
+        Dependents others = Dependents.of(new Names(), users.tokensOutside(concept, shown));
         if (!others.isEmpty()) {
             findings.add(removal(concept, Optional.empty(), others, Optional.of("by " + others.phrase()), successor));
         } else if (shown.isEmpty()) {
@@ -205,7 +207,11 @@ final class ConceptImpact {
 
     /** @param use completes "is still used"; empty if the concept is unused */
     private Change removal(
-            Iri concept, Optional<Namespace> namespace, Users found, Optional<String> use, Optional<Iri> successor) {
+            Iri concept,
+            Optional<Namespace> namespace,
+            Dependents found,
+            Optional<String> use,
+            Optional<Iri> successor) {
         String name = before.nameOf(concept);
         Optional<Iri> current = before.renamedTo(concept);
         String advice = current.filter(target -> !removed.contains(target))

@@ -51,11 +51,11 @@ final class ConceptUsers {
     }
 
     /** Returns all users of a concept in one namespace. */
-    Users in(Namespace namespace, Iri concept, Names services) {
+    Dependents in(Namespace namespace, Iri concept, Names services) {
         List<OpenWatch> watches = watches(concept)
                 .filter(watch -> watch.namespace().equals(namespace))
                 .toList();
-        return new Users(
+        return new Dependents(
                 services,
                 tokens(concept, namespace),
                 Names.of(watches.stream()

@@ -156,7 +156,7 @@ final class WatchImpact {
                 Optional.of(key.namespaces().get(0).name()),
                 Optional.empty(),
                 Optional.of(query),
-                new Users(instances.services(changed), new Names(), new Names(), names).affected(),
+                new Dependents(instances.services(changed), new Names(), new Names(), names).affected(),
                 "The watch " + query + " of " + names.phrase("caller", "callers") + " "
                         + String.join("; it also ", outcomes) + ".",
                 breaking

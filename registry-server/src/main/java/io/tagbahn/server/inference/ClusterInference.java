@@ -67,6 +67,10 @@ public final class ClusterInference {
         return new ClusterInference(engine, cluster, cache, other, peers);
     }
 
+    public InferenceEngine engine() {
+        return engine;
+    }
+
     /** Returns the compiled closure of the ontologies that are active on this node. */
     public Closure closure() {
         return engine.closure();
@@ -256,11 +260,6 @@ public final class ClusterInference {
                                         && invalid.field().equals("limit")
                                 ? tooBroad(query.pattern())
                                 : error));
-    }
-
-    /** Starts the explanation of a lookup's outcome. */
-    public CompletionStage<Inquiry> inquiry(Inquiry.Question question, Outcome outcome, long deadlineNanos) {
-        return engine.submit(deadlineNanos, () -> new Inquiry(this, engine, question, outcome, deadlineNanos));
     }
 
     /** Looks up plain entries without inference. */

@@ -13,18 +13,18 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /** Explains the few matches that a result keeps, so that the many that it drops cost no explanation. */
-final class Explainer {
+public final class Explainer {
 
     private final TagIndex index;
     private final Map<MatchQuery, Map<String, List<String>>> explanations = new HashMap<>();
 
     /** @param tags all tags that will be explained, in canonical spelling */
-    Explainer(Closure closure, Set<String> tags) {
+    public Explainer(Closure closure, Set<String> tags) {
         this.index = TagIndex.of(closure, tags.stream().map(Tag::parse).toList());
     }
 
     /** Returns the axioms that lead from the query's pattern to the tag. */
-    List<String> explain(MatchQuery query, String tag) {
+    public List<String> explain(MatchQuery query, String tag) {
         return explanations.computeIfAbsent(query, this::explainAll).getOrDefault(tag, List.of());
     }
 

@@ -15,7 +15,7 @@ import java.util.Optional;
  * @param query the query that the tag matched; empty if it was looked up without inference
  * @param ancestor for a substitute, the concept under which the tag was found
  */
-record Hit(
+public record Hit(
         Match match, List<InstanceView> peers, Optional<MatchQuery> query, Optional<ResolvedTerm.Ancestor> ancestor) {
 
     static final Comparator<Hit> BEST_FIRST =
@@ -44,7 +44,7 @@ record Hit(
         return stepsUp() + match.distance();
     }
 
-    static long count(List<Hit> hits) {
+    public static long count(List<Hit> hits) {
         long instances = 0;
         for (Hit hit : hits) {
             instances += hit.peers.size();

@@ -218,7 +218,7 @@ public final class InferenceEngine implements AutoCloseable {
      * Like {@link #submit(Supplier)}, but sheds the work if its deadline has passed and other work is waiting. Without
      * a queue, the delay came from a pause or a busy machine, and shedding would help no one.
      */
-    <T> CompletionStage<T> submit(long deadlineNanos, Supplier<T> work) {
+    public <T> CompletionStage<T> submit(long deadlineNanos, Supplier<T> work) {
         return submit(() -> {
             if (deadlineNanos - ticker.getAsLong() <= 0 && waiting() > 0) {
                 throw new Overloaded(

@@ -27,10 +27,10 @@ public record QueryPlan(InstanceQuery query, Closure closure, List<ResolvedTerm>
     }
 
     /** The terms from {@code from} up to {@code to}, of which an instance must meet at least one. */
-    record Clause(int from, int to) {}
+    public record Clause(int from, int to) {}
 
     /** Returns one clause for each term of all, and one for the terms of any together. */
-    List<Clause> clauses() {
+    public List<Clause> clauses() {
         List<Clause> clauses = new ArrayList<>();
         int all = query.all().size();
         for (int term = 0; term < all; term++) {

@@ -32,7 +32,7 @@ import java.util.stream.Stream;
  * @param concept the concept whose ancestors supply substitutes, if the term is one
  * @param kept the term's last meaning, if a watch keeps it; its patterns are among the queries
  */
-record ResolvedTerm(
+public record ResolvedTerm(
         String field,
         String text,
         Optional<String> entry,
@@ -51,9 +51,9 @@ record ResolvedTerm(
      *
      * @param axioms the path from the term up to it
      */
-    record Ancestor(Iri concept, int steps, List<String> axioms) {
+    public record Ancestor(Iri concept, int steps, List<String> axioms) {
         /** Returns the query for everything under this concept. */
-        MatchQuery query() {
+        public MatchQuery query() {
             return MatchQuery.of(new TagPattern.Concept(concept));
         }
     }
@@ -117,7 +117,7 @@ record ResolvedTerm(
     }
 
     /** Returns the pattern of a semantic query as a term. */
-    static ResolvedTerm of(MatchQuery query, Closure closure) {
+    public static ResolvedTerm of(MatchQuery query, Closure closure) {
         Optional<Iri> concept = closure.concepts().resolve(query.pattern()).get(0) instanceof TagPattern.Concept meant
                 ? Optional.of(meant.concept())
                 : Optional.empty();
@@ -179,13 +179,13 @@ record ResolvedTerm(
     }
 
     /** Returns a term that only this very tag meets. */
-    static ResolvedTerm exactly(Tag tag) {
+    public static ResolvedTerm exactly(Tag tag) {
         return new ResolvedTerm(
                 "tag", tag.spelling(), Optional.of(tag.spelling()), List.of(), Optional.empty(), Optional.empty());
     }
 
     /** Returns the concepts above this term, nearest first. Those that cover everything, such as owl:Thing, are left out. */
-    List<Ancestor> ancestors(Closure closure) {
+    public List<Ancestor> ancestors(Closure closure) {
         if (concept.isEmpty()) {
             return List.of();
         }

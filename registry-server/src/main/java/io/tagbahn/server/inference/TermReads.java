@@ -27,7 +27,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
 
 /** Reads the hits of one query's terms that the caller may see, and tracks how far they can be trusted. Thread-safe. */
-final class TermReads {
+public final class TermReads {
 
     private static final Duration RETRY_AFTER = Duration.ofSeconds(1);
 
@@ -42,7 +42,7 @@ final class TermReads {
     private DegradedReason degradedReason = DegradedReason.NONE;
     private boolean outdated;
 
-    TermReads(ClusterInference inference, Visibility visibility, String ontologyVersion, long deadlineNanos) {
+    public TermReads(ClusterInference inference, Visibility visibility, String ontologyVersion, long deadlineNanos) {
         this.inference = inference;
         this.visibility = visibility;
         this.ontologyVersion = ontologyVersion;
@@ -50,7 +50,7 @@ final class TermReads {
     }
 
     /** Reads the hits of all terms in parallel, and returns them together. */
-    CompletionStage<List<Hit>> read(List<ResolvedTerm> terms) {
+    public CompletionStage<List<Hit>> read(List<ResolvedTerm> terms) {
         List<CompletionStage<List<Hit>>> reads = new ArrayList<>();
         for (ResolvedTerm term : terms) {
             term.entry().ifPresent(entry -> reads.add(lookUp(entry)));
@@ -61,7 +61,7 @@ final class TermReads {
     }
 
     /** Reads everything under the given ancestors of a term. */
-    CompletionStage<List<Hit>> readUnder(ResolvedTerm term, List<ResolvedTerm.Ancestor> ancestors) {
+    public CompletionStage<List<Hit>> readUnder(ResolvedTerm term, List<ResolvedTerm.Ancestor> ancestors) {
         return concatenated(ancestors.stream()
                 .map(ancestor -> match(term, ancestor.query(), Optional.of(ancestor)))
                 .toList());
@@ -158,12 +158,12 @@ final class TermReads {
         return new TreeSet<>(visibility.isLimited() ? TermWarnings.among(diagnostics) : diagnostics);
     }
 
-    synchronized DegradedReason degradedReason() {
+    public synchronized DegradedReason degradedReason() {
         return degradedReason;
     }
 
     /** Returns true if the ontologies changed after the terms were resolved. */
-    synchronized boolean isOutdated() {
+    public synchronized boolean isOutdated() {
         return outdated;
     }
 }

@@ -5,7 +5,7 @@ import io.tagbahn.model.Namespace;
 import io.tagbahn.model.NamespaceInfo;
 import io.tagbahn.model.NotFound;
 import io.tagbahn.model.NotReady;
-import io.tagbahn.server.cluster.view.TableCopy;
+import io.tagbahn.server.cluster.view.TableStatus;
 import io.tagbahn.text.Suggestions;
 import java.time.Duration;
 import java.util.Collection;
@@ -29,7 +29,7 @@ public final class Namespaces {
     private volatile BooleanSupplier isComplete = () -> true;
 
     /** Empty until the table has a row. Every member must respond before the first one is written, so none misses it. */
-    private volatile Optional<TableCopy> freshness = Optional.empty();
+    private volatile Optional<TableStatus> freshness = Optional.empty();
 
     /** @param caughtUp whether this node has every definition that was acknowledged before it started */
     public void replicatedBy(WriteGate writes, BooleanSupplier caughtUp) {
@@ -38,7 +38,7 @@ public final class Namespaces {
     }
 
     /** Reports that the cluster uses namespaces, so that this node's definitions can be outdated. */
-    public void copiedFrom(TableCopy table) {
+    public void copiedFrom(TableStatus table) {
         freshness = Optional.of(table);
     }
 
@@ -49,19 +49,19 @@ public final class Namespaces {
 
     /** Returns false if the fallback lists may have changed while this node was stopped or paused. */
     public boolean isCurrent() {
-        return freshness.map(TableCopy::isCurrent).orElse(true);
+        return freshness.map(TableStatus::isCurrent).orElse(true);
     }
 
     /** @throws NotReady if any fallback list, even an empty one, may have changed during a pause */
     public void checkCaughtUp() {
-        freshness.filter(TableCopy::isCatchingUp).ifPresent(TableCopy::checkCurrent);
+        freshness.filter(TableStatus::isCatchingUp).ifPresent(TableStatus::checkCurrent);
     }
 
     /** @throws NotReady like {@link #checkCaughtUp}, and if the namespace has a fallback list that may be outdated */
     public void checkFallback(Namespace namespace) {
         checkCaughtUp();
         if (!fallback(namespace).isEmpty()) {
-            freshness.ifPresent(TableCopy::checkCurrent);
+            freshness.ifPresent(TableStatus::checkCurrent);
         }
     }
 

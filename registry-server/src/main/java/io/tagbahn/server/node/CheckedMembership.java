@@ -40,12 +40,12 @@ final class CheckedMembership implements Membership {
     private static final Logger log = LoggerFactory.getLogger(CheckedMembership.class);
 
     /** The question to one incarnation of a member for its number of replicas. */
-    private static final class Inquiry {
+    private static final class SettingsCheck {
         private final long incarnation;
         private final CompletableFuture<Void> tried = new CompletableFuture<>();
         private OptionalInt replicas;
 
-        Inquiry(long incarnation, OptionalInt replicas) {
+        SettingsCheck(long incarnation, OptionalInt replicas) {
             this.incarnation = incarnation;
             this.replicas = replicas;
         }
@@ -59,7 +59,7 @@ final class CheckedMembership implements Membership {
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
 
     // Guarded by this. The keys are the ids of members.
-    private final Map<String, Inquiry> inquiries = new HashMap<>();
+    private final Map<String, SettingsCheck> checks = new HashMap<>();
     private Map<String, List<String>> reported = Map.of();
     private ReplicaPlan plan;
 
@@ -96,12 +96,12 @@ final class CheckedMembership implements Membership {
     }
 
     private void awaitInquiries() {
-        List<Inquiry> begun;
+        List<SettingsCheck> begun;
         synchronized (this) {
             described();
-            begun = List.copyOf(inquiries.values());
+            begun = List.copyOf(checks.values());
         }
-        begun.forEach(inquiry -> inquiry.tried.join());
+        begun.forEach(check -> check.tried.join());
     }
 
     @Override
@@ -114,8 +114,8 @@ final class CheckedMembership implements Membership {
     }
 
     private boolean isKeptOut(ClusterMember member, Predicate<ClusterMember> placesOtherwise) {
-        Inquiry inquiry = inquiries.get(member.id());
-        return inquiry != null && !member.isServing() && (!inquiry.tried.isDone() || placesOtherwise.test(member));
+        SettingsCheck check = checks.get(member.id());
+        return check != null && !member.isServing() && (!check.tried.isDone() || placesOtherwise.test(member));
     }
 
     /** Tests for a member of an earlier release that chooses other owners than this node, or will once it has joined. */
@@ -133,46 +133,46 @@ final class CheckedMembership implements Membership {
         for (ClusterMember member : members) {
             if (member.isReachable() && member.settings().plan().isEmpty()) {
                 unannounced.add(member.id());
-                described.add(member.withSettings(new MemberSettings(inquiry(member).replicas, Optional.empty(), "")));
+                described.add(member.withSettings(new MemberSettings(checkOf(member).replicas, Optional.empty(), "")));
             } else {
                 described.add(member);
             }
         }
-        inquiries.keySet().retainAll(unannounced);
+        checks.keySet().retainAll(unannounced);
         return described;
     }
 
     /** A member that has joined keeps its number. One that is joining may have restarted whenever its incarnation rises. */
-    private Inquiry inquiry(ClusterMember member) {
-        Inquiry last = inquiries.get(member.id());
+    private SettingsCheck checkOf(ClusterMember member) {
+        SettingsCheck last = checks.get(member.id());
         if (last != null && last.incarnation == member.incarnation()) {
             return last;
         }
-        Inquiry inquiry = new Inquiry(
+        SettingsCheck check = new SettingsCheck(
                 member.incarnation(), last != null && member.isServing() ? last.replicas : OptionalInt.empty());
-        inquiries.put(member.id(), inquiry);
-        timer.execute(() -> inquire(member, inquiry));
-        return inquiry;
+        checks.put(member.id(), check);
+        timer.execute(() -> askForSettings(member, check));
+        return check;
     }
 
-    private void inquire(ClusterMember member, Inquiry inquiry) {
+    private void askForSettings(ClusterMember member, SettingsCheck check) {
         ask.apply(member)
                 .whenComplete((replicas, error) -> timer.execute(() -> {
                     synchronized (this) {
                         if (error == null) {
-                            inquiry.replicas = OptionalInt.of(replicas);
-                        } else if (inquiries.get(member.id()) == inquiry) {
-                            if (!inquiry.tried.isDone() && inquiry.replicas.isEmpty()) {
+                            check.replicas = OptionalInt.of(replicas);
+                        } else if (checks.get(member.id()) == check) {
+                            if (!check.tried.isDone() && check.replicas.isEmpty()) {
                                 log.warn(
                                         "cannot ask node {} at {} for its cluster.replicas, which must be the cluster's: {}",
                                         member.id(),
                                         member.address(),
                                         Futures.cause(error).getMessage());
                             }
-                            timer.after(RETRY, () -> inquire(member, inquiry));
+                            timer.after(RETRY, () -> askForSettings(member, check));
                         }
                     }
-                    inquiry.tried.complete(null);
+                    check.tried.complete(null);
                     changed();
                 }));
     }

@@ -15,7 +15,7 @@ import io.tagbahn.model.NotFound;
 import io.tagbahn.model.NotReady;
 import io.tagbahn.model.Unauthorized;
 import io.tagbahn.server.cluster.ReadPath.Answer;
-import io.tagbahn.server.cluster.ownership.Freshness;
+import io.tagbahn.server.cluster.ownership.CatchUpTracker;
 import io.tagbahn.server.edge.http.WebResponse;
 import io.tagbahn.server.sim.Seeds;
 import io.tagbahn.server.sim.SwimCluster;
@@ -226,14 +226,14 @@ final class FreshnessSimulationTest {
                     return arrived.thenCompose(
                             any -> shop.at("n2").services().registry().members(shop.operator));
                 })
-                .limit(Freshness.HELD_MAX + 1)
+                .limit(CatchUpTracker.HELD_MAX + 1)
                 .toList();
         shop.cluster.run(Duration.ofSeconds(1));
 
         assertThat(calls)
                 .allMatch(CompletableFuture::isDone)
                 .filteredOn(CompletableFuture::isCompletedExceptionally)
-                .containsExactly(calls.get(Freshness.HELD_MAX));
+                .containsExactly(calls.get(CatchUpTracker.HELD_MAX));
     }
 
     @Test

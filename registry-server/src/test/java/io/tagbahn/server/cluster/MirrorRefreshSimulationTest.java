@@ -12,8 +12,8 @@ import io.tagbahn.model.RegisterRequest;
 import io.tagbahn.model.ServiceName;
 import io.tagbahn.server.cluster.SimulatedCluster.SimulatedNode;
 import io.tagbahn.server.cluster.read.RecordMirror;
+import io.tagbahn.server.protocol.MirrorLag;
 import io.tagbahn.server.protocol.RegisterCommand;
-import io.tagbahn.server.protocol.Staleness;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
@@ -76,7 +76,7 @@ class MirrorRefreshSimulationTest {
         refresh();
         int messages = cluster.changeLogReads;
         for (int i = 0; i < 500; i++) {
-            assertThat(mirror.refresh().toCompletableFuture()).isCompletedWithValue(new Staleness(Duration.ZERO, true));
+            assertThat(mirror.refresh().toCompletableFuture()).isCompletedWithValue(new MirrorLag(Duration.ZERO, true));
             cluster.run(Duration.ofMillis(10));
         }
 

@@ -31,7 +31,7 @@ public record ClusterContext(
         return ownership.view();
     }
 
-    public Freshness freshness() {
+    public CatchUpTracker freshness() {
         return ownership.freshness();
     }
 

@@ -59,7 +59,7 @@ public final class Ownership {
     private final LongSupplier ticker;
     private final Coverage nothing;
     private final Voters voters;
-    private final Freshness freshness;
+    private final CatchUpTracker freshness;
     private final DroppedCopies droppedCopies = new DroppedCopies(ClusterView.HOMES);
     private final CompletableFuture<Void> started = new CompletableFuture<>();
     private Runnable partitionHealedListener = () -> {};
@@ -69,7 +69,7 @@ public final class Ownership {
     private volatile OwnershipState state;
     private volatile boolean closed;
 
-    /** Whether requests from before the end of a pause may still be in {@link Freshness#hold}. */
+    /** Whether requests from before the end of a pause may still be in {@link CatchUpTracker#hold}. */
     private volatile boolean backlogHeld;
 
     public Ownership(
@@ -89,7 +89,7 @@ public final class Ownership {
         this.nothing = Coverage.nothing(self);
         this.state = newMachine().state();
         this.voters = new Voters(state.view(), config, voterStore, timer, ticker);
-        this.freshness = new Freshness(this, OwnershipMachine.pauseNanos(config), timer, ticker);
+        this.freshness = new CatchUpTracker(this, OwnershipMachine.pauseNanos(config), timer, ticker);
         local.onRejection(droppedCopies::rejected);
     }
 
@@ -149,7 +149,7 @@ public final class Ownership {
         return voters;
     }
 
-    public Freshness freshness() {
+    public CatchUpTracker freshness() {
         return freshness;
     }
 

@@ -4,7 +4,7 @@ package io.tagbahn.server.cluster.read;
 import io.tagbahn.concurrent.Scheduler;
 import io.tagbahn.server.cluster.ClusterConfig;
 import io.tagbahn.server.cluster.ownership.ClusterContext;
-import io.tagbahn.server.protocol.Staleness;
+import io.tagbahn.server.protocol.MirrorLag;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -65,7 +65,7 @@ final class MirrorRefresh {
     }
 
     /** See {@link RecordMirror#refresh}. */
-    CompletionStage<Staleness> request() {
+    CompletionStage<MirrorLag> request() {
         long arrivalNanos = context.nowNanos();
         long ageNanos = arrivalNanos - confirmedNanos;
         if (ageNanos > RECENT_NANOS) {
@@ -77,9 +77,9 @@ final class MirrorRefresh {
         return CompletableFuture.completedFuture(staleness(arrivalNanos));
     }
 
-    Staleness staleness(long arrivalNanos) {
+    MirrorLag staleness(long arrivalNanos) {
         long ageNanos = arrivalNanos - confirmedNanos;
-        return new Staleness(Duration.ofNanos(ageNanos <= RECENT_NANOS ? 0 : ageNanos), hadMajority);
+        return new MirrorLag(Duration.ofNanos(ageNanos <= RECENT_NANOS ? 0 : ageNanos), hadMajority);
     }
 
     private CompletionStage<Void> start() {

@@ -6,15 +6,15 @@ import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.NotReady;
 import io.tagbahn.server.changes.ChangeLogs;
 import io.tagbahn.server.cluster.ClusterConfig;
+import io.tagbahn.server.cluster.ownership.CatchUpTracker;
 import io.tagbahn.server.cluster.ownership.ClusterContext;
-import io.tagbahn.server.cluster.ownership.Freshness;
 import io.tagbahn.server.cluster.view.ClusterView;
 import io.tagbahn.server.cluster.view.Quorum;
 import io.tagbahn.server.protocol.Change;
 import io.tagbahn.server.protocol.LoggedChange;
+import io.tagbahn.server.protocol.MirrorLag;
 import io.tagbahn.server.protocol.ReplicaStatus;
 import io.tagbahn.server.protocol.ScanCursor;
-import io.tagbahn.server.protocol.Staleness;
 import io.tagbahn.server.store.ImportedCopies;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -89,7 +89,7 @@ public final class RecordMirror implements AutoCloseable {
     /** Whether changes were missed, and the listing that replaces them has not taken effect yet. */
     private boolean gap;
 
-    /** The last {@linkplain Freshness#epoch epoch} in which the copy caught up. */
+    /** The last {@linkplain CatchUpTracker#epoch epoch} in which the copy caught up. */
     private volatile long epoch;
 
     private volatile boolean complete;
@@ -131,7 +131,7 @@ public final class RecordMirror implements AutoCloseable {
 
     /** A caller of {@link #catchUp}. */
     private static final class CatchUp {
-        private final CompletableFuture<Staleness> done = new CompletableFuture<>();
+        private final CompletableFuture<MirrorLag> done = new CompletableFuture<>();
         private final long arrivalNanos;
         private final Optional<Duration> lagMax;
 
@@ -192,7 +192,7 @@ public final class RecordMirror implements AutoCloseable {
      *
      * @param lagMax if present, a majority must have confirmed the copy at most this long before the call
      */
-    public CompletionStage<Staleness> catchUp(Optional<Duration> lagMax) {
+    public CompletionStage<MirrorLag> catchUp(Optional<Duration> lagMax) {
         CatchUp caller = new CatchUp(context.nowNanos(), lagMax);
         thread.execute(() -> {
             catchUps.add(caller);
@@ -205,12 +205,12 @@ public final class RecordMirror implements AutoCloseable {
      * Prepares a stale read. Unless the copy has caught up within {@link ClusterConfig#STALE_READ_MAX}, waits for that,
      * but no longer than the same time. Never fails.
      */
-    public CompletionStage<Staleness> refresh() {
+    public CompletionStage<MirrorLag> refresh() {
         return refresh.request();
     }
 
     /** Returns how current the copy is now. */
-    public Staleness staleness() {
+    public MirrorLag staleness() {
         return refresh.staleness(context.nowNanos());
     }
 

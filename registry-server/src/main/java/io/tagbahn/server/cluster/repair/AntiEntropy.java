@@ -64,7 +64,7 @@ public final class AntiEntropy {
     }
 
     /** The result of scanning the local store: the bucket hashes expected of each node, and local anomalies. */
-    private static final class Survey {
+    private static final class Findings {
         private final Map<String, long[]> digests = new HashMap<>();
         private final List<InstanceSnapshot> misplaced = new ArrayList<>();
         /** Instances posted under entries that this node does not own, by messages that arrived after a ring change. */
@@ -97,21 +97,21 @@ public final class AntiEntropy {
         long deadlineNanos = context.deadlineAfter(ROUND_DEADLINE);
         ExpectedCopies shares = view.expectedCopies();
         Digests digests = view.digests();
-        Survey survey = new Survey();
+        Findings findings = new Findings();
         String self = view.self();
         return context.local()
                 .walk(deadlineNanos, (store, bucket, now) -> {
                     digests.refresh(store, bucket, now);
                     for (String node : view.reachable().keySet()) {
-                        survey.digest(node)[bucket] = digests.expected(node, rank, bucket);
+                        findings.digest(node)[bucket] = digests.expected(node, rank, bucket);
                     }
                     if (digests.hasMisplaced(bucket)) {
                         store.snapshots(bucket, Optional.empty(), now)
-                                .forEach(stored -> survey(survey, view, rank, stored));
+                                .forEach(stored -> inspect(findings, view, rank, stored));
                     }
                     for (Tombstone gone : tombstones(store, shares, self, rank, bucket, now)) {
                         for (String home : shares.expected(gone)) {
-                            survey.digest(home)[bucket] += ExpectedCopies.inBucket(ExpectedCopies.digest(gone));
+                            findings.digest(home)[bucket] += ExpectedCopies.inBucket(ExpectedCopies.digest(gone));
                         }
                     }
                 })
@@ -122,32 +122,32 @@ public final class AntiEntropy {
                         if (!node.equals(self)
                                 && peer.isPresent()
                                 && !peer.get().isStalled()) {
-                            long[] digest = survey.digest(node);
+                            long[] digest = findings.digest(node);
                             repairs.add(compare(view, shares, rank, peer.get(), digest, deadlineNanos));
                         }
                     }
-                    repairs.add(resolve(view, self, survey.orphans, deadlineNanos));
-                    repairs.add(moveHome(view, survey.misplaced, deadlineNanos));
+                    repairs.add(resolve(view, self, findings.orphans, deadlineNanos));
+                    repairs.add(moveHome(view, findings.misplaced, deadlineNanos));
                     repairs.add(context.local().write(deadlineNanos, (store, now) -> {
-                        survey.strays.forEach(id -> store.releasePosted(id, now));
-                        return survey.strays.size();
+                        findings.strays.forEach(id -> store.releasePosted(id, now));
+                        return findings.strays.size();
                     }));
                     return sum(repairs);
                 });
     }
 
-    private static void survey(Survey survey, ClusterView view, int rank, InstanceSnapshot stored) {
+    private static void inspect(Findings findings, ClusterView view, int rank, InstanceSnapshot stored) {
         if (rank == 0 && !stored.posted().stream().allMatch(view::ownsForWrites)) {
-            survey.strays.add(stored.id());
+            findings.strays.add(stored.id());
         }
         boolean first = view.expectedCopies().isHome(view.self(), rank, stored.id());
-        if (first && !stored.home() && survey.orphans.size() < PER_NODE_MAX) {
-            survey.orphans.add(new InstanceDigest(stored.id(), stored.generation(), InstanceDigest.Kind.POSTINGS, 0));
+        if (first && !stored.home() && findings.orphans.size() < PER_NODE_MAX) {
+            findings.orphans.add(new InstanceDigest(stored.id(), stored.generation(), InstanceDigest.Kind.POSTINGS, 0));
         } else if (rank == 0
                 && stored.home()
                 && !view.pendingHomes(stored.id()).contains(view.self())
-                && survey.misplaced.size() < PER_NODE_MAX) {
-            survey.misplaced.add(stored);
+                && findings.misplaced.size() < PER_NODE_MAX) {
+            findings.misplaced.add(stored);
         }
     }
 

@@ -5,8 +5,8 @@ import io.tagbahn.concurrent.Futures;
 import io.tagbahn.model.NotFound;
 import io.tagbahn.model.NotReady;
 import io.tagbahn.model.RegistryFault;
+import io.tagbahn.server.cluster.ownership.CatchUpTracker;
 import io.tagbahn.server.cluster.ownership.ClusterContext;
-import io.tagbahn.server.cluster.ownership.Freshness;
 import io.tagbahn.server.cluster.replica.FeatureSupport;
 import io.tagbahn.server.cluster.replica.PeerLookup;
 import io.tagbahn.server.cluster.replica.Replica;
@@ -59,7 +59,7 @@ public final class ReplicatedTable<V> {
     }
 
     /** Returns whether the {@link #local} rows may be outdated. */
-    public Freshness.Copy freshness() {
+    public CatchUpTracker.Copy freshness() {
         return sync.freshness();
     }
 

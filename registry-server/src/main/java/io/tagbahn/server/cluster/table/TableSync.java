@@ -3,8 +3,8 @@ package io.tagbahn.server.cluster.table;
 
 import io.tagbahn.concurrent.Futures;
 import io.tagbahn.model.NotReady;
+import io.tagbahn.server.cluster.ownership.CatchUpTracker;
 import io.tagbahn.server.cluster.ownership.ClusterContext;
-import io.tagbahn.server.cluster.ownership.Freshness;
 import io.tagbahn.server.cluster.ownership.Ownership;
 import io.tagbahn.server.cluster.replica.FeatureSupport;
 import io.tagbahn.server.cluster.view.ClusterMember;
@@ -82,7 +82,7 @@ public final class TableSync {
     private final Ownership ownership;
     private final Function<String, CompletionStage<Void>> pull;
     private final ClusterContext context;
-    private final Freshness.Copy freshness;
+    private final CatchUpTracker.Copy freshness;
     private final Map<String, Source> sources = new TreeMap<>();
 
     /** The view of which {@link #sources} is up to date. */
@@ -158,7 +158,7 @@ public final class TableSync {
         });
     }
 
-    public Freshness.Copy freshness() {
+    public CatchUpTracker.Copy freshness() {
         return freshness;
     }
 

@@ -15,7 +15,7 @@ import io.tagbahn.server.edge.http.HttpReply;
 import io.tagbahn.server.edge.http.Route;
 import io.tagbahn.server.limits.CacheBudget;
 import io.tagbahn.server.limits.SharedLimit;
-import io.tagbahn.server.protocol.Staleness;
+import io.tagbahn.server.protocol.MirrorLag;
 import io.tagbahn.server.service.gateway.RegistryMirror;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -166,7 +166,7 @@ final class BlockingQueries implements AutoCloseable {
         return new Request(key, query, viewer, options, new CompletableFuture<>());
     }
 
-    private CompletionStage<HttpReply> answerStale(Request request, Staleness staleness) {
+    private CompletionStage<HttpReply> answerStale(Request request, MirrorLag staleness) {
         Cached cached = cache.getIfPresent(request.key());
         return cached != null && cached.version().equals(version(request))
                 ? CompletableFuture.completedFuture(response(request, cached, false, staleness))
@@ -180,7 +180,7 @@ final class BlockingQueries implements AutoCloseable {
     }
 
     /** @param changed whether the result has changed while the request waited */
-    private static HttpReply response(Request request, Cached cached, boolean changed, Staleness staleness) {
+    private static HttpReply response(Request request, Cached cached, boolean changed, MirrorLag staleness) {
         Result result = cached.result();
         QueryIndex sent = request.options().index();
         long next =
@@ -221,12 +221,12 @@ final class BlockingQueries implements AutoCloseable {
         }
     }
 
-    private void catchUp(Request request, Consumer<Staleness> next) {
+    private void catchUp(Request request, Consumer<MirrorLag> next) {
         after(mirror.catchUp(request.options().lagMax()), request, next);
     }
 
     /** Continues on the scheduler, or fails the request. */
-    private void after(CompletionStage<Staleness> step, Request request, Consumer<Staleness> next) {
+    private void after(CompletionStage<MirrorLag> step, Request request, Consumer<MirrorLag> next) {
         step.whenComplete((staleness, error) -> {
             if (error == null) {
                 thread.execute(() -> next.accept(staleness));
@@ -236,7 +236,7 @@ final class BlockingQueries implements AutoCloseable {
         });
     }
 
-    private void begin(Request request, boolean caughtUp, Staleness staleness) {
+    private void begin(Request request, boolean caughtUp, MirrorLag staleness) {
         ReadOptions options = request.options();
         evaluate(List.of(request)).ifPresent(cached -> {
             if (closed || !options.mayBlock()) {
@@ -300,7 +300,7 @@ final class BlockingQueries implements AutoCloseable {
                                 reply(request, latest, known != latest.result().digest(), staleness)));
     }
 
-    private void reply(Request request, Cached cached, boolean changed, Staleness staleness) {
+    private void reply(Request request, Cached cached, boolean changed, MirrorLag staleness) {
         try {
             request.viewer().recheck();
             request.reply().complete(response(request, cached, changed, staleness));

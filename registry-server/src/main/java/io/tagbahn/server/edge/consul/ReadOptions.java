@@ -2,7 +2,7 @@
 package io.tagbahn.server.edge.consul;
 
 import io.tagbahn.server.edge.http.HttpCall;
-import io.tagbahn.server.protocol.Staleness;
+import io.tagbahn.server.protocol.MirrorLag;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -121,7 +121,7 @@ record ReadOptions(
     }
 
     /** Adds the response headers that say how the read was served. A majority stands for Consul's leader. */
-    void describe(Map<String, String> headers, Staleness staleness) {
+    void describe(Map<String, String> headers, MirrorLag staleness) {
         headers.put("X-Consul-KnownLeader", Boolean.toString(staleness.hasMajority()));
         headers.put("X-Consul-LastContact", Long.toString(staleness.lag().toMillis()));
         headers.put("X-Consul-Effective-Consistency", consistency.text);

@@ -5,7 +5,7 @@ import io.tagbahn.model.DegradedReason;
 import io.tagbahn.model.InstanceCounts;
 import io.tagbahn.model.Namespace;
 import io.tagbahn.model.ServiceSummary;
-import io.tagbahn.server.service.gateway.Offers;
+import io.tagbahn.server.service.gateway.ServiceInventory;
 import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.Locale;
@@ -41,20 +41,25 @@ final class ServiceSeries {
     private int omitted;
 
     /** Adds the series of a namespace. At the limit, those of healthy services are the first to be left out. */
-    void add(Offers offers) {
-        String namespace = label("namespace", offers.namespace().name());
-        add(Family.SERVICE_SERIES_INCOMPLETE, namespace, offers.degradedReason() == DegradedReason.INCOMPLETE ? 1 : 0);
+    void add(ServiceInventory inventory) {
+        String namespace = label("namespace", inventory.namespace().name());
+        add(
+                Family.SERVICE_SERIES_INCOMPLETE,
+                namespace,
+                inventory.degradedReason() == DegradedReason.INCOMPLETE ? 1 : 0);
         Map<String, Integer> byConcept = new TreeMap<>();
-        offers.instancesByConcept()
-                .forEach((concept, count) -> byConcept.put(offers.concepts().nameOf(concept), count));
+        inventory
+                .instancesByConcept()
+                .forEach((concept, count) -> byConcept.put(inventory.concepts().nameOf(concept), count));
         byConcept.forEach(
                 (name, count) -> add(Family.CONCEPT_INSTANCES, namespace + "," + label("concept", name), count));
-        offers.importAges()
+        inventory
+                .importAges()
                 .forEach((name, age) ->
                         add(Family.IMPORT_AGE_SECONDS, namespace + "," + label("import", name), age.toSeconds()));
-        offers.services().stream()
+        inventory.services().stream()
                 .sorted(Comparator.comparing(ServiceSummary::health).thenComparing(ServiceSummary::name))
-                .forEach(service -> add(offers.namespace(), service));
+                .forEach(service -> add(inventory.namespace(), service));
     }
 
     /** Adds the series of one service. */

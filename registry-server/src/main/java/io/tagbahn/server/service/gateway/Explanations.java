@@ -13,10 +13,10 @@ import io.tagbahn.model.Selector;
 import io.tagbahn.model.ServiceName;
 import io.tagbahn.semantics.Lookup;
 import io.tagbahn.server.access.Principal;
-import io.tagbahn.server.inference.Candidate;
-import io.tagbahn.server.inference.Fact;
-import io.tagbahn.server.inference.Inquiry;
-import io.tagbahn.server.inference.Outcome;
+import io.tagbahn.server.inference.explain.Candidate;
+import io.tagbahn.server.inference.explain.Fact;
+import io.tagbahn.server.inference.explain.LookupExplanation;
+import io.tagbahn.server.inference.explain.Outcome;
 import io.tagbahn.text.Plural;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -62,23 +62,25 @@ public final class Explanations {
         if (service.isEmpty() && outcome.isOrdinary(caller.namespace())) {
             return CompletableFuture.completedFuture(List.of());
         }
-        return guard.data()
-                .inference()
-                .inquiry(new Inquiry.Question(lookup, selector, service), outcome, deadlineNanos)
-                .thenCompose(inquiry -> new Reads(inquiry, service, outcome, deadlineNanos).run());
+        return LookupExplanation.start(
+                        guard.data().inference(),
+                        new LookupExplanation.Question(lookup, selector, service),
+                        outcome,
+                        deadlineNanos)
+                .thenCompose(explanation -> new Reads(explanation, service, outcome, deadlineNanos).run());
     }
 
     /** The reads for one explanation. They run one after another, so that an explanation cannot flood the cluster. */
     private final class Reads {
 
-        private final Inquiry inquiry;
+        private final LookupExplanation explanation;
         private final Optional<ServiceName> service;
         private final Outcome outcome;
         private final long deadlineNanos;
         private final List<Supplier<CompletionStage<Void>>> steps = new ArrayList<>();
 
-        Reads(Inquiry inquiry, Optional<ServiceName> service, Outcome outcome, long deadlineNanos) {
-            this.inquiry = inquiry;
+        Reads(LookupExplanation explanation, Optional<ServiceName> service, Outcome outcome, long deadlineNanos) {
+            this.explanation = explanation;
             this.service = service;
             this.outcome = outcome;
             this.deadlineNanos = deadlineNanos;
@@ -93,7 +95,7 @@ public final class Explanations {
             if (isMissing()) {
                 planOthers(searched);
                 if (!caller.isUnlimited(Scope.READ)) {
-                    inquiry.remark("the token is limited, so this explanation leaves out what it may not read");
+                    explanation.remark("the token is limited, so this explanation leaves out what it may not read");
                 }
             }
             CompletionStage<Void> done = CompletableFuture.completedFuture(null);
@@ -106,11 +108,11 @@ public final class Explanations {
                             if (!(Futures.cause(error) instanceof RegistryException)) {
                                 throw new CompletionException(Futures.cause(error));
                             }
-                            inquiry.markIncomplete();
+                            explanation.markIncomplete();
                             return null;
                         });
             }
-            return done.thenCompose(all -> inquiry.conclude(searched));
+            return done.thenCompose(all -> explanation.conclude(searched));
         }
 
         /** Returns true if the result lacks the service in question, or else any match. */
@@ -124,7 +126,7 @@ public final class Explanations {
         private void planSearched(Namespace namespace) {
             boolean isOwn = namespace.equals(caller.namespace());
             TokenVisibility visibility = guard.visibility(isOwn ? caller : caller.inFallback(namespace));
-            steps.add(() -> inquiry.readAvailable(visibility));
+            steps.add(() -> explanation.readAvailable(visibility));
             // A fallback lends its available instances only. Its registrations need a rule for that namespace.
             Principal reader = caller.in(namespace);
             if (isOwn || (caller.isUnlimited(Scope.READ) && reader.isUnlimited(Scope.READ))) {
@@ -134,7 +136,7 @@ public final class Explanations {
                 steps.add(() -> readLost(reader));
             }
             if (service.isEmpty() && outcome.instances().isEmpty()) {
-                steps.add(() -> inquiry.readBroader(visibility));
+                steps.add(() -> explanation.readBroader(visibility));
             }
         }
 
@@ -156,9 +158,9 @@ public final class Explanations {
             others.stream()
                     .limit(OTHER_NAMESPACES_MAX)
                     .forEach(namespace ->
-                            steps.add(() -> inquiry.readAvailable(guard.visibility(caller.in(namespace)))));
+                            steps.add(() -> explanation.readAvailable(guard.visibility(caller.in(namespace)))));
             if (others.size() > OTHER_NAMESPACES_MAX) {
-                inquiry.remark("this explanation does not cover "
+                explanation.remark("this explanation does not cover "
                         + Plural.of(others.size() - OTHER_NAMESPACES_MAX, "further namespace"));
             }
         }
@@ -169,10 +171,10 @@ public final class Explanations {
                     .page(selector, cursor, Records.PAGE_MAX, deadlineNanos)
                     .thenCompose(page -> {
                         page.registrations()
-                                .forEach(view -> inquiry.addRegistered(candidate(reader, view, hindrances(view))));
+                                .forEach(view -> explanation.addRegistered(candidate(reader, view, hindrances(view))));
                         boolean hasMore = page.nextCursor().isPresent();
                         if (page.mayBeIncomplete() || (hasMore && pagesLeft == 1)) {
-                            inquiry.markIncomplete();
+                            explanation.markIncomplete();
                         }
                         return hasMore && pagesLeft > 1
                                 ? readRecords(reader, selector, page.nextCursor(), pagesLeft - 1)
@@ -186,7 +188,7 @@ public final class Explanations {
                     String when = " at " + lost.loss().at().truncatedTo(ChronoUnit.SECONDS);
                     Fact loss =
                             new Fact("was lost", () -> when + ": " + lost.loss().cause());
-                    inquiry.addLost(candidate(reader, lost.registration(), List.of(loss)));
+                    explanation.addLost(candidate(reader, lost.registration(), List.of(loss)));
                 }
             });
         }

@@ -61,8 +61,8 @@ public final class Gateway {
     }
 
     /** Returns the reads across all namespaces with which a change of the ontologies is reviewed. */
-    public Survey survey() {
+    public AllNamespaces allNamespaces() {
         guard.check(caller, Permissions.REVIEW_ONTOLOGIES);
-        return new Survey(guard, caller);
+        return new AllNamespaces(guard, caller);
     }
 }

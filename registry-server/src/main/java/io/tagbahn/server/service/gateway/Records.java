@@ -122,12 +122,12 @@ public final class Records {
      *
      * @param executor does the counting
      */
-    public CompletionStage<Offers> offers(Executor executor, long deadlineNanos) {
+    public CompletionStage<ServiceInventory> inventory(Executor executor, long deadlineNanos) {
         Closure closure = guard.closure();
         return services(deadlineNanos)
                 .thenCombineAsync(
                         guard.census(caller.namespace()).counts(closure.concepts(), executor),
-                        (services, counts) -> new Offers(caller, closure, services, counts),
+                        (services, counts) -> new ServiceInventory(caller, closure, services, counts),
                         executor);
     }
 

@@ -18,7 +18,7 @@ import io.tagbahn.server.access.Principal;
 import io.tagbahn.server.cluster.Cluster;
 import io.tagbahn.server.cluster.read.RecordMirror;
 import io.tagbahn.server.protocol.Change;
-import io.tagbahn.server.protocol.Staleness;
+import io.tagbahn.server.protocol.MirrorLag;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -186,7 +186,7 @@ public final class RegistryMirror implements AutoCloseable {
     }
 
     /** See {@link RecordMirror#catchUp(Optional)}. */
-    public CompletionStage<Staleness> catchUp(Optional<Duration> lagMax) {
+    public CompletionStage<MirrorLag> catchUp(Optional<Duration> lagMax) {
         RecordMirror started = records;
         if (started == null) {
             return CompletableFuture.failedFuture(RecordMirror.incomplete());
@@ -202,13 +202,13 @@ public final class RegistryMirror implements AutoCloseable {
     }
 
     /** See {@link RecordMirror#refresh}. */
-    public CompletionStage<Staleness> refresh() {
+    public CompletionStage<MirrorLag> refresh() {
         RecordMirror started = records;
         return started == null ? CompletableFuture.failedFuture(RecordMirror.incomplete()) : started.refresh();
     }
 
     /** Returns how current the copy is. Call only after a {@link #read} has succeeded. */
-    public Staleness staleness() {
+    public MirrorLag staleness() {
         return Objects.requireNonNull(records).staleness();
     }
 

@@ -15,7 +15,7 @@ import io.tagbahn.model.Where;
 import io.tagbahn.semantics.Lookup;
 import io.tagbahn.semantics.MatchQuery;
 import io.tagbahn.server.access.Permissions;
-import io.tagbahn.server.inference.Outcome;
+import io.tagbahn.server.inference.explain.Outcome;
 import io.tagbahn.server.service.gateway.RequestGuard;
 import io.tagbahn.server.store.InstanceView;
 import java.util.Collection;

@@ -14,11 +14,11 @@ import io.tagbahn.model.ServicesPage;
 import io.tagbahn.model.ServicesQuery;
 import io.tagbahn.semantics.Concepts;
 import io.tagbahn.server.access.Permissions;
-import io.tagbahn.server.service.gateway.Offers;
 import io.tagbahn.server.service.gateway.Records;
 import io.tagbahn.server.service.gateway.RegistrationView;
 import io.tagbahn.server.service.gateway.RegistrationsPage;
 import io.tagbahn.server.service.gateway.RequestGuard;
+import io.tagbahn.server.service.gateway.ServiceInventory;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -149,18 +149,19 @@ public final class RegistrationsService {
                     ServiceRanking ranking = new ServiceRanking(query);
                     Optional<Iri> wanted = concept.map(this::currentConcept);
                     return gateway.records()
-                            .offers(ForkJoinPool.commonPool(), deadlineNanos)
-                            .thenApply(offers -> {
-                                List<ServiceSummary> services = offers.services().stream()
+                            .inventory(ForkJoinPool.commonPool(), deadlineNanos)
+                            .thenApply(inventory -> {
+                                List<ServiceSummary> services = inventory.services().stream()
                                         .filter(service -> wanted.isEmpty()
-                                                || offers.conceptsOf(service).contains(wanted.get()))
+                                                || inventory.conceptsOf(service).contains(wanted.get()))
                                         .toList();
                                 return new ServicesWithConcepts(
-                                        ranking.page(services, offers.degradedReason()), service -> {
+                                        ranking.page(services, inventory.degradedReason()), service -> {
                                             Map<String, Iri> byName = new TreeMap<>();
-                                            offers.narrowestConceptsOf(service)
+                                            inventory
+                                                    .narrowestConceptsOf(service)
                                                     .forEach(iri -> byName.put(
-                                                            offers.concepts().nameOf(iri), iri));
+                                                            inventory.concepts().nameOf(iri), iri));
                                             return byName;
                                         });
                             });
@@ -183,7 +184,8 @@ public final class RegistrationsService {
      *
      * @param executor does the counting and runs the visitor
      */
-    public CompletionStage<Void> forEachNamespace(Consumer<Offers> visitor, Executor executor, CallContext context) {
+    public CompletionStage<Void> forEachNamespace(
+            Consumer<ServiceInventory> visitor, Executor executor, CallContext context) {
         List<Namespace> readable = guard.readableNamespaces(context);
         // Reading the request's own namespace produces the denial for a caller that may read none.
         if (context.namespace().isPresent() || readable.isEmpty()) {
@@ -200,13 +202,13 @@ public final class RegistrationsService {
         return all;
     }
 
-    private CompletionStage<Void> visit(Consumer<Offers> visitor, Executor executor, CallContext context) {
-        CompletionStage<Offers> offers = guard.admitted(
+    private CompletionStage<Void> visit(Consumer<ServiceInventory> visitor, Executor executor, CallContext context) {
+        CompletionStage<ServiceInventory> inventory = guard.admitted(
                 context,
                 Permissions.READ,
                 RequestGuard.SCAN_DEADLINE_DEFAULT,
-                (deadlineNanos, gateway) -> gateway.records().offers(executor, deadlineNanos));
-        return offers.thenAcceptAsync(visitor, executor);
+                (deadlineNanos, gateway) -> gateway.records().inventory(executor, deadlineNanos));
+        return inventory.thenAcceptAsync(visitor, executor);
     }
 
     /**

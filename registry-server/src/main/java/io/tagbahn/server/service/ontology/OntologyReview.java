@@ -9,8 +9,8 @@ import io.tagbahn.semantics.ClosureChange;
 import io.tagbahn.semantics.Ontology;
 import io.tagbahn.server.ontology.OntologyDraft;
 import io.tagbahn.server.ontology.OntologyRepository;
+import io.tagbahn.server.service.gateway.AllNamespaces;
 import io.tagbahn.server.service.gateway.RequestGuard;
-import io.tagbahn.server.service.gateway.Survey;
 import io.tagbahn.text.Causes;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
  * Checks an ontology draft against the registered tags, and reports warnings and the effect on matches. Read-only.
  *
  * <p>The counts cover all namespaces, and a tag counts once in each. Examples come only from the namespaces that
- * the {@link Survey} marks as quotable.
+ * the {@link AllNamespaces} marks as quotable.
  */
 final class OntologyReview {
 
@@ -39,7 +39,7 @@ final class OntologyReview {
     /** A replacement gets a warning if it loses more than half of the triples, and more than this many. */
     private static final int TRIPLES_LOST_UNREMARKED = 10;
 
-    private final Survey survey;
+    private final AllNamespaces allNamespaces;
     private final OntologyRepository repository;
     private final OntologyDraft draft;
     private final RequestGuard guard;
@@ -53,11 +53,15 @@ final class OntologyReview {
     record Review(List<String> warnings, OntologyEffect effect) {}
 
     OntologyReview(
-            Survey survey, OntologyRepository repository, OntologyDraft draft, RequestGuard guard, long deadlineNanos) {
+            AllNamespaces allNamespaces,
+            OntologyRepository repository,
+            OntologyDraft draft,
+            RequestGuard guard,
+            long deadlineNanos) {
 
         this.guard = guard;
 
-        this.survey = survey;
+        this.allNamespaces = allNamespaces;
         this.repository = repository;
         this.draft = draft;
         this.deadlineNanos = deadlineNanos;
@@ -75,7 +79,8 @@ final class OntologyReview {
     }
 
     private CompletionStage<Void> pages(Optional<String> after, boolean withEffect) {
-        return survey.entries(after, PAGE_ENTRIES, deadlineNanos)
+        return allNamespaces
+                .entries(after, PAGE_ENTRIES, deadlineNanos)
                 .thenCompose(page -> repository
                         .submit(() -> {
                             review(page, withEffect);
@@ -86,12 +91,12 @@ final class OntologyReview {
                                 : CompletableFuture.completedFuture(null)));
     }
 
-    private void review(Survey.EntriesPage page, boolean withEffect) {
+    private void review(AllNamespaces.EntriesPage page, boolean withEffect) {
         incomplete |= page.mayBeIncomplete();
         page.byNamespace().forEach(entries -> review(entries, withEffect));
     }
 
-    private void review(Survey.Entries ofNamespace, boolean withEffect) {
+    private void review(AllNamespaces.Entries ofNamespace, boolean withEffect) {
         boolean isQuotable = ofNamespace.isQuotable();
         List<Tag> tags = new ArrayList<>(ofNamespace.entries().size());
         Closure after = draft.after();

@@ -31,11 +31,11 @@ import io.tagbahn.server.ontology.OntologyRepository;
 import io.tagbahn.server.ontology.OntologySet;
 import io.tagbahn.server.ontology.cluster.OntologyReplicator;
 import io.tagbahn.server.protocol.OntologyHead;
+import io.tagbahn.server.service.gateway.AllNamespaces;
 import io.tagbahn.server.service.gateway.AuditEntry;
 import io.tagbahn.server.service.gateway.Gateway;
 import io.tagbahn.server.service.gateway.RequestGuard;
 import io.tagbahn.server.service.gateway.ServiceLimits;
-import io.tagbahn.server.service.gateway.Survey;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -145,7 +145,7 @@ public final class OntologyService {
                             version -> put(
                                     put,
                                     new Change(put.iri(), version, options, condition, details, deadlineNanos),
-                                    gateway.survey()));
+                                    gateway.allNamespaces()));
                 });
         return audited("putOntology", options, details, context, done);
     }
@@ -213,7 +213,7 @@ public final class OntologyService {
         return done.whenComplete((result, error) -> cleanup.run());
     }
 
-    private CompletionStage<OntologyReceipt> put(OntologyPut put, Change change, Survey survey) {
+    private CompletionStage<OntologyReceipt> put(OntologyPut put, Change change, AllNamespaces allNamespaces) {
         OntologyRepository repository = repository();
         int bytesMax = repository.config().document().bytesMax();
         return repository
@@ -221,16 +221,19 @@ public final class OntologyService {
                     guard.checkDeadline(change.deadlineNanos());
                     return Compression.decompress(put.document(), put.contentEncoding(), bytesMax, memory);
                 })
-                .thenCompose(draft -> new OntologyReview(survey, repository, draft, guard, change.deadlineNanos())
+                .thenCompose(draft -> new OntologyReview(
+                                allNamespaces, repository, draft, guard, change.deadlineNanos())
                         .review(change.options().dryRun())
-                        .thenCompose(review -> impact(change, draft.before(), draft.after(), survey)
+                        .thenCompose(review -> impact(change, draft.before(), draft.after(), allNamespaces)
                                 .thenCompose(impact -> conclude(change, draft, review, impact))));
     }
 
     /** The report gets half of the remaining time, so that a slow one is incomplete and does not fail the change. */
-    private CompletionStage<OntologyImpact> impact(Change change, Closure before, Closure after, Survey survey) {
+    private CompletionStage<OntologyImpact> impact(
+            Change change, Closure before, Closure after, AllNamespaces allNamespaces) {
         long nowNanos = guard.nanoTime();
-        return survey.impact(before, after, repository()::execute, nowNanos + (change.deadlineNanos() - nowNanos) / 2);
+        return allNamespaces.impact(
+                before, after, repository()::execute, nowNanos + (change.deadlineNanos() - nowNanos) / 2);
     }
 
     private CompletionStage<OntologyReceipt> conclude(
@@ -393,7 +396,7 @@ public final class OntologyService {
                             gateway,
                             version -> reviewAndRemove(
                                     new Change(iri, version, options, condition, details, deadlineNanos),
-                                    gateway.survey()));
+                                    gateway.allNamespaces()));
                 });
         return audited("removeOntology", options, details, context, done);
     }
@@ -405,7 +408,7 @@ public final class OntologyService {
         }
     }
 
-    private CompletionStage<OntologyReceipt> reviewAndRemove(Change change, Survey survey) {
+    private CompletionStage<OntologyReceipt> reviewAndRemove(Change change, AllNamespaces allNamespaces) {
         long known = knownVersion(change.iri());
         OntologyInfo info = Optional.ofNullable(
                         repository().active().ontologies().get(change.iri().value()))
@@ -413,7 +416,7 @@ public final class OntologyService {
                 .orElseGet(() -> new OntologyInfo(change.iri(), "", known, 0, 0, 0));
         return repository().draftRemoval(change.iri()).thenCompose(draft -> {
             String reviewed = draft.before().version(); // so that the draft is garbage when the removal is applied
-            return impact(change, draft.before(), draft.after(), survey).thenCompose(impact -> {
+            return impact(change, draft.before(), draft.after(), allNamespaces).thenCompose(impact -> {
                 CompletionStage<List<String>> outcome = change.isApplied(impact)
                         ? remove(change, reviewed)
                         : CompletableFuture.completedFuture(List.of());

@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
  * The part of a {@link Gateway} that reads across namespaces, because an ontology affects all of them. Its user may count
  * everything, but may quote only what is marked as quotable.
  */
-public final class Survey {
+public final class AllNamespaces {
 
     /**
      * Some entries of one namespace.
@@ -42,7 +42,7 @@ public final class Survey {
     /** @param next the cursor of the next page, if there is one */
     public record EntriesPage(List<Entries> byNamespace, Optional<String> next, boolean mayBeIncomplete) {}
 
-    private static final Logger log = LoggerFactory.getLogger(Survey.class);
+    private static final Logger log = LoggerFactory.getLogger(AllNamespaces.class);
 
     /** How long a node that hangs can delay a change before the report goes without its watches. */
     private static final Duration WATCHES_TIMEOUT = Duration.ofSeconds(10);
@@ -53,7 +53,7 @@ public final class Survey {
     private final RequestGuard guard;
     private final Principal caller;
 
-    Survey(RequestGuard guard, Principal caller) {
+    AllNamespaces(RequestGuard guard, Principal caller) {
         this.guard = guard;
         this.caller = caller;
     }

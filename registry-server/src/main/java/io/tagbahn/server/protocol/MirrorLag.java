@@ -9,4 +9,4 @@ import java.time.Duration;
  * @param lag how far it may be behind a majority, or zero if that is within the bound for stale reads
  * @param hasMajority whether a majority responded to the last attempt to catch up
  */
-public record Staleness(Duration lag, boolean hasMajority) {}
+public record MirrorLag(Duration lag, boolean hasMajority) {}

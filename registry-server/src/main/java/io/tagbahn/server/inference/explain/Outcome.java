@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.tagbahn.server.inference;
+package io.tagbahn.server.inference.explain;
 
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.Namespace;

@@ -4,7 +4,7 @@ package io.tagbahn.server.cluster.view;
 import io.tagbahn.model.NotReady;
 
 /** Tells whether this node's copy of a replicated table may be used. Thread-safe; reads take no lock. */
-public interface TableCopy {
+public interface TableStatus {
 
     /** Returns true if the copy may lack changes that were made during a pause. */
     boolean isCatchingUp();

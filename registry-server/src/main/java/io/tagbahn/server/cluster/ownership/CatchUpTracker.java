@@ -4,7 +4,7 @@ package io.tagbahn.server.cluster.ownership;
 import io.tagbahn.concurrent.Scheduler;
 import io.tagbahn.model.NotReady;
 import io.tagbahn.server.cluster.view.ClusterView;
-import io.tagbahn.server.cluster.view.TableCopy;
+import io.tagbahn.server.cluster.view.TableStatus;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.List;
@@ -26,7 +26,7 @@ import java.util.function.LongSupplier;
  * <p>A node that sees no other member has nobody to catch up with, so its pauses do not count. A partition does not end
  * an epoch either, because both sides keep serving.
  */
-public final class Freshness {
+public final class CatchUpTracker {
     /** The most requests that wait for the tables after a pause. Further ones are refused if they need a table. */
     public static final int HELD_MAX = 10_000;
 
@@ -56,7 +56,7 @@ public final class Freshness {
     private volatile long tickedNanos;
 
     /** @param pauseNanos how long the other nodes certainly wait for this one */
-    Freshness(Ownership ownership, long pauseNanos, Scheduler timer, LongSupplier ticker) {
+    CatchUpTracker(Ownership ownership, long pauseNanos, Scheduler timer, LongSupplier ticker) {
         this.ownership = ownership;
         this.pauseNanos = Math.min(pauseNanos, PAUSE_MAX.toNanos());
         this.timer = timer;
@@ -158,7 +158,7 @@ public final class Freshness {
     }
 
     /** The freshness of one replicated table on this node. */
-    public final class Copy implements TableCopy {
+    public final class Copy implements TableStatus {
         private final String subject;
         private final Runnable catchUp;
 
@@ -195,7 +195,7 @@ public final class Freshness {
 
         @Override
         public boolean isCatchingUp() {
-            return !Freshness.this.isCurrent(caughtUpIn);
+            return !CatchUpTracker.this.isCurrent(caughtUpIn);
         }
 
         @Override

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.tagbahn.server.inference;
+package io.tagbahn.server.inference.explain;
 
 import io.tagbahn.model.DegradedReason;
 import io.tagbahn.model.InstanceId;
@@ -9,6 +9,12 @@ import io.tagbahn.model.Selector;
 import io.tagbahn.model.ServiceName;
 import io.tagbahn.semantics.Closure;
 import io.tagbahn.semantics.Lookup;
+import io.tagbahn.server.inference.ClusterInference;
+import io.tagbahn.server.inference.Hit;
+import io.tagbahn.server.inference.InferenceEngine;
+import io.tagbahn.server.inference.ResolvedTerm;
+import io.tagbahn.server.inference.TermReads;
+import io.tagbahn.server.inference.Visibility;
 import io.tagbahn.server.store.InstanceView;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -24,7 +30,7 @@ import java.util.concurrent.CompletionStage;
  * Collects what the explanation of one lookup rests on. It reads the available instances from the index; its user adds
  * the others. Run one step at a time.
  */
-public final class Inquiry {
+public final class LookupExplanation {
 
     /** The most available instances of one namespace that are examined. */
     static final int CANDIDATES_MAX = 10_000;
@@ -59,7 +65,15 @@ public final class Inquiry {
      */
     public record Question(Lookup lookup, Selector selector, Optional<ServiceName> service) {}
 
-    Inquiry(
+    /** Starts the explanation of a lookup's outcome. */
+    public static CompletionStage<LookupExplanation> start(
+            ClusterInference inference, Question question, Outcome outcome, long deadlineNanos) {
+        InferenceEngine engine = inference.engine();
+        return engine.submit(
+                deadlineNanos, () -> new LookupExplanation(inference, engine, question, outcome, deadlineNanos));
+    }
+
+    private LookupExplanation(
             ClusterInference inference,
             InferenceEngine engine,
             Question question,
@@ -175,11 +189,11 @@ public final class Inquiry {
             if (Hit.count(hits) == 0) {
                 return widen(term, ancestors.subList(1, ancestors.size()), reads, namespace);
             }
-            return engine.submit(() -> Sentences.names(services(hits)))
-                    .thenAccept(names -> broader.add("nothing under " + Screening.name(term, closure)
+            return engine.submit(() -> ExplanationText.names(services(hits)))
+                    .thenAccept(names -> broader.add("nothing under " + CandidateMatcher.name(term, closure)
                             + " is available, but the broader concept "
-                            + Sentences.quoted(closure.concepts().nameOf(nearest.concept())) + " has " + names
-                            + (namespace.isDefault() ? "" : " in the namespace " + Sentences.quoted(namespace))));
+                            + ExplanationText.quoted(closure.concepts().nameOf(nearest.concept())) + " has " + names
+                            + (namespace.isDefault() ? "" : " in the namespace " + ExplanationText.quoted(namespace))));
         });
     }
 
@@ -202,7 +216,7 @@ public final class Inquiry {
                             || service.get().equals(candidate.instance().serviceName()))
                     .toList();
             Diagnosis diagnosis = new Diagnosis(closure, conditions, outcome, searched, examined);
-            Sentences sentences = service.map(diagnosis::ofService).orElseGet(() -> diagnosis.ofResult(broader));
+            ExplanationText sentences = service.map(diagnosis::ofService).orElseGet(() -> diagnosis.ofResult(broader));
             return sentences.endWith(List.copyOf(remarks));
         });
     }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.tagbahn.server.inference;
+package io.tagbahn.server.inference.explain;
 
 import io.tagbahn.text.Plural;
 import java.util.ArrayList;
@@ -11,7 +11,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /** The sentences of one explanation, and the limits on their number and length. */
-final class Sentences {
+final class ExplanationText {
 
     static final int SENTENCES_MAX = 20;
     static final int SENTENCE_CHARS_MAX = 2_000;
@@ -91,6 +91,7 @@ final class Sentences {
 
     /** Lists the distinct names in quotes and in alphabetical order. */
     static String names(Collection<String> names) {
-        return listed(names.stream().distinct().sorted().map(Sentences::quoted).toList(), "and");
+        return listed(
+                names.stream().distinct().sorted().map(ExplanationText::quoted).toList(), "and");
     }
 }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.tagbahn.server.inference;
+package io.tagbahn.server.inference.explain;
 
-import static io.tagbahn.server.inference.Sentences.quoted;
+import static io.tagbahn.server.inference.explain.ExplanationText.quoted;
 
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceId;
@@ -30,8 +30,8 @@ final class Diagnosis {
     private final Outcome outcome;
     private final List<Namespace> searched;
     private final List<Candidate> candidates;
-    private final Screening screening;
-    private final Sentences sentences = new Sentences();
+    private final CandidateMatcher matcher;
+    private final ExplanationText sentences = new ExplanationText();
 
     /** @param searched the requested namespace, followed by its fallbacks if the lookup uses them */
     Diagnosis(
@@ -44,7 +44,7 @@ final class Diagnosis {
         this.outcome = outcome;
         this.searched = searched;
         this.candidates = candidates.stream().sorted(ORDER).toList();
-        this.screening = new Screening(closure, candidates);
+        this.matcher = new CandidateMatcher(closure, candidates);
     }
 
     // ------------------------------------------------------------ a whole result
@@ -54,14 +54,14 @@ final class Diagnosis {
      *
      * @param broader the sentences about the instances under broader concepts
      */
-    Sentences ofResult(List<String> broader) {
+    ExplanationText ofResult(List<String> broader) {
         addFallback();
         if (outcome.hasSubstitutes()) {
             sentences.add("no available instance matches, so the result has substitutes from a broader concept");
         }
         List<Candidate> missed = candidates.stream()
                 .filter(candidate -> hadNoMatch(candidate.namespace()))
-                .filter(candidate -> conditions.get(0).accepts(candidate, screening))
+                .filter(candidate -> conditions.get(0).accepts(candidate, matcher))
                 .toList();
         List<Candidate> available =
                 missed.stream().filter(Candidate::isAvailable).toList();
@@ -91,7 +91,7 @@ final class Diagnosis {
     }
 
     private boolean meetsAll(Candidate candidate) {
-        return conditions.stream().allMatch(condition -> condition.accepts(candidate, screening));
+        return conditions.stream().allMatch(condition -> condition.accepts(candidate, matcher));
     }
 
     /** Applies the conditions in order, and names the one after which no candidate is left. */
@@ -99,23 +99,24 @@ final class Diagnosis {
         List<Candidate> left = selected;
         for (Condition condition : conditions) {
             List<Candidate> accepted = left.stream()
-                    .filter(candidate -> condition.accepts(candidate, screening))
+                    .filter(candidate -> condition.accepts(candidate, matcher))
                     .toList();
             if (accepted.isEmpty()) {
                 List<String> rejected =
                         left.stream().map(condition::rejected).distinct().toList();
-                sentences.add(condition.label() + " removed the last candidates: " + Sentences.listed(rejected, "and"));
+                sentences.add(
+                        condition.label() + " removed the last candidates: " + ExplanationText.listed(rejected, "and"));
                 return;
             }
             left = accepted;
         }
-        sentences.add(Sentences.names(services(left)) + " became available after the lookup; repeat it");
+        sentences.add(ExplanationText.names(services(left)) + " became available after the lookup; repeat it");
     }
 
     // ------------------------------------------------------------ one service
 
     /** Explains why a service is in the result, or is not. The candidates are its instances. */
-    Sentences ofService(ServiceName service) {
+    ExplanationText ofService(ServiceName service) {
         Set<InstanceId> returned = outcome.instances().stream()
                 .filter(instance -> instance.serviceName().equals(service))
                 .map(Instance::id)
@@ -147,7 +148,7 @@ final class Diagnosis {
 
     private List<Fact> facts(Candidate candidate, boolean isReturned) {
         List<Fact> facts = new ArrayList<>();
-        conditions.forEach(condition -> condition.fact(candidate, screening).ifPresent(facts::add));
+        conditions.forEach(condition -> condition.fact(candidate, matcher).ifPresent(facts::add));
         facts.addAll(candidate.hindrances());
         if (!isReturned && candidate.isAvailable() && meetsAll(candidate)) {
             facts.add(passedOver(candidate));
@@ -192,7 +193,7 @@ final class Diagnosis {
                 .toList();
         grouped(elsewhere, candidate -> quoted(candidate.namespace()))
                 .forEach((namespace, instances) -> sentences.add("this lookup does not search the namespace "
-                        + namespace + ", which has " + Sentences.names(services(instances))));
+                        + namespace + ", which has " + ExplanationText.names(services(instances))));
     }
 
     private static List<String> services(List<Candidate> candidates) {

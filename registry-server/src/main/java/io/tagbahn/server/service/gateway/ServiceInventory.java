@@ -21,7 +21,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /** The services of a namespace, lost ones included, with the concepts that they offer, as one caller may see them. */
-public final class Offers {
+public final class ServiceInventory {
 
     private final Principal caller;
     private final Closure closure;
@@ -29,7 +29,7 @@ public final class Offers {
     private final ConceptCensus.Counts counts;
     private final Map<String, Set<String>> lostTerms = new HashMap<>();
 
-    Offers(Principal caller, Closure closure, Records.ServiceList services, ConceptCensus.Counts counts) {
+    ServiceInventory(Principal caller, Closure closure, Records.ServiceList services, ConceptCensus.Counts counts) {
         this.caller = caller;
         this.closure = closure;
         this.services = services;
@@ -76,7 +76,7 @@ public final class Offers {
         return offered.stream().sorted(Comparator.comparing(Iri::value)).toList();
     }
 
-    /** Returns the number of available instances of each concept that a registration or a lost instance offers. */
+    /** Returns the number of available instances of each concept that a registration or a lost instance inventory. */
     public Map<Iri, Integer> instancesByConcept() {
         Map<Iri, Integer> instances = new HashMap<>(counts.byConcept());
         Set<String> terms = lostTerms.values().stream().flatMap(Set::stream).collect(Collectors.toSet());

@@ -5,11 +5,11 @@ import io.tagbahn.model.OntologyImpact.Affected;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Those whom one change affects. */
-record Users(Names services, Names tokens, Names watches, Names callers) {
+/** The services, tokens, watches and callers that one change affects. */
+record Dependents(Names services, Names tokens, Names watches, Names callers) {
 
-    static Users of(Names services, Names tokens) {
-        return new Users(services, tokens, new Names(), new Names());
+    static Dependents of(Names services, Names tokens) {
+        return new Dependents(services, tokens, new Names(), new Names());
     }
 
     boolean isEmpty() {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.tagbahn.server.inference;
+package io.tagbahn.server.inference.explain;
 
 import io.tagbahn.model.Degree;
 import io.tagbahn.model.Match;
@@ -10,6 +10,8 @@ import io.tagbahn.semantics.MatchQuery;
 import io.tagbahn.semantics.MatchResult;
 import io.tagbahn.semantics.Reasons;
 import io.tagbahn.semantics.TagIndex;
+import io.tagbahn.server.inference.Explainer;
+import io.tagbahn.server.inference.ResolvedTerm;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -25,7 +27,7 @@ import java.util.stream.Stream;
  * Matches terms against a set of candidates. It uses an index of their own tags, because the registry's index has only the
  * instances that are up. Not thread-safe.
  */
-final class Screening {
+final class CandidateMatcher {
 
     /** @param query the query that the tag matched; empty if the term is the tag itself */
     private record Evidence(Match match, Optional<MatchQuery> query) {}
@@ -37,7 +39,7 @@ final class Screening {
     private final Map<MatchQuery, Matches> matches = new HashMap<>();
     private final Map<ResolvedTerm, List<ResolvedTerm.Ancestor>> ancestors = new HashMap<>();
 
-    Screening(Closure closure, Collection<Candidate> candidates) {
+    CandidateMatcher(Closure closure, Collection<Candidate> candidates) {
         this.closure = closure;
         this.index = TagIndex.of(
                 closure,
@@ -56,7 +58,7 @@ final class Screening {
     Optional<Fact> path(Candidate candidate, ResolvedTerm term, String verb) {
         return evidence(candidate, term).map(evidence -> {
             String tag = evidence.match().tag();
-            String means = tag.equals(candidate.service()) ? "its name" : "its tag " + Sentences.quoted(tag);
+            String means = tag.equals(candidate.service()) ? "its name" : "its tag " + ExplanationText.quoted(tag);
             return new Fact(verb + " " + name(term, closure) + " by " + means, () -> axioms(evidence));
         });
     }
@@ -81,12 +83,12 @@ final class Screening {
                 case SPECIALISES -> "is narrower, and matches in the mode 'specialise'";
                 case EXACT, OVERLAP -> "overlaps, and matches in the mode 'any'";
             };
-            return Sentences.quoted(match.tag()) + " " + relation;
+            return ExplanationText.quoted(match.tag()) + " " + relation;
         }
         for (ResolvedTerm.Ancestor ancestor : ancestors.computeIfAbsent(term, each -> each.ancestors(closure))) {
             if (best(candidate, Stream.of(ancestor.query())).isPresent()) {
                 return "it is only under the broader concept "
-                        + Sentences.quoted(closure.concepts().nameOf(ancestor.concept()));
+                        + ExplanationText.quoted(closure.concepts().nameOf(ancestor.concept()));
             }
         }
         return term.concept().filter(closure::knows).isPresent()
@@ -122,7 +124,7 @@ final class Screening {
 
     /** Returns a term in quotes. A concept that was given by its IRI gets its shortest name. */
     static String name(ResolvedTerm term, Closure closure) {
-        return Sentences.quoted(term.concept()
+        return ExplanationText.quoted(term.concept()
                 .filter(concept -> term.entry().isEmpty() && closure.knows(concept))
                 .map(closure.concepts()::nameOf)
                 .orElse(term.text()));

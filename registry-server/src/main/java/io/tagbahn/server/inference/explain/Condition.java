@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.tagbahn.server.inference;
+package io.tagbahn.server.inference.explain;
 
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceQuery;
@@ -8,6 +8,9 @@ import io.tagbahn.model.ServiceName;
 import io.tagbahn.model.Where;
 import io.tagbahn.semantics.Closure;
 import io.tagbahn.semantics.Lookup;
+import io.tagbahn.server.inference.MeaningSince;
+import io.tagbahn.server.inference.QueryPlan;
+import io.tagbahn.server.inference.ResolvedTerm;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -18,10 +21,10 @@ sealed interface Condition {
     /** Returns the terms whose instances must be read to test the condition. */
     List<ResolvedTerm> terms();
 
-    boolean accepts(Candidate candidate, Screening screening);
+    boolean accepts(Candidate candidate, CandidateMatcher matcher);
 
     /** Returns how the candidate meets or fails the condition, or empty if that goes without saying. */
-    Optional<Fact> fact(Candidate candidate, Screening screening);
+    Optional<Fact> fact(Candidate candidate, CandidateMatcher matcher);
 
     /** Names the condition as the subject of a sentence. */
     String label();
@@ -33,7 +36,7 @@ sealed interface Condition {
 
     /** Names a rejected candidate in a list. */
     default String rejected(Candidate candidate) {
-        return Sentences.quoted(candidate.service());
+        return ExplanationText.quoted(candidate.service());
     }
 
     /** Returns the conditions of a lookup in the order in which they are tested. The first selects the candidates. */
@@ -59,7 +62,7 @@ sealed interface Condition {
         for (QueryPlan.Clause clause : plan.clauses()) {
             conditions.add(Required.of(plan.terms().subList(clause.from(), clause.to()), closure));
         }
-        plan.excluded().forEach(term -> conditions.add(new Excluded(term, Screening.name(term, closure))));
+        plan.excluded().forEach(term -> conditions.add(new Excluded(term, CandidateMatcher.name(term, closure))));
         addFilters(query.where(), closure, conditions);
     }
 
@@ -81,25 +84,25 @@ sealed interface Condition {
         }
 
         @Override
-        public boolean accepts(Candidate candidate, Screening screening) {
+        public boolean accepts(Candidate candidate, CandidateMatcher matcher) {
             return candidate.instance().serviceName().equals(service);
         }
 
         @Override
-        public Optional<Fact> fact(Candidate candidate, Screening screening) {
-            return accepts(candidate, screening)
+        public Optional<Fact> fact(Candidate candidate, CandidateMatcher matcher) {
+            return accepts(candidate, matcher)
                     ? Optional.empty()
                     : Optional.of(Fact.of("does not belong to " + label()));
         }
 
         @Override
         public String label() {
-            return "the service " + Sentences.quoted(service);
+            return "the service " + ExplanationText.quoted(service);
         }
 
         @Override
         public String subject() {
-            return "of " + Sentences.quoted(service);
+            return "of " + ExplanationText.quoted(service);
         }
     }
 
@@ -113,26 +116,26 @@ sealed interface Condition {
         static Required of(List<ResolvedTerm> terms, Closure closure) {
             return new Required(
                     terms,
-                    Sentences.listed(
+                    ExplanationText.listed(
                             terms.stream()
-                                    .map(term -> Screening.name(term, closure))
+                                    .map(term -> CandidateMatcher.name(term, closure))
                                     .toList(),
                             "or"));
         }
 
         @Override
-        public boolean accepts(Candidate candidate, Screening screening) {
-            return terms.stream().anyMatch(term -> screening.meets(candidate, term));
+        public boolean accepts(Candidate candidate, CandidateMatcher matcher) {
+            return terms.stream().anyMatch(term -> matcher.meets(candidate, term));
         }
 
         @Override
-        public Optional<Fact> fact(Candidate candidate, Screening screening) {
+        public Optional<Fact> fact(Candidate candidate, CandidateMatcher matcher) {
             return terms.stream()
-                    .flatMap(term -> screening.path(candidate, term, "matches").stream())
+                    .flatMap(term -> matcher.path(candidate, term, "matches").stream())
                     .findFirst()
                     .or(() -> Optional.of(new Fact(
                             "does not match " + names,
-                            () -> terms.size() == 1 ? ": " + screening.nearMiss(candidate, terms.get(0)) : "")));
+                            () -> terms.size() == 1 ? ": " + matcher.nearMiss(candidate, terms.get(0)) : "")));
         }
 
         @Override
@@ -155,13 +158,13 @@ sealed interface Condition {
         }
 
         @Override
-        public boolean accepts(Candidate candidate, Screening screening) {
-            return !screening.meets(candidate, term);
+        public boolean accepts(Candidate candidate, CandidateMatcher matcher) {
+            return !matcher.meets(candidate, term);
         }
 
         @Override
-        public Optional<Fact> fact(Candidate candidate, Screening screening) {
-            return screening.path(candidate, term, "matches the excluded term");
+        public Optional<Fact> fact(Candidate candidate, CandidateMatcher matcher) {
+            return matcher.path(candidate, term, "matches the excluded term");
         }
 
         @Override
@@ -179,29 +182,29 @@ sealed interface Condition {
         }
 
         @Override
-        public boolean accepts(Candidate candidate, Screening screening) {
+        public boolean accepts(Candidate candidate, CandidateMatcher matcher) {
             return actual(candidate.instance()).equals(Optional.of(value));
         }
 
         @Override
-        public Optional<Fact> fact(Candidate candidate, Screening screening) {
-            return accepts(candidate, screening)
+        public Optional<Fact> fact(Candidate candidate, CandidateMatcher matcher) {
+            return accepts(candidate, matcher)
                     ? Optional.empty()
                     : Optional.of(Fact.of("fails " + label() + ": it has " + shownValue(candidate)));
         }
 
         @Override
         public String label() {
-            return "the filter " + Sentences.abbreviated(key + "=" + value);
+            return "the filter " + ExplanationText.abbreviated(key + "=" + value);
         }
 
         @Override
         public String rejected(Candidate candidate) {
-            return Sentences.quoted(candidate.service()) + " (" + shownValue(candidate) + ")";
+            return ExplanationText.quoted(candidate.service()) + " (" + shownValue(candidate) + ")";
         }
 
         private String shownValue(Candidate candidate) {
-            return Sentences.abbreviated(actual(candidate.instance())
+            return ExplanationText.abbreviated(actual(candidate.instance())
                     .map(actual -> key + "=" + actual)
                     .orElse("no " + key));
         }
