@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.tagbahn.concurrent.ElasticExecutor;
 import io.tagbahn.concurrent.Scheduler;
 import io.tagbahn.model.CallContext;
@@ -43,9 +44,13 @@ final class CallContexts {
     private final RateLimitedLog traceFailures;
     private final ElasticExecutor threads = new ElasticExecutor(SharedResources.NAME + "-token");
 
-    // Guarded by this.
+    @GuardedBy("this")
     private @Nullable Invocation newest;
+
+    @GuardedBy("this")
     private @Nullable Invocation succeeded;
+
+    @GuardedBy("this")
     private int running;
 
     CallContexts(RegistryClientConfig config, Scheduler timer, LongSupplier nanos) {

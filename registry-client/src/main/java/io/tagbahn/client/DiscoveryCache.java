@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.tagbahn.model.DegradedReason;
 import io.tagbahn.model.Freshness;
 import io.tagbahn.model.Namespace;
@@ -101,14 +102,26 @@ final class DiscoveryCache {
     private final PollingContext polling;
     private final KeptConfig config;
     private final ClientCounters counters;
-    /** In least-recently-used order. Guarded by this, as are the fields below. */
+    /** In least-recently-used order. */
+    @GuardedBy("this")
     private final Map<LookupQuery<?>, Entry<?>> entries = new LinkedHashMap<>(16, 0.75f, true);
 
+    @GuardedBy("this")
     private long bytes;
+
+    @GuardedBy("this")
     private boolean outage;
+
+    @GuardedBy("this")
     private boolean inGracePeriod;
+
+    @GuardedBy("this")
     private long recoveredAtNanos;
+
+    @GuardedBy("this")
     private OptionalLong restartNanos = OptionalLong.empty();
+
+    @GuardedBy("this")
     private long version;
 
     DiscoveryCache(PollingContext polling, KeptConfig config, ClientCounters counters) {
@@ -345,6 +358,7 @@ final class DiscoveryCache {
                 || cause instanceof RegistryFault;
     }
 
+    @GuardedBy("this")
     private void recordAvailable(long now) {
         OptionalLong restart = polling.calls().lastRestartNanos();
         if (!restart.equals(restartNanos)) {
@@ -362,6 +376,7 @@ final class DiscoveryCache {
     }
 
     /** Spreads the refreshes of queries that failed during the outage over the next interval. */
+    @GuardedBy("this")
     private void refreshWhatFailed(long now) {
         for (Entry<?> entry : entries.values()) {
             if (entry.refreshing && entry.failures > 0 && entry.dueAtNanos.isPresent()) {
@@ -381,6 +396,7 @@ final class DiscoveryCache {
         return markedStale(entry, good, now);
     }
 
+    @GuardedBy("this")
     private <A> Outcome<A> applyResult(Entry<A> entry, A result, long now) {
         LookupQuery<A> query = entry.query;
         entry.failures = 0;
@@ -400,6 +416,7 @@ final class DiscoveryCache {
         return markedStale(entry, merged, now);
     }
 
+    @GuardedBy("this")
     private <A> Outcome<A> applyEmpty(Entry<A> entry, NoPeersAvailable nothing, long now) {
         entry.failures = 0;
         if (inGracePeriod && entry.good.isPresent()) {
@@ -414,6 +431,7 @@ final class DiscoveryCache {
         return Outcome.of(nothing);
     }
 
+    @GuardedBy("this")
     private <A> void store(Entry<A> entry, A result, long now) {
         entry.good = Optional.of(result);
         entry.served = entry.good;
@@ -427,6 +445,7 @@ final class DiscoveryCache {
 
     /** Returns the entry of a query, creating it if needed, and marks it most recently used. */
     @SuppressWarnings("unchecked") // an entry has the result type of its query
+    @GuardedBy("this")
     private <A> Entry<A> entry(LookupQuery<A> query) {
         Entry<A> known = (Entry<A>) entries.get(query);
         if (known != null) {
@@ -439,12 +458,14 @@ final class DiscoveryCache {
         return fresh;
     }
 
+    @GuardedBy("this")
     private void forget(Entry<?> entry) {
         if (entry.inFlight.isEmpty()) {
             evict(entry);
         }
     }
 
+    @GuardedBy("this")
     private void evict(Entry<?> entry) {
         if (!entry.evicted) {
             entries.remove(entry.query);
@@ -453,6 +474,7 @@ final class DiscoveryCache {
         }
     }
 
+    @GuardedBy("this")
     private void weigh(Entry<?> entry, long newBytes) {
         if (newBytes > config.bytesMax()) {
             evict(entry); // it would evict everything else and still not fit
@@ -463,6 +485,7 @@ final class DiscoveryCache {
         }
     }
 
+    @GuardedBy("this")
     private void evictOverflow() {
         Iterator<Entry<?>> oldest = entries.values().iterator();
         while (oldest.hasNext() && (entries.size() > config.entriesMax() || bytes > config.bytesMax())) {
@@ -514,6 +537,7 @@ final class DiscoveryCache {
         good.forEach(each -> restore(each, now));
     }
 
+    @GuardedBy("this")
     private <A> void restore(CachedResult<A> good, long now) {
         if (!entries.containsKey(good.query())) {
             store(entry(good.query()), good.result(), now - good.age().toNanos());

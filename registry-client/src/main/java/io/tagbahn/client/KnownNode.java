@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.tagbahn.client.resilience.Backoff;
 import io.tagbahn.client.resilience.PeakEwma;
 import java.time.Duration;
@@ -41,15 +42,31 @@ final class KnownNode {
     private volatile long pickedAtTurn;
     private volatile boolean retired;
 
-    // Guarded by this.
+    @GuardedBy("this")
     private boolean ejected;
+
+    @GuardedBy("this")
     private long ejectedAtNanos;
+
+    @GuardedBy("this")
     private long ejectedUntilNanos;
+
+    @GuardedBy("this")
     private int ejectionsInARow;
+
+    @GuardedBy("this")
     private long restoredAtNanos;
+
+    @GuardedBy("this")
     private boolean probing;
+
+    @GuardedBy("this")
     private long probeLapsesAtNanos;
+
+    @GuardedBy("this")
     private boolean busy;
+
+    @GuardedBy("this")
     private long busyUntilNanos;
 
     KnownNode(RegistryNode node, int distance, long turn) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.tagbahn.client.KnownNode.Health;
 import io.tagbahn.client.resilience.Backoff;
 import io.tagbahn.model.HostPort;
@@ -125,7 +126,9 @@ final class NodePicker {
     private final LongAdder ejections = new LongAdder();
     private final Set<KnownNode> retired = ConcurrentHashMap.newKeySet(); // pruned on every change
     private volatile List<KnownNode> nodes = List.of();
-    private boolean closed; // guarded by this
+
+    @GuardedBy("this")
+    private boolean closed;
 
     /**
      * @param addresses node addresses with their distances ({@link io.tagbahn.model.Locality#distanceTo})

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.tagbahn.concurrent.Futures;
 import io.tagbahn.concurrent.Threads;
 import io.tagbahn.model.InvalidArgument;
@@ -45,9 +46,11 @@ final class OntologyMirror implements OntologySource {
     private final ThreadPoolExecutor compiler = new ThreadPoolExecutor(
             0, 1, 1, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), Threads.daemon("tagbahn-client-ontologies"));
 
-    /** The last update, and the version that the registry reported before it. Guarded by this. */
+    /** The last update, and the version that the registry reported before it. */
+    @GuardedBy("this")
     private CompletableFuture<Compiled> update = CompletableFuture.completedFuture(Compiled.NONE);
 
+    @GuardedBy("this")
     private String requestedVersion = "";
 
     // Written by one update at a time.

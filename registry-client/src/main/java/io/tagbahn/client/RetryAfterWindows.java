@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.tagbahn.model.Criticality;
 import java.time.Duration;
 import java.util.EnumMap;
@@ -18,7 +19,9 @@ final class RetryAfterWindows {
     static final Duration MAX = Duration.ofSeconds(10);
 
     private final LongSupplier nanos;
-    private final Map<Criticality, Long> untilNanos = new EnumMap<>(Criticality.class); // guarded by this
+
+    @GuardedBy("this")
+    private final Map<Criticality, Long> untilNanos = new EnumMap<>(Criticality.class);
 
     RetryAfterWindows(LongSupplier nanos) {
         this.nanos = nanos;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.tagbahn.concurrent.Futures;
 import io.tagbahn.concurrent.Scheduler;
 import io.tagbahn.model.CallContext;
@@ -49,9 +50,13 @@ final class ThriftPolls {
     private final int pollsPerConnectionMax;
     private final Scheduler timer;
 
-    // Guarded by this.
+    @GuardedBy("this")
     private final List<Lane> lanes = new ArrayList<>();
+
+    @GuardedBy("this")
     private boolean ticking;
+
+    @GuardedBy("this")
     private boolean closed;
 
     /** @param callsPendingMax calls in flight per connection, of which one is reserved for the ping */
@@ -100,6 +105,7 @@ final class ThriftPolls {
         return lane;
     }
 
+    @GuardedBy("this")
     private Lane addLane() {
         closeUnused(0);
         if (lanes.size() == CONNECTIONS_MAX) {
@@ -112,6 +118,7 @@ final class ThriftPolls {
     }
 
     /** Closes the connections, from this index on, whose polls have all ended or been cancelled. */
+    @GuardedBy("this")
     private void closeUnused(int from) {
         for (int i = lanes.size() - 1; i >= from; i--) {
             if (lanes.get(i).awaited == 0) {
@@ -120,6 +127,7 @@ final class ThriftPolls {
         }
     }
 
+    @GuardedBy("this")
     private void tickLater() {
         if (!ticking) {
             ticking = true;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.tagbahn.concurrent.Scheduler;
 import io.tagbahn.model.CallContext;
 import io.tagbahn.model.InvalidArgument;
@@ -216,11 +217,17 @@ public final class Watch implements AutoCloseable {
     private static final class Latest<A> {
         private final WatchListener<A> listener;
         private final CoalescingTask delivery;
-        /** The undelivered result and error. Guarded by this. */
+        /** The undelivered result and error. */
+        @GuardedBy("this")
         private Optional<A> newest = Optional.empty();
 
+        @GuardedBy("this")
         private Optional<RegistryException> failure = Optional.empty();
+
+        @GuardedBy("this")
         private boolean restarted;
+
+        @GuardedBy("this")
         private boolean undelivered;
         /** Whether the listener was last told of a failure. Accessed by one delivery at a time. */
         private boolean failureReported;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.router;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.tagbahn.client.RegistryClient;
 import io.tagbahn.client.calls.CallTarget;
@@ -93,8 +94,11 @@ final class TargetCache implements AutoCloseable {
     /** Read without a lock, and changed under this. */
     private final Map<Key, Entry> entries = new ConcurrentHashMap<>();
 
-    private final Set<Key> pinned = new HashSet<>(); // guarded by this
-    private final Set<Key> refusalLogged = new HashSet<>(); // guarded by this; a subset of pinned
+    @GuardedBy("this")
+    private final Set<Key> pinned = new HashSet<>();
+
+    @GuardedBy("this")
+    private final Set<Key> refusalLogged = new HashSet<>(); // a subset of pinned
 
     TargetCache(
             RegistryClient registry, CallerConfig config, MeterRegistry meters, Scheduler timer, LongSupplier nanos) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.router;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
@@ -32,7 +33,9 @@ final class TargetMeters implements AutoCloseable {
     private final Timer duration;
     private final Map<String, Counter> byStatus = new ConcurrentHashMap<>();
     private final List<Meter> all = new CopyOnWriteArrayList<>();
-    private boolean closed; // guarded by this
+
+    @GuardedBy("this")
+    private boolean closed;
 
     TargetMeters(MeterRegistry registry, Protocol protocol, String target) {
         this.registry = registry;

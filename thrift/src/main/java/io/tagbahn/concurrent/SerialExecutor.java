@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.concurrent;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.Executor;
@@ -22,8 +23,10 @@ public final class SerialExecutor implements Executor {
 
     private final Executor threads;
 
-    // Guarded by this.
+    @GuardedBy("this")
     private final Queue<Runnable> waiting = new ArrayDeque<>(1);
+
+    @GuardedBy("this")
     private boolean running;
 
     public SerialExecutor(Executor threads) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.net;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
@@ -61,7 +62,8 @@ public final class OpenConnections<C> {
 
     private final Map<Channel, C> open = new ConcurrentHashMap<>();
 
-    /** The eviction task of each evictable connection, oldest first. Guarded by itself. */
+    /** The eviction task of each evictable connection, oldest first. */
+    @GuardedBy("itself")
     private final Map<Channel, Runnable> evictions = new LinkedHashMap<>();
 
     private final AtomicBoolean closing = new AtomicBoolean();

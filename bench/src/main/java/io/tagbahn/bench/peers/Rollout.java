@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.bench.peers;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.tagbahn.bench.paired.Sample;
 import java.time.Duration;
 import java.util.HashMap;
@@ -22,9 +23,10 @@ final class Rollout {
     private final long startNanos;
     private final CountDownLatch behind;
 
-    // Guarded by this.
+    @GuardedBy("this")
     private final Histogram delayMicros = new Histogram(3);
     /** How many replacements each watcher has. */
+    @GuardedBy("this")
     private final int[] received;
 
     /**

@@ -6,6 +6,7 @@ import static io.tagbahn.importer.kubernetes.Kubeconfig.items;
 import static io.tagbahn.importer.kubernetes.Kubeconfig.refusal;
 import static io.tagbahn.importer.kubernetes.Kubeconfig.text;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.fabric8.kubernetes.api.model.Cluster;
 import io.fabric8.kubernetes.api.model.ExecConfig;
 import io.fabric8.kubernetes.api.model.ExecEnvVar;
@@ -56,9 +57,13 @@ final class CredentialPlugin implements Credentials.Source {
     private final String installHint;
     private final Consumer<String> warnings;
 
-    // Guarded by this.
+    @GuardedBy("this")
     private Optional<Credentials> cached = Optional.empty();
+
+    @GuardedBy("this")
     private Instant expiry = Instant.MAX;
+
+    @GuardedBy("this")
     private String lastMessage = "";
 
     CredentialPlugin(
@@ -127,6 +132,7 @@ final class CredentialPlugin implements Credentials.Source {
         return true;
     }
 
+    @GuardedBy("this")
     private byte[] run(Duration patience) throws InterruptedException {
         ProcessBuilder builder = new ProcessBuilder(command);
         builder.environment().putAll(variables);
@@ -202,6 +208,7 @@ final class CredentialPlugin implements Credentials.Source {
         return text.replaceAll("[\\s\\p{Cc}]+", " ").strip();
     }
 
+    @GuardedBy("this")
     private Credentials parse(byte[] output) {
         JsonNode status;
         try {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.importer.kubernetes;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.KubernetesResourceList;
 import io.tagbahn.importer.Source;
@@ -69,8 +70,10 @@ final class ListWatch<R extends HasMetadata, T> {
     private final ApiServer server;
     private final AtomicInteger totalSize;
 
-    // Guarded by this.
+    @GuardedBy("this")
     private Map<String, T> summaries = new HashMap<>();
+
+    @GuardedBy("this")
     private String version = "";
 
     private volatile boolean current;

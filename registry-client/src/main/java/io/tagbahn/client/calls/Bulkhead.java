@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client.calls;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
@@ -11,8 +12,12 @@ import java.util.concurrent.CompletableFuture;
 final class Bulkhead {
 
     private final int waitingMax;
-    private int free; // guarded by this
-    private final Deque<CompletableFuture<Void>> waiting = new ArrayDeque<>(); // guarded by this
+
+    @GuardedBy("this")
+    private int free;
+
+    @GuardedBy("this")
+    private final Deque<CompletableFuture<Void>> waiting = new ArrayDeque<>();
 
     Bulkhead(int slots, int waitingMax) {
         this.free = slots;

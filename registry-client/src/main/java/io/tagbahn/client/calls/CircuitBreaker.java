@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client.calls;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.tagbahn.client.resilience.SlidingCounts;
 import java.util.Arrays;
 import java.util.concurrent.atomic.AtomicLong;
@@ -57,11 +58,19 @@ final class CircuitBreaker {
 
     private volatile long nextLapseNanos;
 
-    // Guarded by this.
+    @GuardedBy("this")
     private final long[] grantedAtNanos;
+
+    @GuardedBy("this")
     private final boolean[] granted;
+
+    @GuardedBy("this")
     private SlidingCounts counts;
+
+    @GuardedBy("this")
     private int failuresInRow;
+
+    @GuardedBy("this")
     private int probesSucceeded;
 
     CircuitBreaker(BreakerConfig config, LongSupplier nanos, Listener listener) {
@@ -116,10 +125,12 @@ final class CircuitBreaker {
     }
 
     /** Allows a single probe until one has succeeded, so that a dead host delays only one call. */
+    @GuardedBy("this")
     private int probesAtOnce() {
         return Math.min(granted.length, probesSucceeded + 1);
     }
 
+    @GuardedBy("this")
     private long probe(long now) {
         for (int slot = 0; slot < probesAtOnce(); slot++) {
             if (!granted[slot] || now - grantedAtNanos[slot] >= probeTimeoutNanos) {
@@ -185,6 +196,7 @@ final class CircuitBreaker {
         }
     }
 
+    @GuardedBy("this")
     private void transitionTo(State next) {
         State before = state;
         epoch.incrementAndGet();
@@ -199,6 +211,7 @@ final class CircuitBreaker {
         listener.changed(before, next);
     }
 
+    @GuardedBy("this")
     private void updateSlots() {
         boolean free = false;
         long lapse = Long.MAX_VALUE;
@@ -212,6 +225,7 @@ final class CircuitBreaker {
     }
 
     /** Frees a probe slot. If the slot had timed out and been reassigned, this admits at most one extra probe. */
+    @GuardedBy("this")
     private void free(long permit) {
         int slot = (int) (permit & ((1 << SLOT_BITS) - 1)) - 1;
         if (slot >= 0) {

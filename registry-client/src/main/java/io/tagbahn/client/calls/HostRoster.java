@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client.calls;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.Locality;
@@ -49,21 +50,29 @@ final class HostRoster {
     private final CompletableFuture<HostSet> first = new CompletableFuture<>();
     private volatile HostSet hosts = HostSet.UNKNOWN;
 
-    // Guarded by this.
+    @GuardedBy("this")
     private Map<InstanceId, TrackedHost> tracked = new LinkedHashMap<>();
 
+    @GuardedBy("this")
     private final HostGroups groups = new HostGroups(host -> tierOf(host.instance()));
     /** The list whose instances are exactly the tracked ones, or an empty list. */
+    @GuardedBy("this")
     private List<Instance> applied = List.of();
 
+    @GuardedBy("this")
     private final Map<InstanceId, Gone> gone = new LinkedHashMap<>(); // at most HOSTS_MAX, oldest first
+
+    @GuardedBy("this")
     private Optional<Long> emptyAtNanos = Optional.empty();
 
     /** The number of prefer terms that each host met in the newest ranked list. */
+    @GuardedBy("this")
     private Map<InstanceId, Integer> preferred = Map.of();
 
+    @GuardedBy("this")
     private final RecoveryWindow recovery;
     /** The newest complete list, if it arrived too soon after an outage to remove hosts. */
+    @GuardedBy("this")
     private Optional<List<Instance>> deferred = Optional.empty();
 
     /** A recently removed host. */
@@ -135,7 +144,7 @@ final class HostRoster {
     }
 
     /** Returns a host's tier: lower for a more strongly preferred host, and then for a nearer host. */
-    private int tierOf(Instance instance) {
+    private synchronized int tierOf(Instance instance) {
         return here.distanceTo(instance.locality()) - HostSet.TIERS * preferred.getOrDefault(instance.id(), 0);
     }
 
@@ -170,6 +179,7 @@ final class HostRoster {
         }
     }
 
+    @GuardedBy("this")
     private void replace(Collection<Instance> instances, boolean complete, long now) {
         gone.values().removeIf(each -> now - each.atNanos() >= REMEMBERED_FOR.toNanos());
         List<Instance> list = List.copyOf(instances);
@@ -186,6 +196,7 @@ final class HostRoster {
     }
 
     /** Updates only the hosts that have changed, and returns the number of new ones. */
+    @GuardedBy("this")
     private int apply(InstanceChanges changes, long now) {
         Map<InstanceId, TrackedHost> unlisted = new HashMap<>();
         changes.removed().forEach(instance -> unlisted.put(instance.id(), tracked.remove(instance.id())));
@@ -207,6 +218,7 @@ final class HostRoster {
     }
 
     /** Goes through a whole list, and returns the number of new hosts. */
+    @GuardedBy("this")
     private int rebuild(List<Instance> instances, boolean complete, long now) {
         Map<InstanceId, TrackedHost> next = new LinkedHashMap<>();
         int added = 0;
@@ -243,6 +255,7 @@ final class HostRoster {
     }
 
     /** Returns the host of an instance that is not tracked: one that was removed a moment ago, or else a new one. */
+    @GuardedBy("this")
     private TrackedHost admit(Instance instance, long now) {
         Gone before = gone.remove(instance.id());
         return before != null && isAt(before.host(), instance)
@@ -255,12 +268,14 @@ final class HostRoster {
                 && host.instance().namespace().equals(instance.namespace());
     }
 
+    @GuardedBy("this")
     private void remember(TrackedHost host, long now) {
         if (gone.size() < HOSTS_MAX) {
             gone.put(host.instance().id(), new Gone(host, now));
         }
     }
 
+    @GuardedBy("this")
     private TrackedHost track(Instance instance, boolean late, long now) {
         int limitMax = config.bulkhead().map(BulkheadConfig::perHostMax).orElse(HOSTS_MAX);
         Optional<CircuitBreaker> breaker = config.breaker()
@@ -299,6 +314,7 @@ final class HostRoster {
         }
     }
 
+    @GuardedBy("this")
     private void ejectOutliers(OutlierDetector detector, EjectionConfig ejection, long now) {
         boolean changed = false;
         List<TrackedHost> in = new ArrayList<>();
@@ -336,12 +352,14 @@ final class HostRoster {
         }
     }
 
+    @GuardedBy("this")
     private void regroup() {
         groups.clear();
         tracked.values().forEach(groups::add);
         publish();
     }
 
+    @GuardedBy("this")
     private void publish() {
         HostSet now = groups.snapshot(this::turnOf, turnOfAll);
         hosts = now;

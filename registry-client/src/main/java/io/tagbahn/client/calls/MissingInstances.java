@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client.calls;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.tagbahn.client.RegistryClient;
 import io.tagbahn.client.RegistryInventory;
 import io.tagbahn.concurrent.Futures;
@@ -37,14 +38,19 @@ final class MissingInstances {
     private final RegistryClient registry;
     private final Consumer<Set<InstanceId>> onWithdrawn;
 
-    // Guarded by this.
+    @GuardedBy("this")
     private Collection<Instance> listed = List.of();
     /** The namespace of the last list that was not empty, and so of the missing instances. */
+    @GuardedBy("this")
     private Namespace origin = Namespace.DEFAULT;
     /** When each instance went missing. The one that was asked about longest ago comes first. */
+    @GuardedBy("this")
     private final Map<InstanceId, Long> missingSinceNanos = new LinkedHashMap<>();
 
+    @GuardedBy("this")
     private OptionalLong failedAtNanos = OptionalLong.empty();
+
+    @GuardedBy("this")
     private State state = State.IDLE;
 
     private enum State {
@@ -100,6 +106,7 @@ final class MissingInstances {
         }
     }
 
+    @GuardedBy("this")
     private List<InstanceId> nextBatch() {
         long nowNanos = registry.nanos().getAsLong();
         missingSinceNanos.values().removeIf(since -> nowNanos - since >= InstanceListGuard.GRACE_PERIOD.toNanos());
@@ -118,9 +125,11 @@ final class MissingInstances {
         Set<InstanceId> stillMissing = new HashSet<>();
         synchronized (this) {
             if (withdrawn != null && asked.equals(origin)) {
-                withdrawn.stream()
-                        .filter(id -> missingSinceNanos.remove(id) != null)
-                        .forEach(stillMissing::add);
+                for (InstanceId id : withdrawn) {
+                    if (missingSinceNanos.remove(id) != null) {
+                        stillMissing.add(id);
+                    }
+                }
             } else if (error != null && asked.equals(origin) && isFinal(Futures.cause(error))) {
                 missingSinceNanos.clear();
             }

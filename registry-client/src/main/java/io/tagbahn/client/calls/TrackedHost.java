@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client.calls;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.tagbahn.client.resilience.PeakEwma;
 import io.tagbahn.model.Instance;
 import java.time.Duration;
@@ -52,10 +53,14 @@ final class TrackedHost {
      */
     private final AtomicInteger diverted = new AtomicInteger();
 
-    /** Statistics since the last outlier check. Guarded by this. */
+    /** Statistics since the last outlier check. */
+    @GuardedBy("this")
     private int calls;
 
+    @GuardedBy("this")
     private int failures;
+
+    @GuardedBy("this")
     private long latencySumNanos;
 
     /** Accessed only by the roster. */

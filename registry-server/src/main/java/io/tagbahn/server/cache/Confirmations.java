@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.cache;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.tagbahn.concurrent.Scheduler;
 import io.tagbahn.server.changes.ChangeLogs;
 import io.tagbahn.server.cluster.ownership.ClusterContext;
@@ -61,15 +62,24 @@ final class Confirmations {
     private final LongAdder calls;
     private final Map<String, SourceLog> sources = new ConcurrentHashMap<>();
 
-    // Guarded by this, like the fields of the rounds.
+    // The lock also guards the fields of the rounds.
+    @GuardedBy("this")
     private Round next = new Round(1);
+
+    @GuardedBy("this")
     private @Nullable Round running;
+
+    @GuardedBy("this")
     private int readsExpected;
 
     /** The reads that were waiting when the last round ended. */
+    @GuardedBy("this")
     private int readsBefore;
 
+    @GuardedBy("this")
     private long pauseEndNanos;
+
+    @GuardedBy("this")
     private Scheduler.@Nullable Scheduled pause;
 
     /** @param calls counts the calls that are sent */
@@ -124,6 +134,7 @@ final class Confirmations {
     }
 
     /** Makes the next round the running one. */
+    @GuardedBy("this")
     private void advance() {
         if (pause != null) {
             pause.cancel();

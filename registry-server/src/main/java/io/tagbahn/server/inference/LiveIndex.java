@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.inference;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Namespace;
 import io.tagbahn.model.ServiceName;
@@ -46,12 +47,15 @@ public final class LiveIndex implements EntryListener {
     private final Function<String, Tag> parser;
     private final Object journalLock = new Object();
     private final Object work = new Object();
-    /** Entries added (true) or removed (false) since the index was built. Guarded by {@code journalLock}. */
+    /** Entries added (true) or removed (false) since the index was built. */
+    @GuardedBy("journalLock")
     private Map<String, Boolean> pending = new LinkedHashMap<>();
 
-    /** Later changes, in order. Guarded by {@code journalLock}. */
+    /** Later changes, in order. */
+    @GuardedBy("journalLock")
     private List<Step> journal = new ArrayList<>();
 
+    @GuardedBy("journalLock")
     private int journaled;
 
     private record Step(List<String> entries, boolean there) {}
@@ -74,7 +78,8 @@ public final class LiveIndex implements EntryListener {
     private volatile boolean behind;
     private volatile boolean catchingUp;
     private volatile Indexes indexes;
-    /** Changes applied while the index is being rebuilt for another closure. Guarded by {@code work}. */
+    /** Changes applied while the index is being rebuilt for another closure. */
+    @GuardedBy("work")
     private @Nullable Map<String, Boolean> since;
 
     /**
@@ -127,6 +132,7 @@ public final class LiveIndex implements EntryListener {
         }
     }
 
+    @GuardedBy("journalLock")
     private List<Step> takeJournal() {
         List<Step> steps = journal;
         journal = new ArrayList<>();

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.inference;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.tagbahn.concurrent.Futures;
 import io.tagbahn.model.Degradable;
 import io.tagbahn.model.DegradedReason;
@@ -36,10 +37,16 @@ public final class TermReads {
     private final String ontologyVersion;
     private final long deadlineNanos;
 
-    // Guarded by this.
+    @GuardedBy("this")
     private final Set<String> by = new HashSet<>();
+
+    @GuardedBy("this")
     private final Set<String> diagnostics = new TreeSet<>();
+
+    @GuardedBy("this")
     private DegradedReason degradedReason = DegradedReason.NONE;
+
+    @GuardedBy("this")
     private boolean outdated;
 
     public TermReads(ClusterInference inference, Visibility visibility, String ontologyVersion, long deadlineNanos) {

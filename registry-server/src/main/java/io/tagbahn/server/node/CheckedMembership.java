@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.node;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.tagbahn.concurrent.Futures;
 import io.tagbahn.concurrent.Scheduler;
 import io.tagbahn.model.MemberState;
@@ -58,9 +59,14 @@ final class CheckedMembership implements Membership {
     private final Scheduler timer;
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
 
-    // Guarded by this. The keys are the ids of members.
+    // The keys are the ids of members.
+    @GuardedBy("this")
     private final Map<String, SettingsCheck> checks = new HashMap<>();
+
+    @GuardedBy("this")
     private Map<String, List<String>> reported = Map.of();
+
+    @GuardedBy("this")
     private ReplicaPlan plan;
 
     private CheckedMembership(
@@ -113,16 +119,18 @@ final class CheckedMembership implements Membership {
                 .toList();
     }
 
-    private boolean isKeptOut(ClusterMember member, Predicate<ClusterMember> placesOtherwise) {
+    private synchronized boolean isKeptOut(ClusterMember member, Predicate<ClusterMember> placesOtherwise) {
         SettingsCheck check = checks.get(member.id());
         return check != null && !member.isServing() && (!check.tried.isDone() || placesOtherwise.test(member));
     }
 
     /** Tests for a member of an earlier release that chooses other owners than this node, or will once it has joined. */
+    @GuardedBy("this")
     private Predicate<ClusterMember> placesOtherwise(List<ClusterMember> members) {
         long serving = members.stream().filter(ClusterMember::isServing).count();
+        ReplicaPlan own = plan;
         return member -> member.settings().plan().isEmpty()
-                && member.settings().placesOtherwise(plan, member.isServing() ? serving : serving + 1);
+                && member.settings().placesOtherwise(own, member.isServing() ? serving : serving + 1);
     }
 
     /** Returns the members with the numbers of replicas that are known, and asks for the others. */
@@ -143,6 +151,7 @@ final class CheckedMembership implements Membership {
     }
 
     /** A member that has joined keeps its number. One that is joining may have restarted whenever its incarnation rises. */
+    @GuardedBy("this")
     private SettingsCheck checkOf(ClusterMember member) {
         SettingsCheck last = checks.get(member.id());
         if (last != null && last.incarnation == member.incarnation()) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.watch;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.tagbahn.concurrent.Scheduler;
 import io.tagbahn.model.NotReady;
 import java.time.Duration;
@@ -24,7 +25,8 @@ final class WatchThread {
 
     private final Scheduler timer;
     private final Runnable endTimer;
-    /** Guarded by this, so that the final task is queued after all others. */
+    /** The lock ensures that the final task is queued after all others. */
+    @GuardedBy("this")
     private boolean closed;
 
     /** @param endTimer runs after the final task */

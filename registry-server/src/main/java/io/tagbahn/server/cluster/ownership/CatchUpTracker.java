@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.cluster.ownership;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.tagbahn.concurrent.Scheduler;
 import io.tagbahn.model.NotReady;
 import io.tagbahn.server.cluster.view.ClusterView;
@@ -45,11 +46,14 @@ public final class CatchUpTracker {
     private final LongSupplier ticker;
     private final List<Copy> copies = new CopyOnWriteArrayList<>();
 
-    /** Guarded by this, like the changes of the following fields. */
+    /** The lock also guards the changes of the following fields. */
+    @GuardedBy("this")
     private final Queue<CompletableFuture<Void>> held = new ArrayDeque<>();
 
     private volatile long epoch;
     private volatile boolean holding;
+
+    @GuardedBy("this")
     private long holdUntilNanos;
 
     /** Written last and read first, so that no reader sees the end of a pause without the new epoch. */

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.cluster.read;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.tagbahn.server.changes.ChangeLogs;
 import io.tagbahn.server.cluster.ownership.ClusterContext;
 import io.tagbahn.server.cluster.view.ClusterView;
@@ -26,10 +27,16 @@ public final class ChangeFeed implements AutoCloseable {
     private final LogFollower.Listener listener;
     private final LogFollower follower;
 
-    // Guarded by this.
+    @GuardedBy("this")
     private State state = State.IDLE;
+
+    @GuardedBy("this")
     private long activeUntilNanos;
+
+    @GuardedBy("this")
     private long layout;
+
+    @GuardedBy("this")
     private long epoch;
 
     /** @param listener is called on any thread */

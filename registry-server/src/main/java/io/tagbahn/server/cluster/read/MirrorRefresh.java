@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.cluster.read;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.tagbahn.concurrent.Scheduler;
 import io.tagbahn.server.cluster.ClusterConfig;
 import io.tagbahn.server.cluster.ownership.ClusterContext;
@@ -32,7 +33,8 @@ final class MirrorRefresh {
 
     private volatile boolean hadMajority = true;
 
-    /** Completes when the running catch-up ends or is overdue. Guarded by this. */
+    /** Completes when the running catch-up ends or is overdue. */
+    @GuardedBy("this")
     private @Nullable CompletableFuture<Void> running;
 
     MirrorRefresh(ClusterContext context, Supplier<CompletionStage<?>> catchUp) {

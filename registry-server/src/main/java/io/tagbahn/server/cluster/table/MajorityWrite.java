@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.cluster.table;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.tagbahn.concurrent.Scheduler;
 import io.tagbahn.model.NotReady;
 import io.tagbahn.server.cluster.ownership.ClusterContext;
@@ -10,6 +11,7 @@ import io.tagbahn.server.cluster.view.ClusterView;
 import io.tagbahn.server.cluster.view.Quorum;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -35,10 +37,16 @@ public final class MajorityWrite {
     private final Quorum quorum;
     private final CompletableFuture<Integer> written = new CompletableFuture<>();
 
-    // Guarded by this.
+    @GuardedBy("this")
     private final Set<String> awaited;
+
+    @GuardedBy("this")
     private final Set<String> pending = new HashSet<>();
+
+    @GuardedBy("this")
     private final Set<String> diskFailed = new TreeSet<>();
+
+    @GuardedBy("this")
     private final Set<String> durable = new HashSet<>();
 
     /**
@@ -96,9 +104,9 @@ public final class MajorityWrite {
             nodes.forEach(node -> pending.add(node.id()));
         }
         Scheduler timer = context.timer();
-        Scheduler.Scheduled patience = timer.after(context.config().peerTimeout(), () -> update(awaited::clear));
+        Scheduler.Scheduled patience = timer.after(context.config().peerTimeout(), () -> update(this::awaitNone));
         Scheduler.Scheduled deadline = timer.after(
-                Duration.ofNanos(Math.max(0, deadlineNanos - context.nowNanos())), () -> update(pending::clear));
+                Duration.ofNanos(Math.max(0, deadlineNanos - context.nowNanos())), () -> update(this::giveUp));
         for (Replica node : nodes) {
             store.apply(node).whenComplete((saved, error) -> update(() -> count(node, saved)));
         }
@@ -108,8 +116,16 @@ public final class MajorityWrite {
         });
     }
 
+    private synchronized void awaitNone() {
+        awaited.clear();
+    }
+
+    private synchronized void giveUp() {
+        pending.clear();
+    }
+
     /** @param saved null if the node did not respond */
-    private void count(Replica node, @Nullable Boolean saved) {
+    private synchronized void count(Replica node, @Nullable Boolean saved) {
         pending.remove(node.id());
         if (saved != null && saved) {
             durable.add(node.id());
@@ -125,7 +141,7 @@ public final class MajorityWrite {
         synchronized (this) {
             change.run();
             boolean majority = quorum.allowsWrite(durable);
-            if (!pending.isEmpty() && (!majority || pending.stream().anyMatch(awaited::contains))) {
+            if (!pending.isEmpty() && (!majority || !Collections.disjoint(pending, awaited))) {
                 return;
             }
             copies = durable.size();
@@ -138,6 +154,7 @@ public final class MajorityWrite {
         }
     }
 
+    @GuardedBy("this")
     private NotReady failure() {
         String outcome =
                 subject + " may be in effect, but " + quorum.tooFew(durable) + " have it on disk, so it may be lost; ";

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.cluster.write;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.tagbahn.concurrent.Futures;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InstanceStatus;
@@ -56,12 +57,22 @@ final class OverrideWrite {
     private final InstanceId id;
     private final long deadlineNanos;
 
-    // Guarded by this.
+    @GuardedBy("this")
     private final Set<String> responsive = new HashSet<>();
+
+    @GuardedBy("this")
     private final Set<String> older = new HashSet<>();
+
+    @GuardedBy("this")
     private StatusOverride newest = StatusOverride.NONE;
+
+    @GuardedBy("this")
     private Change.@Nullable RecordCopy record;
+
+    @GuardedBy("this")
     private long removedUpTo;
+
+    @GuardedBy("this")
     private int homesRead;
 
     private OverrideWrite(
@@ -131,6 +142,7 @@ final class OverrideWrite {
         }
     }
 
+    @GuardedBy("this")
     private void learn(StatusOverride override) {
         newest = override.version() > newest.version() ? override : newest;
     }
@@ -164,6 +176,7 @@ final class OverrideWrite {
         StatusOverrides.checkUnregistered(id, newest, change.status());
     }
 
+    @GuardedBy("this")
     private CompletionStage<?> sendToOlder(ClusterView view, Change.RecordCopy copy, StatusOverride override) {
         Map<String, Change> changes = WriteFanOut.changesByNode(view, copy.withOverride(override), List.of());
         // A node that did not respond may be an older one too.
@@ -173,6 +186,7 @@ final class OverrideWrite {
     }
 
     /** Has older nodes change their override of an unregistered instance. Returns true if any of them had one. */
+    @GuardedBy("this")
     private CompletionStage<Boolean> askOlder(ClusterView view) {
         CompletionStage<Boolean> known = CompletableFuture.completedFuture(false);
         for (Replica node : context.replicas(view)) {
@@ -187,9 +201,12 @@ final class OverrideWrite {
     }
 
     private synchronized CompletionStage<Void> write(StatusOverride override) {
-        List<Replica> nodes = context.replicas(context.view()).stream()
-                .filter(node -> !older.contains(node.id()))
-                .toList();
+        List<Replica> nodes = new ArrayList<>();
+        for (Replica node : context.replicas(context.view())) {
+            if (!older.contains(node.id())) {
+                nodes.add(node);
+            }
+        }
 
         return new MajorityWrite("the status", quorum(), responsive)
                 .execute(context, nodes, node -> node.storeOverride(id, override, deadlineNanos), deadlineNanos)

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.cluster.write;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.tagbahn.concurrent.Futures;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceId;
@@ -8,6 +9,7 @@ import io.tagbahn.model.LeaseRef;
 import io.tagbahn.model.StaleGeneration;
 import io.tagbahn.server.cluster.ownership.ClusterContext;
 import io.tagbahn.server.cluster.replica.FeatureSupport;
+import io.tagbahn.server.cluster.replica.Replica;
 import io.tagbahn.server.cluster.table.MajorityWrite;
 import io.tagbahn.server.cluster.view.ClusterView;
 import io.tagbahn.server.protocol.Change;
@@ -46,9 +48,14 @@ final class PersistentWrite {
     private final InstanceId id;
     private final long deadlineNanos;
 
-    // The result of the read. Guarded by this.
+    // The result of the read.
+    @GuardedBy("this")
     private final Set<String> responsive = new HashSet<>();
+
+    @GuardedBy("this")
     private Change.@Nullable RecordCopy replaced;
+
+    @GuardedBy("this")
     private KnownGenerations known = KnownGenerations.NONE;
 
     PersistentWrite(ClusterContext context, InstanceId id, long deadlineNanos) {
@@ -91,9 +98,11 @@ final class PersistentWrite {
     /** Makes it durable that a leased registration has replaced this generation. */
     CompletionStage<Void> supersede(long generation, long epochMillis) {
         synchronized (this) {
-            context.replicas(view).stream()
-                    .filter(node -> !node.isStalled())
-                    .forEach(node -> responsive.add(node.id()));
+            for (Replica node : context.replicas(view)) {
+                if (!node.isStalled()) {
+                    responsive.add(node.id());
+                }
+            }
         }
         return writeTombstone(generation, epochMillis);
     }
@@ -148,6 +157,7 @@ final class PersistentWrite {
         }
     }
 
+    @GuardedBy("this")
     private boolean isNewer(Change.RecordCopy record) {
         return replaced == null
                 || record.generation() > replaced.generation()
@@ -190,6 +200,7 @@ final class PersistentWrite {
         return Math.max(lease.generation(), known.removed());
     }
 
+    @GuardedBy("this")
     private void checkMajority() {
         MajorityWrite.checkRead(context, context.quorum(), responsive, "a persistent registration", deadlineNanos);
     }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.cluster.write;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.tagbahn.concurrent.Futures;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.InvalidArgument;
@@ -36,7 +37,8 @@ final class TagAdditionBatcher {
 
     private final Registrar registrar;
     private final LongSupplier ticker;
-    /** Has a key for each addition in progress. Guarded by this. */
+    /** Has a key for each addition in progress. */
+    @GuardedBy("this")
     private final Map<Key, List<Part>> waiting = new HashMap<>();
 
     /** Executes one addition. */

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.namespace.cluster;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Namespace;
@@ -35,13 +36,19 @@ final class InstanceLimits {
     private final Cluster cluster;
     private final ClusterContext context;
 
-    // Guarded by this.
+    @GuardedBy("this")
     private Map<Namespace, Integer> counts = Map.of();
+
+    @GuardedBy("this")
     private long countedNanos;
+
+    @GuardedBy("this")
     private @Nullable CompletableFuture<Map<Namespace, Integer>> counting;
     /** The new instances that the counts may lack, each with the end of its write. Only requests in flight add any. */
+    @GuardedBy("this")
     private final Map<Namespace, Map<InstanceId, CompletableFuture<Void>>> admitted = new HashMap<>();
     /** The namespaces with a limit whose count may include an instance that this node has deregistered. */
+    @GuardedBy("this")
     private final Map<Namespace, Object> shrunk = new HashMap<>();
 
     InstanceLimits(Cluster cluster) {
@@ -130,7 +137,7 @@ final class InstanceLimits {
                             covered.add(() -> writes.remove(key, ended));
                         }
                     }));
-            shrunk.forEach((namespace, mark) -> covered.add(() -> shrunk.remove(namespace, mark)));
+            shrunk.forEach((namespace, mark) -> covered.add(() -> forgetShrinking(namespace, mark)));
         }
         cluster.countByNamespace(context.deadlineAfter(COUNT_TIMEOUT)).whenComplete((counted, error) -> {
             synchronized (this) {
@@ -149,5 +156,9 @@ final class InstanceLimits {
             }
         });
         return result;
+    }
+
+    private synchronized void forgetShrinking(Namespace namespace, Object mark) {
+        shrunk.remove(namespace, mark);
     }
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.node.disk;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.tagbahn.concurrent.ThreadScheduler;
 import io.tagbahn.server.node.InvalidConfig;
 import io.tagbahn.server.node.config.NodeSettings;
@@ -64,9 +65,13 @@ public final class DataDirectory implements AutoCloseable {
 
     private boolean closed;
 
-    // Guarded by this.
+    @GuardedBy("this")
     private FileChannel lock;
+
+    @GuardedBy("this")
     private String lockIdentity;
+
+    @GuardedBy("this")
     private String id = "";
 
     private DataDirectory(Path path, FileChannel lock, Manifest manifest) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.node.disk;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.server.cluster.replica.PersistentStore;
 import io.tagbahn.server.protocol.PersistentCopy;
@@ -50,9 +51,13 @@ public final class PersistentLog implements PersistentStore, AutoCloseable {
     private final DiskWriter disk;
     private final BatchedWriter writer;
 
-    // Guarded by this.
+    @GuardedBy("this")
     private Map<InstanceId, PersistentCopy> pending = new LinkedHashMap<>();
+
+    @GuardedBy("this")
     private @Nullable List<PersistentCopy> snapshot;
+
+    @GuardedBy("this")
     private boolean compacting;
 
     // Changed by one write at a time.

@@ -3,6 +3,7 @@ package io.tagbahn.server.service.gateway;
 
 import com.github.benmanes.caffeine.cache.Caffeine;
 import com.github.benmanes.caffeine.cache.LoadingCache;
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.tagbahn.concurrent.Futures;
 import io.tagbahn.model.ConceptInfo;
 import io.tagbahn.model.DegradedReason;
@@ -70,8 +71,10 @@ final class ConceptCensus {
     private final RegistrationReader reader;
     private final LongSupplier ticker;
 
-    // Guarded by this.
+    @GuardedBy("this")
     private @Nullable Counts last;
+
+    @GuardedBy("this")
     private @Nullable Scan running;
 
     ConceptCensus(RegistrationReader reader, LongSupplier ticker) {
