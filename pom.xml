@@ -42,8 +42,8 @@
     <module>bench/history</module>
     <module>registry-server</module>
     <module>registry-client</module>
-    <module>client-shaded</module>
-    <module>junit</module>
+    <module>clients/java</module>
+    <module>clients/junit</module>
     <module>router</module>
     <module>importer</module>
     <module>bench</module>

@@ -135,11 +135,35 @@
                 <delete dir="${project.build.directory}/clients" quiet="true"/>
                 <exec executable="${java.home}/bin/java" failonerror="true">
                   <arg line="-XX:TieredStopAtLevel=1 -XX:+UseSerialGC"/>
-                  <arg file="${project.basedir}/../integrations/packages/Build.java"/>
+                  <arg file="${project.basedir}/../clients/Build.java"/>
                   <arg file="${project.basedir}/.."/>
                   <arg value="${project.version}"/>
                   <arg file="${project.build.directory}/clients"/>
                 </exec>
+              </target>
+            </configuration>
+          </execution>
+          <execution>
+            <!-- The manual for the archive, whose links follow the archive's paths. -->
+            <id>manual</id>
+            <phase>prepare-package</phase>
+            <goals>
+              <goal>run</goal>
+            </goals>
+            <configuration>
+              <target>
+                <property name="manual" value="${project.build.directory}/manual"/>
+                <delete dir="${manual}" quiet="true"/>
+                <copy todir="${manual}">
+                  <fileset dir="${project.basedir}/.."
+                           includes="README.md,CONTRIBUTING.md,docs/**/*.md,integrations/*/README.md"/>
+                </copy>
+                <copy todir="${manual}/integrations/packages">
+                  <fileset dir="${project.basedir}/../clients" includes="python/README.md,node/README.md"/>
+                </copy>
+                <replace dir="${manual}" encoding="UTF-8">
+                  <replacefilter token="](../../clients/" value="](../../integrations/packages/"/>
+                </replace>
               </target>
             </configuration>
           </execution>

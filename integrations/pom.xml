@@ -19,9 +19,9 @@
     <module>testing</module>
     <module>plain-java</module>
     <module>openapi-client</module>
-    <module>grpc</module>
+    <module>../clients/grpc</module>
     <module>grpc-example</module>
-    <module>spring-cloud</module>
+    <module>../clients/spring-cloud</module>
     <module>spring-cloud-boot4-test</module>
     <module>spring-cloud-example</module>
   </modules>

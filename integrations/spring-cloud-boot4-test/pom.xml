@@ -61,10 +61,10 @@
   </dependencies>
 
   <build>
-    <testSourceDirectory>../spring-cloud/src/test/java</testSourceDirectory>
+    <testSourceDirectory>../../clients/spring-cloud/src/test/java</testSourceDirectory>
     <testResources>
       <testResource>
-        <directory>../spring-cloud/src/test/resources</directory>
+        <directory>../../clients/spring-cloud/src/test/resources</directory>
       </testResource>
     </testResources>
     <plugins>

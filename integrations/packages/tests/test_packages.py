@@ -134,8 +134,8 @@ class PackagesTest(unittest.TestCase):
 
     def test_readme_examples_find_their_service_by_concept(self):
         for command in (
-            [self.python, self.save("example.py", "integrations/packages/python/README.md", "python")],
-            ["node", self.save("example.mjs", "integrations/packages/node/README.md", "js")],
+            [self.python, self.save("example.py", "clients/python/README.md", "python")],
+            ["node", self.save("example.mjs", "clients/node/README.md", "js")],
         ):
             self.assertEqual("checkout at 127.0.0.1:9001\n", self.work.run(command, self.variables("readme")))
 

@@ -12,17 +12,18 @@
     <componentDescriptor>src/main/assembly/content.xml</componentDescriptor>
   </componentDescriptors>
   <fileSets>
-    <!-- The manual and the examples keep their paths, so that links between them work. -->
+    <!-- The paths in the archive are released, so some differ from those of a checkout. cli/pom.xml adapts the links. -->
+    <fileSet>
+      <directory>${project.build.directory}/manual</directory>
+      <outputDirectory>.</outputDirectory>
+    </fileSet>
     <fileSet>
       <directory>${project.basedir}/..</directory>
       <outputDirectory>.</outputDirectory>
       <includes>
-        <include>README.md</include>
-        <include>CONTRIBUTING.md</include>
         <include>docs/**</include>
         <include>examples/**</include>
         <include>integrations/conformance/**</include>
-        <include>integrations/packages/*/README.md</include>
         <include>integrations/node/**</include>
         <include>integrations/python/**</include>
         <include>integrations/plain-java/src/main/**</include>
@@ -32,6 +33,8 @@
         <include>thrift/src/main/thrift/tagbahn.thrift</include>
       </includes>
       <excludes>
+        <exclude>docs/**/*.md</exclude>
+        <exclude>integrations/*/README.md</exclude>
         <exclude>**/node_modules/**</exclude>
         <exclude>**/__pycache__/**</exclude>
         <exclude>integrations/*/gen/**</exclude>

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class TagbahnExtensionIT {
 
-    private static final Path SHOP = Path.of("..", "examples", "shop");
+    private static final Path SHOP = Path.of("..", "..", "examples", "shop");
 
     @RegisterExtension
     static final TagbahnExtension tagbahn = new TagbahnExtension()

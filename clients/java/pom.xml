@@ -8,6 +8,7 @@
     <groupId>io.tagbahn</groupId>
     <artifactId>tagbahn</artifactId>
     <version>0.1.0</version>
+    <relativePath>../../pom.xml</relativePath>
   </parent>
 
   <artifactId>tagbahn-client</artifactId>
@@ -17,7 +18,7 @@
   <properties>
     <!-- The same name as tagbahn-registry-client, so that either satisfies a module's "requires". -->
     <module.name>io.tagbahn.client</module.name>
-    <plain.jars>${project.basedir}/../registry-client/target/tagbahn-registry-client-${project.version}</plain.jars>
+    <plain.jars>${project.basedir}/../../registry-client/target/tagbahn-registry-client-${project.version}</plain.jars>
   </properties>
 
   <dependencies>

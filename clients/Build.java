@@ -57,7 +57,7 @@ public final class Build {
     /** Lays the files out as Python's binary distribution format (PEP 427) prescribes. */
     private static Map<String, byte[]> wheelFiles(Path checkout, String version)
             throws IOException, NoSuchAlgorithmException {
-        Path sources = checkout.resolve("integrations/packages/python");
+        Path sources = checkout.resolve("clients/python");
         Path generated = checkout.resolve("thrift/target/clients/python");
         String info = "tagbahn-" + version + ".dist-info/";
         Map<String, byte[]> files = new TreeMap<>();
@@ -84,7 +84,7 @@ public final class Build {
     }
 
     private static Map<String, byte[]> npmFiles(Path checkout, String version) throws IOException {
-        Path sources = checkout.resolve("integrations/packages/node");
+        Path sources = checkout.resolve("clients/node");
         Map<String, byte[]> files = new TreeMap<>();
         add(files, "package/", sources, "{README.md,index.js,api.d.ts}");
         add(files, "package/lib/", sources.resolve("lib"), "*.js");
