@@ -17,13 +17,13 @@
 
   <modules>
     <module>testing</module>
-    <module>plain-java</module>
+    <module>../examples/java</module>
     <module>openapi-client</module>
     <module>../clients/grpc</module>
-    <module>grpc-example</module>
+    <module>../examples/grpc</module>
     <module>../clients/spring-cloud</module>
     <module>spring-cloud-boot4-test</module>
-    <module>spring-cloud-example</module>
+    <module>../examples/spring-cloud</module>
   </modules>
 
   <properties>

@@ -22,12 +22,11 @@
       <outputDirectory>.</outputDirectory>
       <includes>
         <include>docs/**</include>
-        <include>examples/**</include>
+        <include>examples/shop/**</include>
+        <include>examples/*.yaml</include>
         <include>integrations/conformance/**</include>
         <include>integrations/node/**</include>
         <include>integrations/python/**</include>
-        <include>integrations/plain-java/src/main/**</include>
-        <include>integrations/*-example/src/main/**</include>
         <include>integrations/applications/*/src/**</include>
         <include>thrift/src/main/thrift/registry.thrift</include>
         <include>thrift/src/main/thrift/tagbahn.thrift</include>
@@ -39,6 +38,18 @@
         <exclude>**/__pycache__/**</exclude>
         <exclude>integrations/*/gen/**</exclude>
       </excludes>
+    </fileSet>
+    <fileSet>
+      <directory>${project.basedir}/../examples/java/src/main</directory>
+      <outputDirectory>integrations/plain-java/src/main</outputDirectory>
+    </fileSet>
+    <fileSet>
+      <directory>${project.basedir}/../examples/grpc/src/main</directory>
+      <outputDirectory>integrations/grpc-example/src/main</outputDirectory>
+    </fileSet>
+    <fileSet>
+      <directory>${project.basedir}/../examples/spring-cloud/src/main</directory>
+      <outputDirectory>integrations/spring-cloud-example/src/main</outputDirectory>
     </fileSet>
   </fileSets>
 </assembly>

@@ -8,14 +8,15 @@
     <groupId>io.tagbahn</groupId>
     <artifactId>tagbahn-integrations</artifactId>
     <version>0.1.0</version>
+    <relativePath>../../integrations/pom.xml</relativePath>
   </parent>
 
-  <artifactId>tagbahn-spring-cloud-example</artifactId>
-  <name>Tagbahn for Spring Cloud: example</name>
-  <description>A provider and a consumer.</description>
+  <artifactId>tagbahn-plain-java-example</artifactId>
+  <name>Tagbahn in plain Java: example</name>
+  <description>A service and a caller that use only the JDK and the client library.</description>
 
   <properties>
-    <module.name>io.tagbahn.examples.spring</module.name>
+    <module.name>io.tagbahn.examples.plain</module.name>
     <!-- Not published. -->
     <maven.deploy.skip>true</maven.deploy.skip>
     <maven.javadoc.skip>true</maven.javadoc.skip>
@@ -25,28 +26,21 @@
   <dependencies>
     <dependency>
       <groupId>io.tagbahn</groupId>
-      <artifactId>tagbahn-spring-cloud</artifactId>
+      <artifactId>tagbahn-client</artifactId>
     </dependency>
     <dependency>
-      <groupId>org.springframework.boot</groupId>
-      <artifactId>spring-boot-starter-web</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.springframework.boot</groupId>
-      <artifactId>spring-boot-starter-actuator</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.springframework.cloud</groupId>
-      <artifactId>spring-cloud-starter-loadbalancer</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>com.google.code.findbugs</groupId>
-      <artifactId>jsr305</artifactId>
-      <scope>provided</scope>
+      <groupId>org.slf4j</groupId>
+      <artifactId>slf4j-simple</artifactId>
+      <scope>runtime</scope>
     </dependency>
     <dependency>
       <groupId>io.tagbahn</groupId>
       <artifactId>tagbahn-junit</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.tagbahn</groupId>
+      <artifactId>tagbahn-integrations-testing</artifactId>
       <scope>test</scope>
     </dependency>
   </dependencies>
