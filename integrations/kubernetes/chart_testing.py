@@ -17,7 +17,7 @@ from local_pods import Json, LocalPods
 HERE = Path(__file__).resolve().parent
 ROOT = HERE.parent.parent
 LAUNCHER = ROOT / "cli/target/tagbahn/bin/tagbahn"
-CHART_PATH = "cli/src/main/dist/share/helm/tagbahn"
+CHART_PATH = "deploy/helm/tagbahn"
 CHART = str(ROOT / CHART_PATH)
 NAMESPACE = "registry"
 

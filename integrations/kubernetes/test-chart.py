@@ -29,7 +29,7 @@ from chart_testing import (
 )
 from local_pods import LocalPods, fetch
 
-MANIFEST = "cli/src/main/dist/share/kubernetes/tagbahn.yaml"
+MANIFEST = "deploy/kubernetes/tagbahn.yaml"
 ALL_FEATURES = ("--values", str(HERE / "all-features.yaml"))
 IMPORT_ALL = (*ALL_FEATURES, "--set-json", "importer.sourceNamespaces=[]")
 RELEASED = "37a0be0"

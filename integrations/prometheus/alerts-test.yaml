@@ -2,7 +2,7 @@
 #
 # Unit tests of the alert rules, for `promtool test rules`. In each test, exactly one alert must fire, with the given label.
 rule_files:
-  - ../../cli/src/main/dist/share/helm/tagbahn/files/alerts.yaml
+  - ../../deploy/helm/tagbahn/files/alerts.yaml
 evaluation_interval: 1m
 tests:
   - interval: 1m

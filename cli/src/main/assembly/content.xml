@@ -11,9 +11,12 @@
     </fileSet>
     <fileSet>
       <!-- How the distribution is run by systemd and Kubernetes. -->
-      <directory>src/main/dist/share</directory>
+      <directory>${project.basedir}/../deploy</directory>
       <outputDirectory>share</outputDirectory>
       <fileMode>0644</fileMode>
+      <excludes>
+        <exclude>README.md</exclude>
+      </excludes>
     </fileSet>
     <fileSet>
       <directory>${project.build.directory}/clients</directory>

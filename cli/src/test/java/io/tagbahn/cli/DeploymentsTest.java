@@ -29,7 +29,7 @@ import org.yaml.snakeyaml.constructor.SafeConstructor;
 /** Checks that the shipped systemd and Kubernetes files match the command line and the settings. */
 final class DeploymentsTest {
 
-    private static final String SHARE = "cli/src/main/dist/share/";
+    private static final String SHARE = "deploy/";
 
     /** The example's settings, including commented-out ones, because users copy those too. */
     private static Map<String, String> example() {

@@ -128,7 +128,7 @@ class MetricsTest {
 
     @Test
     void dashboardAndAlertsQueryOnlyExistingSeries() throws IOException {
-        Path alerts = DOCS.resolve("../cli/src/main/dist/share/helm/tagbahn/files/alerts.yaml");
+        Path alerts = DOCS.resolve("../deploy/helm/tagbahn/files/alerts.yaml");
         String queries = Files.readString(DOCS.resolve("grafana").resolve("tagbahn.json")) + Files.readString(alerts);
         Set<String> asked = Pattern.compile("\\b(tagbahn|jvm|process|system)_[a-z0-9_]+")
                 .matcher(queries)
