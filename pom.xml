@@ -36,7 +36,7 @@
 
   <modules>
     <module>bom</module>
-    <module>test-support</module>
+    <module>tests/support</module>
     <module>ontology</module>
     <module>thrift</module>
     <module>bench/history</module>
@@ -550,7 +550,7 @@
           <configuration>
             <oldVersion>
               <file>
-                <path>${maven.multiModuleProjectDirectory}/compatibility/api/${project.artifactId}.jar</path>
+                <path>${maven.multiModuleProjectDirectory}/tests/compatibility/api/${project.artifactId}.jar</path>
               </file>
             </oldVersion>
             <parameter>

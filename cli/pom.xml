@@ -163,6 +163,7 @@
                 </copy>
                 <replace dir="${manual}" encoding="UTF-8">
                   <replacefilter token="](../../clients/" value="](../../integrations/packages/"/>
+                  <replacefilter token="](../../tests/frameworks" value="](../../integrations/applications"/>
                 </replace>
               </target>
             </configuration>

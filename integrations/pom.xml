@@ -16,13 +16,13 @@
   <description>Integrations with service frameworks.</description>
 
   <modules>
-    <module>testing</module>
+    <module>../tests/cluster</module>
     <module>../examples/java</module>
-    <module>openapi-client</module>
+    <module>../tests/openapi-client</module>
     <module>../clients/grpc</module>
     <module>../examples/grpc</module>
     <module>../clients/spring-cloud</module>
-    <module>spring-cloud-boot4-test</module>
+    <module>../tests/spring-cloud-boot4-test</module>
     <module>../examples/spring-cloud</module>
   </modules>
 
@@ -70,8 +70,8 @@
         <scope>import</scope>
       </dependency>
       <!--
-        Imported before Spring Boot's BOM, so that they take precedence: the nodes of the module "testing" need Netty 4.2 and
-        their own versions of the metrics, tracing and JSON libraries. The projects in "applications" override nothing.
+        Imported before Spring Boot's BOM, so that they take precedence: the nodes of tests/cluster need Netty 4.2 and
+        their own versions of the metrics, tracing and JSON libraries. The projects in tests/frameworks override nothing.
       -->
       <dependency>
         <groupId>com.fasterxml.jackson</groupId>

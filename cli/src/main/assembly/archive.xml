@@ -16,18 +16,20 @@
     <fileSet>
       <directory>${project.build.directory}/manual</directory>
       <outputDirectory>.</outputDirectory>
+      <includes>
+        <include>**/*.md</include>
+      </includes>
     </fileSet>
     <fileSet>
       <directory>${project.basedir}/..</directory>
       <outputDirectory>.</outputDirectory>
       <includes>
         <include>docs/**</include>
+        <include>examples</include>
         <include>examples/shop/**</include>
         <include>examples/*.yaml</include>
-        <include>integrations/conformance/**</include>
         <include>integrations/node/**</include>
         <include>integrations/python/**</include>
-        <include>integrations/applications/*/src/**</include>
         <include>thrift/src/main/thrift/registry.thrift</include>
         <include>thrift/src/main/thrift/tagbahn.thrift</include>
       </includes>
@@ -50,6 +52,20 @@
     <fileSet>
       <directory>${project.basedir}/../examples/spring-cloud/src/main</directory>
       <outputDirectory>integrations/spring-cloud-example/src/main</outputDirectory>
+    </fileSet>
+    <fileSet>
+      <directory>${project.basedir}/../tests/conformance</directory>
+      <outputDirectory>integrations/conformance</outputDirectory>
+      <excludes>
+        <exclude>**/__pycache__/**</exclude>
+      </excludes>
+    </fileSet>
+    <fileSet>
+      <directory>${project.basedir}/../tests/frameworks</directory>
+      <outputDirectory>integrations/applications</outputDirectory>
+      <includes>
+        <include>*/src/**</include>
+      </includes>
     </fileSet>
   </fileSets>
 </assembly>

@@ -52,7 +52,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** {@code import} into a real node, from a scripted source. {@code integrations/clients/spring} imports the real ones. */
+/** {@code import} into a real node, from a scripted source. {@code tests/third-party/spring} imports the real ones. */
 final class ImportCommandTest {
 
     private static final String CATALOG = "/v1/catalog/services";

@@ -42,7 +42,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A data directory and a client cache file that a release wrote (with compatibility/record-data) open without loss. */
+/** A data directory and a client cache file that a release wrote (with tests/compatibility/record-data) open without loss. */
 @ParameterizedClass
 @ValueSource(strings = {"4b4e41d", "37a0be0", "f1ad5ac"})
 final class ReleasedDataTest {

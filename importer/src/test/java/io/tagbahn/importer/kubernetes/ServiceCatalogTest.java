@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Maps objects as the API server sends them. {@code integrations/kubernetes/run} tests against a real one. */
+/** Maps objects as the API server sends them. {@code tests/kubernetes/run} tests against a real one. */
 final class ServiceCatalogTest {
 
     private static final KubernetesSerialization JSON = new KubernetesSerialization();

@@ -18,7 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.yaml.snakeyaml.Yaml;
 
-/** Topology files and the stacks that they give. integrations/clients/compose checks the stacks with Docker Compose. */
+/** Topology files and the stacks that they give. tests/third-party/compose checks the stacks with Docker Compose. */
 final class PlannerTest {
 
     private static final String SHOP = """

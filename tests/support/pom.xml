@@ -8,6 +8,7 @@
     <groupId>io.tagbahn</groupId>
     <artifactId>tagbahn</artifactId>
     <version>0.1.0</version>
+    <relativePath>../../pom.xml</relativePath>
   </parent>
 
   <artifactId>tagbahn-test-support</artifactId>

@@ -189,7 +189,7 @@ class PackagesTest(unittest.TestCase):
         for file in ("python/client.py", "python/registry.py", "node/client.js", "node/registry.js"):
             shutil.copy(ROOT / "integrations" / file, work.path)
         shutil.copytree(work.path / "node_modules/tagbahn/generated", work.path / "gen")
-        clients = ROOT / "integrations/conformance/clients"
+        clients = ROOT / "tests/conformance/clients"
         commands = {
             "python": [self.python, clients / "service.py"],
             "node": ["node", shutil.copy(clients / "service.mjs", work.path)],

@@ -8,6 +8,7 @@
     <groupId>io.tagbahn</groupId>
     <artifactId>tagbahn-integrations</artifactId>
     <version>0.1.0</version>
+    <relativePath>../../integrations/pom.xml</relativePath>
   </parent>
 
   <artifactId>tagbahn-spring-cloud-boot4-test</artifactId>
