@@ -125,6 +125,30 @@ final class FreshnessSimulationTest {
                 .contains(Set.of("green-0"));
     }
 
+    @ParameterizedTest(name = "{0} nodes")
+    @ValueSource(ints = {1, 3})
+    void nodeWithAStalledThreadIsNotReadyAndAnswersNoReadUntilItRecovers(int nodes) {
+        SimulatedShop shop = new SimulatedShop(1, nodes);
+        Optional<NewToken> token = Optional.of(shop.readerToken());
+        List<CompletableFuture<Answer>> polls = park(shop, "n0", token.get());
+
+        shop.cluster.node("n0").cluster.ownership().stalled("registry-writer");
+        List<CompletableFuture<Answer>> refused = read(shop, "n0", ALL, token);
+        shop.cluster.run(ReadPath.WAIT.multipliedBy(2));
+
+        assertThat(isReady(shop, "n0")).isFalse();
+        assertFailed(refused, NotReady.class);
+        assertFailed(polls, NotReady.class);
+
+        shop.cluster.node("n0").cluster.ownership().recovered("registry-writer");
+        shop.cluster.run(Duration.ofSeconds(3));
+        List<CompletableFuture<Answer>> served = read(shop, "n0", WITH_TOKEN, token);
+        shop.cluster.run(Duration.ofSeconds(1));
+
+        assertThat(isReady(shop, "n0")).isTrue();
+        assertThat(served).allSatisfy(read -> assertThat(read).isCompleted());
+    }
+
     @Test
     void shortPauseFailsNoReadAndNoHeartbeat() {
         SimulatedShop shop = new SimulatedShop(1, 3);

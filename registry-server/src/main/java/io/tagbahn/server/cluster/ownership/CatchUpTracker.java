@@ -24,6 +24,9 @@ import java.util.function.LongSupplier;
  * in this epoch; it reports both to its {@link Copy}. Any other copy remembers the {@link #epoch} in which it began to
  * read, and asks {@link #isCurrent}.
  *
+ * <p>This is the node's only pause detector, and it also tells the {@link OwnershipMachine}. A thread that stalls while the
+ * others run is reported through {@link Ownership#stalled}. Nothing is current during a stall, and its end is a pause.
+ *
  * <p>A node that sees no other member has nobody to catch up with, so its pauses do not count. A partition does not end
  * an epoch either, because both sides keep serving.
  */
@@ -37,14 +40,25 @@ public final class CatchUpTracker {
     /** After two seconds of silence a node may be declared dead, however long the peer timeout is. */
     private static final Duration PAUSE_MAX = Duration.ofMillis(1_500);
 
+    /** Shorter gaps between ticks are normal on a busy machine, whatever the peer timeout is. */
+    private static final Duration PAUSE_MIN = Duration.ofMillis(150);
+
+    private static final Duration TICK_INTERVAL_MAX = Duration.ofMillis(100);
     private static final Duration RETRY_AFTER = Duration.ofMillis(500);
     private static final int NEVER = -1;
 
     private final Ownership ownership;
+
+    /** A longer gap between two ticks may have cost this node writes. */
+    private final long writesWaitNanos;
+
+    /** A longer gap between two ticks ends the epoch. */
     private final long pauseNanos;
+
     private final Scheduler timer;
     private final LongSupplier ticker;
     private final List<Copy> copies = new CopyOnWriteArrayList<>();
+    private final List<String> stalledThreads = new CopyOnWriteArrayList<>();
 
     /** The lock also guards the changes of the following fields. */
     @GuardedBy("this")
@@ -59,10 +73,11 @@ public final class CatchUpTracker {
     /** Written last and read first, so that no reader sees the end of a pause without the new epoch. */
     private volatile long tickedNanos;
 
-    /** @param pauseNanos how long the other nodes certainly wait for this one */
-    CatchUpTracker(Ownership ownership, long pauseNanos, Scheduler timer, LongSupplier ticker) {
+    CatchUpTracker(Ownership ownership, Duration peerTimeout, Scheduler timer, LongSupplier ticker) {
         this.ownership = ownership;
-        this.pauseNanos = Math.min(pauseNanos, PAUSE_MAX.toNanos());
+        // Other nodes wait one peer timeout for a write. The margin allows for the time that it spends in transit.
+        this.writesWaitNanos = Math.max(PAUSE_MIN.toNanos(), peerTimeout.toNanos() / 8 * 7);
+        this.pauseNanos = Math.min(writesWaitNanos, PAUSE_MAX.toNanos());
         this.timer = timer;
         this.ticker = ticker;
         this.tickedNanos = ticker.getAsLong();
@@ -80,18 +95,61 @@ public final class CatchUpTracker {
         return copy;
     }
 
-    /** Reports that the process is running. A long gap between two calls is a pause. */
-    @SuppressWarnings("NonAtomicVolatileUpdate") // written under the lock
-    synchronized void tick() {
-        long nowNanos = ticker.getAsLong();
+    /** Returns the longest time that may pass between two ticks of a process that is running. */
+    Duration tickInterval() {
+        return Duration.ofNanos(Math.min(TICK_INTERVAL_MAX.toNanos(), writesWaitNanos / 4));
+    }
+
+    /** Returns the time since the last tick, if the other nodes may not have waited that long for this one. */
+    Optional<Duration> pauseBefore(long nowNanos) {
+        long gapNanos = nowNanos - tickedNanos;
+        return gapNanos > writesWaitNanos ? Optional.of(Duration.ofNanos(gapNanos)) : Optional.empty();
+    }
+
+    /** Returns true during a stall, and from a {@linkplain #pauseBefore pause} until the next tick. */
+    boolean mayMissWrites() {
+        return isStalled() || ticker.getAsLong() - tickedNanos > writesWaitNanos;
+    }
+
+    /** Reports that the process was running at a time. A long gap between two calls is a pause. */
+    synchronized void tick(long nowNanos) {
         if (isPause(nowNanos)) {
-            holding = true;
-            holdUntilNanos = nowNanos + HOLD.toNanos();
-            epoch++;
-            copies.forEach(copy -> timer.execute(copy.catchUp));
+            beginEpoch(nowNanos);
         }
         tickedNanos = nowNanos;
         updateHold();
+    }
+
+    @SuppressWarnings("NonAtomicVolatileUpdate") // written under the lock
+    private synchronized void beginEpoch(long nowNanos) {
+        holding = true;
+        holdUntilNanos = nowNanos + HOLD.toNanos();
+        epoch++;
+        copies.forEach(copy -> timer.execute(copy.catchUp));
+    }
+
+    void stalled(String thread) {
+        stalledThreads.add(thread);
+    }
+
+    void recovered(String thread) {
+        beginEpoch(ticker.getAsLong());
+        stalledThreads.remove(thread);
+    }
+
+    /** Returns true while a thread that the data depends on makes no progress. */
+    public boolean isStalled() {
+        return !stalledThreads.isEmpty();
+    }
+
+    /** @throws NotReady while a thread that the data depends on makes no progress */
+    public void checkNotStalled() {
+        if (isStalled()) {
+            throw new NotReady(
+                    "this node's data may be outdated, because these threads have stalled: "
+                            + String.join(", ", stalledThreads) + "; retry on another node",
+                    Optional.empty());
+        }
     }
 
     /** After a pause, requests that waited in sockets may be served before the next tick. */
@@ -105,9 +163,9 @@ public final class CatchUpTracker {
         return epoch;
     }
 
-    /** Returns true if the process has not been paused since an epoch began. */
+    /** Returns true if the process has been neither paused nor stalled since an epoch began. */
     public boolean isCurrent(long copiedIn) {
-        return !isPause(ticker.getAsLong()) && copiedIn == epoch;
+        return !isStalled() && !isPause(ticker.getAsLong()) && copiedIn == epoch;
     }
 
     /** Returns true after a pause, until the tables have caught up or {@link #HOLD} has passed. Requests should then {@link #hold}. */

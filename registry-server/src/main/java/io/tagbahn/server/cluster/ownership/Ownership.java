@@ -19,6 +19,7 @@ import io.tagbahn.server.ring.RingMember;
 import io.tagbahn.server.store.InstanceSnapshot;
 import io.tagbahn.text.Plural;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -89,7 +90,7 @@ public final class Ownership {
         this.nothing = Coverage.nothing(self);
         this.state = newMachine().state();
         this.voters = new Voters(state.view(), config, voterStore, timer, ticker);
-        this.freshness = new CatchUpTracker(this, OwnershipMachine.pauseNanos(config), timer, ticker);
+        this.freshness = new CatchUpTracker(this, config.peerTimeout(), timer, ticker);
         local.onRejection(droppedCopies::rejected);
     }
 
@@ -121,6 +122,7 @@ public final class Ownership {
      */
     public void start(Replicas peers, StateTransfer transfers, BooleanSupplier readiness) {
         Driver driver = new Driver(newMachine(), peers, transfers, readiness);
+        freshness.tick(ticker.getAsLong()); // the time before the start is no pause of the machine
         running = driver;
         voters.start(peers);
         membership.onChange(driver::membersChanged);
@@ -139,6 +141,25 @@ public final class Ownership {
         if (driver != null) {
             driver.step(new OwnershipEvent.Departing());
         }
+    }
+
+    /**
+     * Reports that a thread on which the data depends makes no progress. Until {@link #recovered} is called with the same
+     * name, this node is not ready, refuses requests, and tells other nodes that its data is incomplete. Never blocks.
+     */
+    public void stalled(String thread) {
+        freshness.stalled(thread);
+    }
+
+    /** Ends a {@linkplain #stalled stall}. The node then catches up, as after a pause. Never blocks. */
+    public void recovered(String thread) {
+        timer.execute(() -> {
+            Driver driver = running;
+            if (driver != null) {
+                driver.step(new OwnershipEvent.Paused("thread " + thread + " had stalled"));
+            }
+            freshness.recovered(thread);
+        });
     }
 
     public ClusterView view() {
@@ -166,23 +187,22 @@ public final class Ownership {
     }
 
     public Coverage coverage() {
-        return coverage(state);
+        return coverage(current());
     }
 
     private Coverage coverage(OwnershipState now) {
-        return now.dataLost() || droppedCopies.isLacking() || hasUnnoticedPause(now) || isStale()
-                ? nothing
-                : now.coverage();
+        return now.dataLost() || droppedCopies.isLacking() || isStale() ? nothing : now.coverage();
     }
 
     /** After a pause, requests that waited in sockets may be served before the machine's next step notices it. */
-    private boolean hasUnnoticedPause(OwnershipState now) {
-        return ticker.getAsLong() - now.trustedUntilNanos() > 0 && !now.view().isAlone();
+    private OwnershipState current() {
+        // In this order, because a step publishes its state before it ends the pause.
+        return freshness.mayMissWrites() ? state.interrupted() : state;
     }
 
     /** Returns the status that this node attaches to every response. */
     public ReplicaStatus status() {
-        OwnershipState now = state;
+        OwnershipState now = current();
         return status(now, coverage(now));
     }
 
@@ -198,7 +218,7 @@ public final class Ownership {
     private ReplicaStatus status(OwnershipState now, Coverage coverage) {
         return new ReplicaStatus(
                 now.view().hash(),
-                now.bootstrapped() && !droppedCopies.isLacking() && !hasUnnoticedPause(now) && !isStale(),
+                now.bootstrapped() && !droppedCopies.isLacking() && !isStale(),
                 local.isSelfPreserving(),
                 coverage.hashes(),
                 OptionalLong.of(now.view().layout()));
@@ -225,8 +245,7 @@ public final class Ownership {
      * Until then it may not know all the owners of a write.
      */
     public boolean isCutOff() {
-        OwnershipState now = state;
-        return now.cutOff() || hasUnnoticedPause(now);
+        return current().cutOff();
     }
 
     /**
@@ -234,8 +253,7 @@ public final class Ownership {
      * although their callers may have given up and made newer changes, so those without a version must be refused.
      */
     public boolean isResuming() {
-        OwnershipState now = state;
-        return now.resuming() || backlogHeld || ticker.getAsLong() - now.trustedUntilNanos() > 0;
+        return current().resuming() || backlogHeld;
     }
 
     /** Returns the error for a write that is refused while this node is resuming or cut off. */
@@ -254,7 +272,7 @@ public final class Ownership {
 
     /** Returns the scope of a scan that begins now. Data that state transfer adds later may be missing from it. */
     public ScanScope scanScope(Namespace namespace) {
-        OwnershipState now = state;
+        OwnershipState now = current();
         Coverage coverage = coverage(now);
         boolean settled =
                 now.bootstrapped() && now.storeUpToDate() && now.view().isStable();
@@ -325,10 +343,17 @@ public final class Ownership {
 
         synchronized void step(OwnershipEvent event) {
             ClusterView before = view();
-            List<OwnershipEffect> effects = machine.step(event, ticker.getAsLong());
+            long nowNanos = ticker.getAsLong();
+            List<OwnershipEffect> effects = new ArrayList<>();
+            freshness
+                    .pauseBefore(nowNanos)
+                    .ifPresent(pause -> effects.addAll(machine.step(
+                            new OwnershipEvent.Paused("this process was paused for " + pause.toMillis() + " ms"),
+                            nowNanos)));
+            effects.addAll(machine.step(event, nowNanos));
             state = machine.state();
             backlogHeld = state.resuming() || (backlogHeld && freshness.hasHeldRequests());
-            freshness.tick();
+            freshness.tick(nowNanos);
             if (view() != before) {
                 viewChanged(before, view());
             }
@@ -339,7 +364,7 @@ public final class Ownership {
             if (tick != null) {
                 tick.cancel();
             }
-            Duration delay = machine.untilNextTick();
+            Duration delay = machine.untilNextTick(freshness.tickInterval());
             if (machine.awaitsFeatures() && readiness.getAsBoolean()) {
                 step(new OwnershipEvent.FeaturesReady());
             } else {

@@ -12,6 +12,13 @@ sealed interface OwnershipEvent {
     /** Time has passed. */
     record Tick() implements OwnershipEvent {}
 
+    /**
+     * This node did not respond for so long that the others may have gone on without it. {@link CatchUpTracker} decides that.
+     *
+     * @param reason a clause for the log
+     */
+    record Paused(String reason) implements OwnershipEvent {}
+
     /** This node learned that other members had declared it dead. */
     record DeclaredDead() implements OwnershipEvent {}
 

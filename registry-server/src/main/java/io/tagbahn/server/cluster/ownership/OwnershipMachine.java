@@ -35,11 +35,6 @@ final class OwnershipMachine {
     /** The time allowed for reading the requests that waited during a pause. */
     static final Duration BACKLOG = Duration.ofMillis(500);
 
-    private static final Duration TICK_INTERVAL_MAX = Duration.ofMillis(100);
-
-    /** Shorter gaps between steps are normal on a busy machine, whatever the peer timeout is. */
-    private static final Duration PAUSE_MIN = Duration.ofMillis(150);
-
     /** Minimum time between two state transfers caused by missed writes. Restarting more often gains nothing. */
     private static final Duration RETRANSFER_INTERVAL_MIN = Duration.ofSeconds(2);
 
@@ -85,7 +80,7 @@ final class OwnershipMachine {
     private final String self;
     private final ClusterConfig config;
     private final Duration leaseDefault;
-    private final long pauseNanos;
+
     private final RingHistory rings;
     private final ReplicaAgreement agreement;
     private final LostMembers losses = new LostMembers();
@@ -115,7 +110,7 @@ final class OwnershipMachine {
         this.self = self;
         this.config = config;
         this.leaseDefault = leaseDefault;
-        this.pauseNanos = pauseNanos(config);
+
         this.rings = new RingHistory(config.settle());
         this.members = members;
         this.agreement = new ReplicaAgreement(self, config);
@@ -129,11 +124,6 @@ final class OwnershipMachine {
         this.nextRetransferNanos = nowNanos;
     }
 
-    /** Other nodes wait one peer timeout for a write. The margin allows for the time that it spends in transit. */
-    static long pauseNanos(ClusterConfig config) {
-        return Math.max(PAUSE_MIN.toNanos(), config.peerTimeout().toNanos() / 8 * 7);
-    }
-
     OwnershipState state() {
         return new OwnershipState(
                 view,
@@ -142,8 +132,7 @@ final class OwnershipMachine {
                 store instanceof Store.UpToDate,
                 dataLostUntilNanos.isPresent(),
                 trust == Trust.CUT_OFF,
-                resumingUntilNanos - lastStepNanos > 0,
-                lastStepNanos + pauseNanos);
+                resumingUntilNanos - lastStepNanos > 0);
     }
 
     /** Returns true if only {@link OwnershipEvent.FeaturesReady} keeps this node from announcing that it has its data. */
@@ -152,8 +141,8 @@ final class OwnershipMachine {
     }
 
     /** Returns how long after the last step the next one is due, with a tick if nothing else happens. */
-    Duration untilNextTick() {
-        long nanos = Math.min(TICK_INTERVAL_MAX.toNanos(), pauseNanos / 4);
+    Duration untilNextTick(Duration interval) {
+        long nanos = interval.toNanos();
         if (ringsChangeNanos.isPresent()) {
             nanos = Math.min(nanos, ringsChangeNanos.getAsLong() - lastStepNanos);
         }
@@ -170,15 +159,7 @@ final class OwnershipMachine {
     }
 
     private void passTime(long nowNanos) {
-        long gapNanos = nowNanos - lastStepNanos;
         lastStepNanos = nowNanos;
-        if (gapNanos > pauseNanos) {
-            resumingUntilNanos = nowNanos + BACKLOG.toNanos();
-            missedWrites(
-                    "this process was paused for " + Duration.ofNanos(gapNanos).toMillis() + " ms",
-                    Trust.CUT_OFF,
-                    nowNanos);
-        }
         if (isDue(ringsChangeNanos, nowNanos)) {
             updateView(view.plan(), nowNanos);
         }
@@ -195,6 +176,9 @@ final class OwnershipMachine {
         if (event instanceof OwnershipEvent.MembersChanged changed) {
             members = changed.members();
             updateView(view.plan(), nowNanos);
+        } else if (event instanceof OwnershipEvent.Paused paused) {
+            resumingUntilNanos = nowNanos + BACKLOG.toNanos();
+            missedWrites(paused.reason(), Trust.CUT_OFF, nowNanos);
         } else if (event instanceof OwnershipEvent.DeclaredDead) {
             missedWrites("other members declared this node dead", Trust.CUT_OFF, nowNanos);
         } else if (event instanceof OwnershipEvent.Departing) {

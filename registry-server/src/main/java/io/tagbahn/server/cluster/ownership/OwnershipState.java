@@ -11,7 +11,6 @@ import io.tagbahn.server.cluster.view.ClusterView;
  * @param dataLost whether data may be missing from the whole cluster
  * @param cutOff whether other nodes may be using a ring without this node
  * @param resuming whether requests from before the end of a pause may still be unread
- * @param trustedUntilNanos if no step has happened by then, the process was paused and may have missed writes
  */
 record OwnershipState(
         ClusterView view,
@@ -20,5 +19,12 @@ record OwnershipState(
         boolean storeUpToDate,
         boolean dataLost,
         boolean cutOff,
-        boolean resuming,
-        long trustedUntilNanos) {}
+        boolean resuming) {
+
+    /** Returns what holds during a pause or a stall of which the machine has not been told yet. */
+    OwnershipState interrupted() {
+        return view.isAlone()
+                ? new OwnershipState(view, coverage, bootstrapped, storeUpToDate, dataLost, cutOff, true)
+                : new OwnershipState(view, Coverage.nothing(view.self()), false, storeUpToDate, dataLost, true, true);
+    }
+}

@@ -4,6 +4,7 @@ package io.tagbahn.server.service.gateway;
 import io.tagbahn.model.Member;
 import io.tagbahn.server.cache.ReadCache;
 import io.tagbahn.server.cluster.Cluster;
+import io.tagbahn.server.cluster.ownership.CatchUpTracker;
 import io.tagbahn.server.cluster.replica.LocalStore;
 import io.tagbahn.server.cluster.replica.PeerLookup;
 import io.tagbahn.server.health.cluster.HealthChecker;
@@ -51,6 +52,10 @@ public final class NodeData {
 
     Cluster cluster() {
         return cluster.get();
+    }
+
+    CatchUpTracker freshness() {
+        return cluster().context().freshness();
     }
 
     ReadCache cache() {

@@ -112,7 +112,7 @@ public final class RequestGuard {
 
     /** Returns true if this node has its data and can judge tokens, so that it is worth sending requests to. */
     public boolean isServing() {
-        return isReady() && data.isReady() && access.isAvailable();
+        return isReady() && data.isReady() && !data.freshness().isStalled() && access.isAvailable();
     }
 
     public void audit(Audit newAudit) {
@@ -256,7 +256,7 @@ public final class RequestGuard {
 
     private void checkPhase() {
         switch (phase) {
-            case READY -> {}
+            case READY -> data.freshness().checkNotStalled();
             case STARTING -> throw new NotReady("node is starting", Optional.of(NOT_READY_RETRY));
             case STOPPING -> throw new NotReady("node is stopping; retry on another node", Optional.empty());
         }
@@ -401,6 +401,7 @@ public final class RequestGuard {
 
     /** Authenticates again after a long poll, because the token or the namespace may have been deleted in the meantime. */
     void recheck(Principal caller) {
+        data.freshness().checkNotStalled();
         checkStillValid(caller);
         access.checkSynchronized(caller);
     }

@@ -72,7 +72,7 @@ class OwnershipMachineTest {
     private void pass(Duration time) {
         long endNanos = nowNanos + time.toNanos();
         while (endNanos - nowNanos > 0) {
-            nowNanos += machine.untilNextTick().toNanos();
+            nowNanos += machine.untilNextTick(Duration.ofMillis(100)).toNanos();
             step(new OwnershipEvent.Tick());
         }
     }
@@ -145,8 +145,7 @@ class OwnershipMachineTest {
         finishTransfer();
 
         nowNanos += CONFIG.peerTimeout().toNanos();
-        assertThat(nowNanos - machine.state().trustedUntilNanos()).isPositive();
-        step(new OwnershipEvent.Tick());
+        step(new OwnershipEvent.Paused("this process was paused"));
 
         assertThat(machine.state().cutOff()).isTrue();
         assertThat(last(StartTransfer.class).sweep()).isTrue();
