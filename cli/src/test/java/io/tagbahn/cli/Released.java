@@ -10,7 +10,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
 import java.util.SortedSet;
-import java.util.function.UnaryOperator;
 
 /** The fixtures that a released build produced. CONTRIBUTING.md says how to record them. */
 final class Released {
@@ -42,14 +41,8 @@ final class Released {
      * target/released}, from where the next release copies it.
      */
     static void assertNothingRemoved(String name, SortedSet<String> current) throws IOException {
-        assertNothingRemoved(name, current, line -> line);
-    }
-
-    /** @param successor returns the line that has deliberately taken the place of a released one, or the same line */
-    static void assertNothingRemoved(String name, SortedSet<String> current, UnaryOperator<String> successor)
-            throws IOException {
         Files.write(Files.createDirectories(Path.of("target", "released")).resolve(name), current);
-        assertThat(lines(name).stream().filter(line -> !current.contains(successor.apply(line))))
+        assertThat(lines(name).stream().filter(line -> !current.contains(line)))
                 .as("released in %s, but missing from this build", name)
                 .isEmpty();
     }

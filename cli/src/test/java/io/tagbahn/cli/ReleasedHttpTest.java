@@ -159,12 +159,7 @@ final class ReleasedHttpTest {
                 describeSample(sample.group(1), sample.group(2) == null ? "" : sample.group(2), lines);
             }
         }
-        Released.assertNothingRemoved("metrics.txt", lines, ReleasedHttpTest::withConsoleFilesMerged);
-    }
-
-    /** The one exception: the releases had a label value for each file of the console, and these now share one. */
-    private static String withConsoleFilesMerged(String line) {
-        return line.replaceFirst("( operation=GET /ui/)[\\w.]+$", "$1");
+        Released.assertNothingRemoved("metrics.txt", lines);
     }
 
     /** These appear only after a collection, or only with some collectors and operating systems. */
@@ -176,7 +171,8 @@ final class ReleasedHttpTest {
         List<String> names = new ArrayList<>();
         for (Matcher label = LABEL.matcher(labels); label.find(); ) {
             names.add(label.group(1));
-            if (metric.startsWith("tagbahn_") && !metric.endsWith("_info")) {
+            // Another test creates the namespace x, and may or may not have run.
+            if (metric.startsWith("tagbahn_") && !metric.endsWith("_info") && !label.group().equals("namespace=\"x\"")) {
                 lines.add(metric + " " + label.group(1) + "=" + label.group(2));
             }
         }
