@@ -19,6 +19,9 @@ final class ArchitectureTest {
     static final ArchTests names = ArchTests.in(NamesRules.class);
 
     @ArchTest
+    static final ArchTests publicApi = ArchTests.in(PublicApiRules.class);
+
+    @ArchTest
     static final ArchTests routerDependencies = ArchTests.in(RouterDependenciesRules.class);
 
     @ArchTest

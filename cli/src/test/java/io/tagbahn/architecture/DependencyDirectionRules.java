@@ -10,6 +10,7 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static io.tagbahn.architecture.Packages.ACCESS;
 import static io.tagbahn.architecture.Packages.ADMISSION;
+import static io.tagbahn.architecture.Packages.ANNOTATION;
 import static io.tagbahn.architecture.Packages.BENCH;
 import static io.tagbahn.architecture.Packages.CACHE;
 import static io.tagbahn.architecture.Packages.CALLS;
@@ -82,7 +83,7 @@ final class DependencyDirectionRules {
             .resideInAPackage(MODEL)
             .should()
             .onlyDependOnClassesThat()
-            .resideInAnyPackage(MODEL, "java..", "org.jspecify..");
+            .resideInAnyPackage(MODEL, ANNOTATION, "java..", "org.jspecify..");
 
     @ArchTest
     static final ArchRule textDependsOnTheJdkOnly = classes()
@@ -92,7 +93,7 @@ final class DependencyDirectionRules {
             .resideOutsideOfPackage(YAML)
             .should()
             .onlyDependOnClassesThat()
-            .resideInAnyPackage(TEXT, "java..", "org.jspecify..");
+            .resideInAnyPackage(TEXT, ANNOTATION, "java..", "org.jspecify..");
 
     @ArchTest
     static final ArchRule yamlReaderDependsOnSnakeYamlOnly = classes()
@@ -100,7 +101,7 @@ final class DependencyDirectionRules {
             .resideInAPackage(YAML)
             .should()
             .onlyDependOnClassesThat()
-            .resideInAnyPackage(TEXT, "org.yaml.snakeyaml..", "java..", "org.jspecify..");
+            .resideInAnyPackage(TEXT, ANNOTATION, "org.yaml.snakeyaml..", "java..", "org.jspecify..");
 
     @ArchTest
     static final ArchRule semanticsDependsOnTheModelOnly = noClasses()
@@ -169,7 +170,7 @@ final class DependencyDirectionRules {
             .resideInAPackage(RESILIENCE)
             .should()
             .onlyDependOnClassesThat()
-            .resideInAnyPackage(RESILIENCE, "java..", "org.jspecify..");
+            .resideInAnyPackage(RESILIENCE, ANNOTATION, "java..", "org.jspecify..");
 
     // client.calls uses the client like any application does.
     @ArchTest

@@ -4,6 +4,7 @@ package io.tagbahn.architecture;
 /** The package patterns that the architecture rules refer to. */
 final class Packages {
 
+    static final String ANNOTATION = "io.tagbahn.annotation..";
     static final String MODEL = "io.tagbahn.model..";
     static final String SEMANTICS = "io.tagbahn.semantics..";
     static final String TEXT = "io.tagbahn.text..";

@@ -172,7 +172,9 @@ final class ReleasedHttpTest {
         for (Matcher label = LABEL.matcher(labels); label.find(); ) {
             names.add(label.group(1));
             // Another test creates the namespace x, and may or may not have run.
-            if (metric.startsWith("tagbahn_") && !metric.endsWith("_info") && !label.group().equals("namespace=\"x\"")) {
+            if (metric.startsWith("tagbahn_")
+                    && !metric.endsWith("_info")
+                    && !label.group().equals("namespace=\"x\"")) {
                 lines.add(metric + " " + label.group(1) + "=" + label.group(2));
             }
         }

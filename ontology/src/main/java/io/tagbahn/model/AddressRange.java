@@ -1,12 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.model;
 
+import io.tagbahn.annotation.Internal;
 import java.net.InetAddress;
 import java.util.Optional;
 
 /**
  * An IP address range in CIDR notation, such as {@code 10.0.0.0/8}. Without a prefix length, it is a single address.
+ *
+ * @hidden
  */
+@Internal
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know the tag @hidden
 public final class AddressRange {
 
     private final byte[] first;

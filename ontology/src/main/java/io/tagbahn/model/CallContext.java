@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.model;
 
+import io.tagbahn.annotation.Internal;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -15,7 +16,10 @@ import java.util.Optional;
  * @param namespace if empty, the token's namespace if it has exactly one, and otherwise the default namespace
  * @param fallback whether a lookup that finds nothing may be answered from the namespace's fallback list
  * @param stale whether a lookup or query may return a cached result that was current within the last second
+ * @hidden
  */
+@Internal
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know the tag @hidden
 public record CallContext(
         Optional<Duration> deadline,
         Criticality criticality,

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.model;
 
+import io.tagbahn.annotation.Internal;
 import java.util.List;
 
 /**
@@ -9,7 +10,10 @@ import java.util.List;
  * @param token the position from which to request the next page
  * @param more whether another page is available immediately
  * @param reset whether the reader must discard its copy and start over from this page
+ * @hidden
  */
+@Internal
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know the tag @hidden
 public record CatalogPage(List<String> added, List<String> removed, String token, boolean more, boolean reset) {
 
     public CatalogPage {

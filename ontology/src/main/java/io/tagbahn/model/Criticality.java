@@ -1,7 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.model;
 
-/** The priority of a call under overload. Earlier constants are shed first. */
+import io.tagbahn.annotation.Internal;
+
+/**
+ * The priority of a call under overload. Earlier constants are shed first.
+ *
+ * @hidden
+ */
+@Internal
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know the tag @hidden
 public enum Criticality {
     SHEDDABLE,
     NORMAL,

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.model;
 
+import io.tagbahn.annotation.Internal;
 import java.util.Comparator;
 import java.util.List;
 
@@ -11,7 +12,10 @@ import java.util.List;
  * @param distance number of axioms on the shortest path from the pattern to the tag; equivalences count as 0
  * @param explanation the axioms on that path in N-Triples terms, from the pattern to the tag; empty if the terms are
  *     identical or no explanation was requested
+ * @hidden
  */
+@Internal
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know the tag @hidden
 public record Match(String tag, Degree degree, int distance, List<String> explanation) {
 
     /** Orders by degree, then distance, then tag (by code point, which is also UTF-8 byte order). */

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.model;
 
+import io.tagbahn.annotation.Internal;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -8,7 +9,10 @@ import java.util.stream.Stream;
  * Exact conditions that narrow the result of a lookup.
  *
  * @param tags tags that an instance must all have, besides the one in {@code where}
+ * @hidden
  */
+@Internal
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know the tag @hidden
 public record Selector(Where where, List<Tag> tags) {
 
     public static final Selector NONE = new Selector(Where.NONE, List.of());

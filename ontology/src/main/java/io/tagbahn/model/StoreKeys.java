@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.model;
 
+import io.tagbahn.annotation.Internal;
 import java.util.List;
 import java.util.Optional;
 
@@ -11,7 +12,11 @@ import java.util.Optional;
  * a cluster without namespaces. Any other key is {@code U+0001 namespace U+0001 text}. No id, name or tag may contain a
  * control character, so none can be spelled like such a key, and a node that does not know namespaces rejects the key
  * instead of serving it. The keys of one namespace are adjacent in sort order, and those of the default namespace come last.
+ *
+ * @hidden
  */
+@Internal
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know the tag @hidden
 public final class StoreKeys {
 
     /** Sorts after the keys of all other namespaces, and before those of the default namespace. */

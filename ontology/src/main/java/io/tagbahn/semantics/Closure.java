@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.semantics;
 
+import io.tagbahn.annotation.Internal;
 import io.tagbahn.model.Iri;
 import io.tagbahn.model.Match;
 import io.tagbahn.model.Statement;
@@ -35,6 +36,7 @@ import java.util.function.IntPredicate;
  * <p>Axioms that place an rdf, rdfs, owl or xsd term under another term are ignored with a warning, because
  * {@code owl:Thing rdfs:subClassOf X} would make everything match.
  */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know the tag @hidden
 public final class Closure {
 
     private static final int NO_NODE = IntMap.ABSENT;
@@ -146,22 +148,42 @@ public final class Closure {
         this.ranges = other.ranges;
     }
 
-    /** Returns the same closure with another history, so that a change can be tried without being recorded. */
+    /**
+     * Returns the same closure with another history, so that a change can be tried without being recorded.
+     *
+     * @hidden
+     */
+    @Internal
     public Closure withHistory(ConceptHistory other) {
         return new Closure(this, other);
     }
 
-    /** Returns the concepts, with their short names and prefixes. */
+    /**
+     * Returns the concepts, with their short names and prefixes.
+     *
+     * @hidden
+     */
+    @Internal
     public Concepts concepts() {
         return concepts;
     }
 
-    /** Returns what earlier closures said. It is shared with them, and affects neither matching nor the version. */
+    /**
+     * Returns what earlier closures said. It is shared with them, and affects neither matching nor the version.
+     *
+     * @hidden
+     */
+    @Internal
     public ConceptHistory history() {
         return history;
     }
 
-    /** Returns the service names and plain tags that the ontologies mention. */
+    /**
+     * Returns the service names and plain tags that the ontologies mention.
+     *
+     * @hidden
+     */
+    @Internal
     public PlainNames plainNames() {
         return plainNames;
     }
@@ -198,7 +220,12 @@ public final class Closure {
         return of(ontologies, scope, new ConceptHistory());
     }
 
-    /** Like {@link #of(Collection, OntologyScope)}, for one of the successive closures of a node, which share a history. */
+    /**
+     * Like {@link #of(Collection, OntologyScope)}, for one of the successive closures of a node, which share a history.
+     *
+     * @hidden
+     */
+    @Internal
     public static Closure of(Collection<Ontology> ontologies, OntologyScope scope, ConceptHistory history) {
         return new Closure(ontologies, scope, List.of(), history);
     }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.semantics;
 
+import io.tagbahn.annotation.Internal;
 import io.tagbahn.model.Iri;
 import io.tagbahn.model.OntologyEffect;
 import io.tagbahn.model.Statement;
@@ -21,7 +22,10 @@ import java.util.stream.Stream;
  * @param tagsGaining number of tags that would match additional query terms
  * @param tagsLosing number of tags that would stop matching some query terms; a tag can count in both
  * @param examples a few human-readable examples
+ * @hidden
  */
+@Internal
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know the tag @hidden
 public record ClosureChange(int tagsGaining, int tagsLosing, List<String> examples) {
 
     public ClosureChange {

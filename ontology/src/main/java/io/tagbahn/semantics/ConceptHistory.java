@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.semantics;
 
+import io.tagbahn.annotation.Internal;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Iri;
 import io.tagbahn.model.TagPattern;
@@ -27,7 +28,11 @@ import java.util.zip.GZIPOutputStream;
  * <p>A fact says that a key stood for a term until a version, which is a time in epoch milliseconds. Merging keeps the
  * later version of each fact, so histories converge in any order. Facts are only dropped to stay within the size limit,
  * oldest first. Whether a fact still matters is therefore decided when it is used.
+ *
+ * @hidden
  */
+@Internal
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know the tag @hidden
 public final class ConceptHistory {
 
     /** The size limit of the facts as text. */

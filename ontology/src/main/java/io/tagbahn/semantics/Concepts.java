@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.semantics;
 
+import io.tagbahn.annotation.Internal;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Iri;
 import io.tagbahn.model.Statement;
@@ -34,7 +35,11 @@ import java.util.stream.Stream;
  *
  * <p>A deprecated class that is equivalent to a concept is a <em>former name</em> of that concept. It is not listed. It
  * resolves to its own IRI, which matches as the concept does and shows who still uses it.
+ *
+ * @hidden
  */
+@Internal
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know the tag @hidden
 public final class Concepts {
 
     private static final int CANDIDATES_SHOWN_MAX = 10;

@@ -1,13 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.semantics;
 
+import io.tagbahn.annotation.Internal;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.Optional;
 import java.util.zip.GZIPInputStream;
 
-/** Decompresses a document in two passes, so that its size is known before any memory is spent on it. */
+/**
+ * Decompresses a document in two passes, so that its size is known before any memory is spent on it.
+ *
+ * @hidden
+ */
+@Internal
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know the tag @hidden
 public final class Gzip {
 
     private static final int BUFFER_BYTES = 16_384;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.semantics;
 
+import io.tagbahn.annotation.Internal;
 import java.io.IOException;
 import java.net.Proxy;
 import java.net.ProxySelector;
@@ -12,7 +13,13 @@ import org.apache.jena.http.HttpEnv;
 import org.apache.jena.riot.RIOT;
 import org.apache.jena.sys.JenaSystem;
 
-/** Initializes Apache Jena on first use, which takes most of a second. This class itself loads without Jena. */
+/**
+ * Initializes Apache Jena on first use, which takes most of a second. This class itself loads without Jena.
+ *
+ * @hidden
+ */
+@Internal
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know the tag @hidden
 public final class Jena {
 
     /** One class each of jena-core and jena-arq. */

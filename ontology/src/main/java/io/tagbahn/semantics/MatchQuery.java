@@ -7,7 +7,7 @@ import io.tagbahn.model.TagPattern;
 import java.util.Optional;
 
 /**
- * A semantic query against a {@link TagIndex}.
+ * A semantic query against the registered tags.
  *
  * @param subjects for a concept pattern, whether to also match statements by their subject
  * @param explain whether each match includes the axioms that led to it

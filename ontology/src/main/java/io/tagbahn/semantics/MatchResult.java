@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.semantics;
 
+import io.tagbahn.annotation.Internal;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.Match;
 import java.util.List;
@@ -13,7 +14,10 @@ import java.util.Set;
  * @param diagnostics human-readable hints, such as unknown terms and near misses
  * @param nearMisses the diagnostics that say what would match in another mode
  * @param serviceNames the matched plain names that stand for a service only, and not for a tag of the same spelling
+ * @hidden
  */
+@Internal
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know the tag @hidden
 public record MatchResult(
         List<Match> matches, List<String> diagnostics, List<String> nearMisses, Set<String> serviceNames) {
 

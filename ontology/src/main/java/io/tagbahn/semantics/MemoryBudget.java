@@ -1,12 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.semantics;
 
+import io.tagbahn.annotation.Internal;
+
 /**
  * The memory that reading and compiling a document may use. The work announces what it is about to allocate, and the
  * budget stops it by throwing an unchecked exception, which reaches the caller unchanged.
  *
  * <p>The amounts are estimates on the high side. A budget is used by one thread at a time.
+ *
+ * @hidden
  */
+@Internal
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know the tag @hidden
 public interface MemoryBudget {
 
     /** Allows everything. */

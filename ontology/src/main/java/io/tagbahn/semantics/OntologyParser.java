@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.semantics;
 
+import io.tagbahn.annotation.Internal;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Iri;
 import java.io.IOException;
@@ -16,7 +17,11 @@ import java.util.List;
  *
  * <p>The caller states the syntax. Nothing that a document refers to is fetched or opened. Size, triples, nesting and
  * entities are limited, and a document is accepted completely or not at all.
+ *
+ * @hidden
  */
+@Internal
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know the tag @hidden
 public final class OntologyParser {
 
     private final OntologyLimits limits;

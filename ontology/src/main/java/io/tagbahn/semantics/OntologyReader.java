@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.semantics;
 
+import io.tagbahn.annotation.Internal;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Iri;
 import io.tagbahn.text.BadTextFile;
@@ -22,6 +23,7 @@ import java.util.function.BiFunction;
  * <p>Named graphs are merged. A malformed term is an error in an axiom, and a warning in any other triple. Truncated
  * documents and documents without triples are rejected. Nothing that a document refers to is fetched or opened.
  */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know the tag @hidden
 public final class OntologyReader {
 
     /** The media type of a taxonomy. */
@@ -157,7 +159,12 @@ public final class OntologyReader {
         return read(file, MemoryBudget.UNLIMITED);
     }
 
-    /** Like {@link #read(byte[])}, but charges the memory to a budget before it is allocated. */
+    /**
+     * Like {@link #read(byte[])}, but charges the memory to a budget before it is allocated.
+     *
+     * @hidden
+     */
+    @Internal
     public StorableOntology read(byte[] file, MemoryBudget memory) {
         ParseMeter meter = new ParseMeter(memory);
         Jena.start();

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.semantics;
 
+import io.tagbahn.annotation.Internal;
 import io.tagbahn.model.Iri;
 import io.tagbahn.model.Tag;
 import java.net.URLDecoder;
@@ -19,7 +20,11 @@ import java.util.Map;
  *
  * <p>The terms are indexed once per closure, whether they are registered or not, so a name that no ontology mentions
  * costs nothing. A registry has one key space for names and tags, so a tag's term also covers the service of that name.
+ *
+ * @hidden
  */
+@Internal
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know the tag @hidden
 public final class PlainNames {
 
     private static final String SERVICE = "urn:tagbahn:service:";

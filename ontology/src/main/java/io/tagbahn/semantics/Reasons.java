@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.semantics;
 
+import io.tagbahn.annotation.Internal;
 import io.tagbahn.model.Iri;
 import io.tagbahn.model.Match;
 import java.util.ArrayList;
@@ -16,7 +17,11 @@ import java.util.stream.Stream;
 /**
  * Words the axioms that explain a match: "cards is a card-payment, which is a payment". Axioms whose terms have a prefix
  * that the user declared stay in RDF, because that user writes RDF.
+ *
+ * @hidden
  */
+@Internal
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know the tag @hidden
 public final class Reasons {
 
     private static final String IS_A = "is a";

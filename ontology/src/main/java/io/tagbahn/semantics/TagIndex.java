@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.semantics;
 
+import io.tagbahn.annotation.Internal;
 import io.tagbahn.model.ServiceName;
 import io.tagbahn.model.Tag;
 import java.util.ArrayList;
@@ -17,7 +18,11 @@ import java.util.stream.Collectors;
  *
  * <p>An update returns a new index that shares the unchanged parts. Its cost is proportional to the change and
  * logarithmic in the total size. Plain names are not stored; see {@link #withNames}.
+ *
+ * @hidden
  */
+@Internal
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know the tag @hidden
 public final class TagIndex {
 
     private final Closure closure;

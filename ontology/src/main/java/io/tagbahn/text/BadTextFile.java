@@ -1,9 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.text;
 
+import io.tagbahn.annotation.Internal;
 import java.io.IOException;
 
-/** A text file cannot be read or understood. The message is {@code FILE: reason} or {@code FILE:LINE: reason}. */
+/**
+ * A text file cannot be read or understood. The message is {@code FILE: reason} or {@code FILE:LINE: reason}.
+ *
+ * @hidden
+ */
+@Internal
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know the tag @hidden
 public final class BadTextFile extends IOException {
 
     private final String location;

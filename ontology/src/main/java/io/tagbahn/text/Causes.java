@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.text;
 
+import io.tagbahn.annotation.Internal;
 import java.io.EOFException;
 import java.net.SocketException;
 import java.net.UnknownHostException;
@@ -20,7 +21,13 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
 import java.util.regex.Pattern;
 
-/** Words an exception for users and operators, without the names of Java classes. */
+/**
+ * Words an exception for users and operators, without the names of Java classes.
+ *
+ * @hidden
+ */
+@Internal
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know the tag @hidden
 public final class Causes {
 
     /** Bounds the walk along a chain of causes, which may be a cycle. */

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.text;
 
+import io.tagbahn.annotation.Internal;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -20,7 +21,11 @@ import java.util.Set;
 /**
  * Writes files so that they survive a power failure. When a method returns, the file's content and its entry in the
  * directory have both been synced.
+ *
+ * @hidden
  */
+@Internal
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know the tag @hidden
 public final class DurableFiles {
 
     /** What a file system answers if it has no way to sync a directory: EINVAL and ENOTSUP. */

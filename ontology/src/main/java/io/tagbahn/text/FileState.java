@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.text;
 
+import io.tagbahn.annotation.Internal;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -11,7 +12,10 @@ import java.nio.file.attribute.FileTime;
  * The attributes that reveal a change to a file without reading it.
  *
  * @param identity the device and inode, where the platform has them
+ * @hidden
  */
+@Internal
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know the tag @hidden
 public record FileState(String identity, long bytes, FileTime modified) {
 
     /** The state of a file that does not exist or cannot be reached. */

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.text;
 
+import io.tagbahn.annotation.Internal;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -11,7 +12,11 @@ import java.util.stream.Collectors;
 /**
  * Recognises several names that were written as one value, such as {@code deprecated, beta}. A name may contain commas,
  * so such a value is never split silently.
+ *
+ * @hidden
  */
+@Internal
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know the tag @hidden
 public final class JoinedNames {
 
     private static final Pattern SEPARATOR = Pattern.compile("[,;]");

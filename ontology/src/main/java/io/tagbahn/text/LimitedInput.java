@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.text;
 
+import io.tagbahn.annotation.Internal;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -11,7 +12,11 @@ import java.util.Optional;
 /**
  * Reads streams of unknown length under one size limit, which may be larger than the heap. What exceeds half of the heap
  * is only counted, so that input over the limit is reported as such and not as a lack of memory.
+ *
+ * @hidden
  */
+@Internal
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know the tag @hidden
 public final class LimitedInput {
 
     private static final int CHUNK_BYTES = 1 << 16;

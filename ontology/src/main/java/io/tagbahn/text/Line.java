@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.text;
 
+import io.tagbahn.annotation.Internal;
 import java.util.Optional;
 
 /**
@@ -9,7 +10,10 @@ import java.util.Optional;
  * @param file the file's name
  * @param number counted from 1
  * @param text without the line end
+ * @hidden
  */
+@Internal
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know the tag @hidden
 public record Line(String file, int number, String text) {
 
     private static final String OPENING_QUOTES = "\"'“‘";

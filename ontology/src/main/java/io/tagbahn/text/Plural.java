@@ -1,7 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.text;
 
-/** Formats a count with its noun: "1 lease", "2 leases". */
+import io.tagbahn.annotation.Internal;
+
+/**
+ * Formats a count with its noun: "1 lease", "2 leases".
+ *
+ * @hidden
+ */
+@Internal
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know the tag @hidden
 public final class Plural {
 
     private Plural() {}

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.text;
 
+import io.tagbahn.annotation.Internal;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashSet;
@@ -9,7 +10,13 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 
-/** Suggests a correction for a mistyped word, by edit distance (optimal string alignment), ignoring letter case. */
+/**
+ * Suggests a correction for a mistyped word, by edit distance (optimal string alignment), ignoring letter case.
+ *
+ * @hidden
+ */
+@Internal
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know the tag @hidden
 public final class Suggestions {
 
     /** Bounds the quadratic comparison. */

@@ -1,13 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.text;
 
+import io.tagbahn.annotation.Internal;
 import java.util.Collection;
 import java.util.List;
 
 /**
  * The diagnostics of a result that ask for a change to the query: a term is deprecated, means nothing, or has lost its
  * concept. Nodes and clients recognise them by their first words, which therefore must not change.
+ *
+ * @hidden
  */
+@Internal
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know the tag @hidden
 public final class TermWarnings {
 
     private static final String START = "the term '";

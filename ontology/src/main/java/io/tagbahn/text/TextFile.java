@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.text;
 
+import io.tagbahn.annotation.Internal;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -18,7 +19,11 @@ import java.util.concurrent.atomic.AtomicInteger;
 /**
  * A text file as any editor or shell saves it: UTF-8, UTF-16 or UTF-32, with or without a byte order mark, and with LF,
  * CRLF or CR line ends. Decoding is strict, so a legacy encoding is an error and never a replacement character.
+ *
+ * @hidden
  */
+@Internal
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know the tag @hidden
 public final class TextFile {
 
     private static final char BYTE_ORDER_MARK = '\uFEFF';

@@ -24,7 +24,7 @@ public record SemanticMatch(
         instances = List.copyOf(instances);
     }
 
-    /** The steps of the explanation that a reasoner derived, without the {@link Match#DERIVED} comment that marks them. */
+    /** The steps of the explanation that a reasoner derived, without the comment that marks them. */
     public List<String> derivedSteps() {
         return new Match(tag, degree, distance, explanation).derivedSteps();
     }

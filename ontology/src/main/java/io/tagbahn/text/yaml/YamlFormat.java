@@ -1,14 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.text.yaml;
 
+import io.tagbahn.annotation.Internal;
 import io.tagbahn.text.BadTextFile;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/** A kind of YAML file that Tagbahn reads. It also recognises the files that users give in its place. */
-@SuppressWarnings("ImmutableEnumChecker") // List.of is immutable
+/**
+ * A kind of YAML file that Tagbahn reads. It also recognises the files that users give in its place.
+ *
+ * @hidden
+ */
+@Internal
+@SuppressWarnings({"ImmutableEnumChecker", "InvalidBlockTag"}) // List.of is immutable, and @hidden is a standard tag
 public enum YamlFormat {
     TAXONOMY("a taxonomy", "tagbahn ontology put FILE", 1_000_000, "concepts"),
     INSTANCES("a list of instances", "tagbahn apply -f FILE", 1_000_000, "instances"),

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.text.yaml;
 
+import io.tagbahn.annotation.Internal;
 import io.tagbahn.text.BadTextFile;
 import io.tagbahn.text.Durations;
 import io.tagbahn.text.JoinedNames;
@@ -18,7 +19,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * A value in a YAML or JSON document. The reader asks for the type it expects, so {@code no} and {@code 1.10} stay text
  * if text is expected. Every error has the form {@code FILE:LINE: key: cause}.
+ *
+ * @hidden
  */
+@Internal
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know the tag @hidden
 public final class YamlValue {
 
     sealed interface Content {}

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client.calls;
 
+import io.tagbahn.annotation.Internal;
 import io.tagbahn.client.RegistryClient;
 import io.tagbahn.concurrent.Scheduler;
 import io.tagbahn.model.Instance;
@@ -28,7 +29,11 @@ import org.slf4j.LoggerFactory;
  * </ul>
  *
  * <p>Thread-safe.
+ *
+ * @hidden
  */
+@Internal
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know the tag @hidden
 public final class Relay implements AutoCloseable {
 
     private static final Logger log = LoggerFactory.getLogger(Relay.class);

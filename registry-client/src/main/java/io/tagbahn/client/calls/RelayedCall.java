@@ -1,13 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client.calls;
 
+import io.tagbahn.annotation.Internal;
 import io.tagbahn.concurrent.Scheduler;
 
 /**
  * A call that a proxy makes through a {@link Relay} on behalf of its client.
  *
  * @param <T> the result type
+ * @hidden
  */
+@Internal
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know the tag @hidden
 public interface RelayedCall<T> extends AsyncHostCall<T> {
 
     /** Returns the event loop that runs the call's timers and retries, so that the call stays on one thread. */

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client.resilience;
 
+import io.tagbahn.annotation.Internal;
 import java.time.Duration;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
@@ -18,7 +19,10 @@ import java.util.random.RandomGenerator;
  * <p>Thread-safe.
  *
  * @see <a href="https://sre.google/sre-book/handling-overload/">Site Reliability Engineering, Handling Overload</a>
+ * @hidden
  */
+@Internal
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know the tag @hidden
 public final class AdaptiveThrottle {
 
     /** Nothing is throttled below this many requests: they are too few to judge by, and no real load. */

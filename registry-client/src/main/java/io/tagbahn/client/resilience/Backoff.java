@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client.resilience;
 
+import io.tagbahn.annotation.Internal;
 import java.time.Duration;
 import java.util.random.RandomGenerator;
 
@@ -12,7 +13,10 @@ import java.util.random.RandomGenerator;
  * @param max cap on the bound; at least {@code min}
  * @see <a href="https://aws.amazon.com/blogs/architecture/exponential-backoff-and-jitter/">Exponential Backoff And
  *     Jitter</a>
+ * @hidden
  */
+@Internal
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know the tag @hidden
 public record Backoff(Duration min, Duration max) {
 
     private static final int DOUBLINGS_MAX = 30;

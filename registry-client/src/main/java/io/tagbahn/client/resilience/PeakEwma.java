@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client.resilience;
 
+import io.tagbahn.annotation.Internal;
 import java.time.Duration;
 
 /**
@@ -10,7 +11,10 @@ import java.time.Duration;
  *
  * @param averageNanos the average at {@code atNanos}
  * @param atNanos the time of the last sample
+ * @hidden
  */
+@Internal
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know the tag @hidden
 public record PeakEwma(double averageNanos, long atNanos) {
 
     /** Returns the average after another sample. A sample above the average replaces it. */

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client.resilience;
 
+import io.tagbahn.annotation.Internal;
 import java.time.Duration;
 import java.util.function.LongSupplier;
 
@@ -9,7 +10,11 @@ import java.util.function.LongSupplier;
  * a fixed number per second so that a client with few calls can still retry.
  *
  * <p>Without a budget, callers that try three times triple the load on a server that is already slow. Thread-safe.
+ *
+ * @hidden
  */
+@Internal
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know the tag @hidden
 public final class RetryBudget {
 
     private static final int CALLS = 0;

@@ -1,12 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client.resilience;
 
+import io.tagbahn.annotation.Internal;
 import java.time.Duration;
 
 /**
  * Counters of several kinds over a sliding window, kept in a ring of equal time slots that expire whole. Not
  * thread-safe.
+ *
+ * @hidden
  */
+@Internal
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know the tag @hidden
 public final class SlidingCounts {
 
     private static final int SLOTS = 20;
