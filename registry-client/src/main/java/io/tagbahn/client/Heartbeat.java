@@ -25,12 +25,16 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Each delay is a random 80 to 100% of the interval, so that clients that started together drift apart. After a
  * failure it is 0 to 50%. Confined to the timer thread.
+ *
+ * <p>The same calls carry the probes of standbys. A probe has generation 0, so it renews nothing, and it is unknown
+ * only if the id is free.
  */
 final class Heartbeat {
 
     /** Leases per call. Further leases go in parallel calls. */
     static final int LEASES_PER_CALL_MAX = 1_000;
 
+    private static final long PROBE_GENERATION = 0;
     private static final Duration INTERVAL_MIN = Duration.ofMillis(10);
     private static final Logger log = LoggerFactory.getLogger(Heartbeat.class);
 
@@ -47,6 +51,7 @@ final class Heartbeat {
     private boolean failed;
     private boolean failing;
     private boolean stopped;
+    private boolean probeDue;
 
     Heartbeat(
             RegistryCalls calls,
@@ -67,6 +72,14 @@ final class Heartbeat {
     void soon(LeaseGrant grant) {
         if (callsInFlight == 0) { // otherwise it is scheduled when the current heartbeat ends
             schedule(part(interval(grant), 0.5, 1.0));
+        }
+    }
+
+    /** Sends the next heartbeat as soon as the current one has ended. */
+    void probeNow() {
+        probeDue = true;
+        if (callsInFlight == 0) {
+            schedule(INTERVAL_MIN);
         }
     }
 
@@ -91,8 +104,12 @@ final class Heartbeat {
                 if (now - lease.renewedAtNanos > grant.lease().toNanos()) {
                     keeper.lost(lease);
                 }
+            } else if (lease.isProbing()) {
+                refs.add(new LeaseRef(lease.handle.id(), PROBE_GENERATION));
+                interval = min(interval, interval(lease.grant.orElseThrow()));
             }
         }
+        probeDue = false;
         failed = false;
         for (int from = 0; from < refs.size(); from += LEASES_PER_CALL_MAX) {
             callsInFlight++;
@@ -124,7 +141,11 @@ final class Heartbeat {
         Set<LeaseRef> unknown = new HashSet<>(result.unknown());
         Set<LeaseRef> superseded = new HashSet<>(result.superseded());
         for (LeaseRef ref : refs) {
-            if (superseded.contains(ref)) {
+            if (ref.generation() == PROBE_GENERATION) {
+                if (unknown.contains(ref)) {
+                    keeper.free(ref.instanceId());
+                }
+            } else if (superseded.contains(ref)) {
                 keeper.superseded(ref);
             } else if (unknown.contains(ref)) {
                 keeper.unknown(ref);
@@ -154,10 +175,13 @@ final class Heartbeat {
         }
         Optional<Duration> interval = Optional.empty();
         for (LeaseState lease : keeper.leases()) {
-            if (lease.known) {
+            if (lease.known || lease.isProbing()) {
                 Duration own = interval(lease.grant.orElseThrow());
                 interval = Optional.of(interval.isPresent() ? min(interval.get(), own) : own);
             }
+        }
+        if (probeDue) {
+            schedule(INTERVAL_MIN);
         }
         interval.ifPresent(length -> schedule(failed ? part(length, 0.0, 0.5) : part(length, 0.8, 1.0)));
     }

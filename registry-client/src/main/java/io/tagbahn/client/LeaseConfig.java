@@ -12,9 +12,16 @@ import java.time.Duration;
  * @param closeTimeout how long closing waits for the registry to confirm deregistration; 0 to 10 min, default 2 s
  * @param registrationsMax maximum number of active registrations per client; 1 to 100,000, default 10,000
  * @param tagsPerCallMax tags per call; longer lists are sent in several calls; 1 to 1,000,000, default 10,000
+ * @param standby whether a superseded registration waits, and registers again once its id is free, instead of ending.
+ *     Set it if several processes serve one address; default false
  */
 public record LeaseConfig(
-        Duration duration, double reregisterSpread, Duration closeTimeout, int registrationsMax, int tagsPerCallMax) {
+        Duration duration,
+        double reregisterSpread,
+        Duration closeTimeout,
+        int registrationsMax,
+        int tagsPerCallMax,
+        boolean standby) {
 
     public LeaseConfig {
         Ranges.check("lease.duration", duration, Duration.ofSeconds(1), Duration.ofDays(24));
@@ -24,24 +31,38 @@ public record LeaseConfig(
         Ranges.check("lease.tagsPerCallMax", tagsPerCallMax, 1, 1_000_000);
     }
 
+    /** Creates settings under which a superseded registration ends. */
+    public LeaseConfig(
+            Duration duration,
+            double reregisterSpread,
+            Duration closeTimeout,
+            int registrationsMax,
+            int tagsPerCallMax) {
+        this(duration, reregisterSpread, closeTimeout, registrationsMax, tagsPerCallMax, false);
+    }
+
     /** Returns the defaults, which are listed with the record's components. */
     public static LeaseConfig defaults() {
         return new LeaseConfig(Duration.ofSeconds(30), 0.8, Duration.ofSeconds(2), 10_000, 10_000);
     }
 
     public LeaseConfig withDuration(Duration newDuration) {
-        return new LeaseConfig(newDuration, reregisterSpread, closeTimeout, registrationsMax, tagsPerCallMax);
+        return new LeaseConfig(newDuration, reregisterSpread, closeTimeout, registrationsMax, tagsPerCallMax, standby);
     }
 
     public LeaseConfig withCloseTimeout(Duration newTimeout) {
-        return new LeaseConfig(duration, reregisterSpread, newTimeout, registrationsMax, tagsPerCallMax);
+        return new LeaseConfig(duration, reregisterSpread, newTimeout, registrationsMax, tagsPerCallMax, standby);
     }
 
     public LeaseConfig withRegistrationsMax(int newMax) {
-        return new LeaseConfig(duration, reregisterSpread, closeTimeout, newMax, tagsPerCallMax);
+        return new LeaseConfig(duration, reregisterSpread, closeTimeout, newMax, tagsPerCallMax, standby);
     }
 
     public LeaseConfig withTagsPerCallMax(int newMax) {
-        return new LeaseConfig(duration, reregisterSpread, closeTimeout, registrationsMax, newMax);
+        return new LeaseConfig(duration, reregisterSpread, closeTimeout, registrationsMax, newMax, standby);
+    }
+
+    public LeaseConfig withStandby(boolean newStandby) {
+        return new LeaseConfig(duration, reregisterSpread, closeTimeout, registrationsMax, tagsPerCallMax, newStandby);
     }
 }

@@ -150,6 +150,13 @@ final class LeaseKeeper {
                 return;
             }
             LeaseData wanted = change.apply(lease.wanted);
+            if (lease.state == RegistrationState.STANDBY) {
+                // A generation from the clock would displace the successor.
+                lease.wanted = wanted.withGeneration(lease.wanted.generation());
+                lease.publish();
+                result.completeExceptionally(supersession(lease.handle.id(), lease.wanted.generation()));
+                return;
+            }
             if (!lease.await(wanted.generation(), result)) {
                 result.completeExceptionally(new Overloaded(
                         LeaseState.UPDATES_WAITING_MAX + " updates of "
@@ -305,6 +312,7 @@ final class LeaseKeeper {
     private void granted(LeaseState lease, LeaseData sent, long sentAtNanos, LeaseGrant grant) {
         RegistrationState before = lease.state;
         lease.accepted = Optional.of(sent);
+        lease.generationSent = Math.max(lease.generationSent, sent.generation());
         lease.generationKnown = sent.generation();
         lease.grant = Optional.of(grant);
         lease.known = true;
@@ -322,9 +330,12 @@ final class LeaseKeeper {
                     sent.instance().id().value(),
                     Plural.of(sent.tags().size(), "tag"));
             lease.events.execute(() -> lease.listener.onRegistered(lease.handle, grant));
-        } else if (before == RegistrationState.LOST) {
+        } else if (before == RegistrationState.LOST || before == RegistrationState.STANDBY) {
             log.info("registered {} again", sent.instance().id().value());
             lease.events.execute(() -> lease.listener.onReregistered(lease.handle));
+        }
+        if (before == RegistrationState.STANDBY && !lease.wanted.equals(sent)) {
+            lease.wanted = lease.wanted.withGeneration(generations.next());
         }
         if (lease.wanted.generation() > sent.generation()) {
             send(lease);
@@ -373,6 +384,11 @@ final class LeaseKeeper {
         } else if (ours) {
             lease.fail(sent.generation(), stale);
             tryAgainLater(lease, sent, stale);
+        } else if (config.lease().standby()) {
+            // The newer generation may belong to a successor that has ended since, which only a probe can tell.
+            standBy(lease, stale);
+            lease.wanted = lease.wanted.withGeneration(stale.current());
+            heartbeat.probeNow();
         } else {
             superseded(lease, stale);
         }
@@ -442,6 +458,26 @@ final class LeaseKeeper {
         lease.events.execute(() -> lease.listener.onSuperseded(lease.handle));
     }
 
+    private void standBy(LeaseState lease, StaleGeneration stale) {
+        boolean isNew = lease.state != RegistrationState.STANDBY;
+        lease.cancelRetry();
+        lease.known = false;
+        lease.generationSent = 0;
+        lease.state = RegistrationState.STANDBY;
+        lease.publish();
+        lease.fail(Long.MAX_VALUE, stale);
+        if (isNew) {
+            log.info(
+                    "another process has registered {}; standing by",
+                    lease.handle.id().value());
+            lease.events.execute(() -> lease.listener.onStandby(lease.handle));
+        }
+    }
+
+    private static StaleGeneration supersession(InstanceId id, long generation) {
+        return new StaleGeneration(id + " was superseded by another process", generation + 1);
+    }
+
     private void finish(LeaseState lease, RegistrationState state, RegistryException reason) {
         lease.cancelRetry();
         lease.known = false;
@@ -454,8 +490,7 @@ final class LeaseKeeper {
 
     private static RegistryException ended(LeaseState lease) {
         return lease.state == RegistrationState.SUPERSEDED
-                ? new StaleGeneration(
-                        lease.handle.id() + " was superseded by another process", lease.generationSent + 1)
+                ? supersession(lease.handle.id(), lease.generationSent)
                 : new Unreachable("the registration has ended: " + lease.state);
     }
 
@@ -504,13 +539,30 @@ final class LeaseKeeper {
                 Math.max(leftNanos, leases.size() * SPREAD_PER_LEASE.toNanos()));
     }
 
-    /** Ends a registration for which the registry has a newer generation, unless this client sent that generation. */
+    /** Yields to a newer generation that the registry has, unless this client sent that generation. */
     void superseded(LeaseRef ref) {
         LeaseState lease = leaseFor(ref);
-        if (lease != null && ref.generation() == lease.generationSent) {
-            superseded(
-                    lease,
-                    new StaleGeneration(ref.instanceId() + " was superseded by another process", ref.generation() + 1));
+        if (lease == null || ref.generation() != lease.generationSent) {
+            return;
+        }
+        if (config.lease().standby()) {
+            standBy(lease, supersession(ref.instanceId(), ref.generation()));
+        } else {
+            superseded(lease, supersession(ref.instanceId(), ref.generation()));
+        }
+    }
+
+    /**
+     * Registers a standby whose id is free. Its generation only counts up, so that it cannot displace a process that has
+     * taken the id since the probe.
+     */
+    void free(InstanceId id) {
+        LeaseState lease = leases.get(id);
+        if (lease != null && lease.isProbing()) {
+            long generation = lease.wanted.generation() + 1;
+            generations.raise(generation);
+            lease.wanted = lease.wanted.withGeneration(generation);
+            send(lease);
         }
     }
 

@@ -34,7 +34,7 @@ final class LeaseState {
     RegistrationState state = RegistrationState.REGISTERING;
     /** True from a grant until the registry reports the lease unknown. Only known leases get heartbeats. */
     boolean known;
-    /** The highest generation that may have reached the registry; 0 if none was sent. */
+    /** The highest generation that may have reached the registry; 0 if none was sent, or if all are superseded. */
     long generationSent;
     /** The highest generation that the registry has confirmed or reported; 0 if none. */
     long generationKnown;
@@ -66,6 +66,11 @@ final class LeaseState {
         this.listener = listener;
         this.events = events;
         this.wanted = wanted;
+    }
+
+    /** Returns whether this is a standby that waits for its id to become free. */
+    boolean isProbing() {
+        return state == RegistrationState.STANDBY && !inFlight && retry.isEmpty();
     }
 
     void recordCall(long nowNanos) {

@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * A handle to an instance that the client keeps registered until the handle is closed or another process supersedes it.
- * Thread-safe.
+ * With {@code lease.standby}, a superseded registration stands by instead. Thread-safe.
  *
  * <p>The client renews the lease. If the registry loses the registration, the client registers it again with the newest
  * data.
@@ -100,8 +100,8 @@ public final class Registration implements AutoCloseable {
      * Replaces the instance's data and tags, and waits up to {@code call.writeTimeout} for the registry.
      *
      * @throws IllegalArgumentException if the instance has a different id
-     * @throws RegistryException {@code StaleGeneration} if another process has superseded this registration;
-     *     {@code Unreachable} if it is closed
+     * @throws RegistryException {@code StaleGeneration} if another process has superseded this registration, in
+     *     which case a standby keeps the new data for its return; {@code Unreachable} if it is closed
      */
     public LeaseGrant update(Instance instance, List<Tag> tags) {
         return keeper.await(keeper.update(lease, checked(instance), tags));

@@ -23,11 +23,17 @@ public interface RegistrationListener {
      */
     default void onLost(Registration registration) {}
 
-    /** Called when a lost registration has been restored with the newest data. */
+    /** Called when a lost or standby registration has been restored with the newest data. */
     default void onReregistered(Registration registration) {}
 
     /** Called when another process has registered the same instance later. This registration has ended. */
     default void onSuperseded(Registration registration) {}
+
+    /**
+     * Called instead of {@link #onSuperseded} if {@code lease.standby} is set. The client registers again once the id is
+     * free.
+     */
+    default void onStandby(Registration registration) {}
 
     /** Called when the registry has rejected the registration permanently. This registration has ended. */
     default void onRefused(Registration registration, RegistryException reason) {}

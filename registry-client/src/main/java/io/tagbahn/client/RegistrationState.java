@@ -14,7 +14,12 @@ public enum RegistrationState {
     /** The registry rejected the registration as invalid or unauthorized. Final. */
     REFUSED,
     /** The application deregistered the instance. Final. */
-    CLOSED;
+    CLOSED,
+    /**
+     * Another process has registered the same instance later, and the client registers again once the id is free. It
+     * takes the place of {@link #SUPERSEDED} if {@code lease.standby} is set.
+     */
+    STANDBY;
 
     /** Returns whether the registration has ended and the client no longer maintains it. */
     public boolean isFinal() {
