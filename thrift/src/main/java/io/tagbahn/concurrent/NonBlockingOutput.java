@@ -22,7 +22,8 @@ public final class NonBlockingOutput extends OutputStream {
     public static final int WAITING_BYTES_MAX = 1 << 20;
 
     /** The description of the metric for {@link #droppedLines}. */
-    public static final String DROPPED_HELP = "Lines of standard error or output that were dropped because nobody read them.";
+    public static final String DROPPED_HELP =
+            "Lines of standard error or output that were dropped because nobody read them.";
 
     private static final Logger log = LoggerFactory.getLogger(NonBlockingOutput.class);
 

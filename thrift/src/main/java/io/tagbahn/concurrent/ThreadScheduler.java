@@ -29,6 +29,7 @@ public final class ThreadScheduler implements Scheduler, AutoCloseable {
     private final OnClose onClose;
     private final UnaryOperator<Runnable> decorator;
     private final ScheduledThreadPoolExecutor executor;
+    private final Progress progress;
 
     /** Creates a scheduler whose thread has the given name and starts with the first task. */
     public ThreadScheduler(String name, OnClose onClose) {
@@ -47,6 +48,12 @@ public final class ThreadScheduler implements Scheduler, AutoCloseable {
         executor = new ScheduledThreadPoolExecutor(1, Threads.daemon(name));
         executor.setRemoveOnCancelPolicy(true);
         executor.setExecuteExistingDelayedTasksAfterShutdownPolicy(onClose == OnClose.DRAIN);
+        progress = Progress.ofExecutor(name, executor);
+    }
+
+    /** Returns the thread's progress, for a {@link Watchdog}. */
+    public Progress progress() {
+        return progress;
     }
 
     @Override
@@ -68,6 +75,7 @@ public final class ThreadScheduler implements Scheduler, AutoCloseable {
 
     /** Logs a failure, which the executor would otherwise hide in a future that nobody reads. */
     private void runSafely(Runnable task) {
+        progress.advance();
         try {
             task.run();
         } catch (RuntimeException | Error e) {

@@ -11,12 +11,15 @@ import io.netty.channel.nio.NioIoHandler;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.RejectedExecutionHandlers;
 import io.netty.util.concurrent.ThreadAwareExecutor;
+import io.tagbahn.concurrent.Progress;
 import java.net.InetAddress;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -43,6 +46,7 @@ public final class EventLoops implements AutoCloseable {
     private final MultiThreadIoEventLoopGroup group;
     private final LongSupplier nanoTicker;
     private final Map<ThreadAwareExecutor, LoopTimes> times = new ConcurrentHashMap<>();
+    private final List<Progress> progress = new CopyOnWriteArrayList<>();
     private final ThreadPoolExecutor lookupThreads;
     private final HostLookup hostLookup;
 
@@ -52,7 +56,9 @@ public final class EventLoops implements AutoCloseable {
         this.group = new Group(threads, new DefaultThreadFactory(name, true), loop -> {
             LoopTimes timesOfLoop = new LoopTimes(nanoTicker);
             times.put(loop, timesOfLoop);
-            return new TimedIo(nio.newHandler(loop), timesOfLoop);
+            Progress progressOfLoop = Progress.ofExecutor(name + "-" + (progress.size() + 1), loop);
+            progress.add(progressOfLoop);
+            return new TimedIo(nio.newHandler(loop), timesOfLoop, progressOfLoop);
         });
         this.lookupThreads = new ThreadPoolExecutor(
                 LOOKUP_THREADS_MAX,
@@ -87,6 +93,11 @@ public final class EventLoops implements AutoCloseable {
     /** Returns the timing data of one of these loops. */
     public LoopTimes times(EventLoop loop) {
         return Objects.requireNonNull(times.get(loop));
+    }
+
+    /** Returns the progress of each loop, for a watchdog. */
+    public List<Progress> progress() {
+        return List.copyOf(progress);
     }
 
     public HostLookup hostLookup() {

@@ -5,17 +5,20 @@ import io.netty.channel.IoHandle;
 import io.netty.channel.IoHandler;
 import io.netty.channel.IoHandlerContext;
 import io.netty.channel.IoRegistration;
+import io.tagbahn.concurrent.Progress;
 
-/** Wraps an event loop's I/O handler and records each round in {@link LoopTimes}. */
+/** Wraps an event loop's I/O handler and records each round in {@link LoopTimes} and as {@link Progress}. */
 final class TimedIo implements IoHandler {
 
     private final IoHandler io;
     private final LoopTimes times;
+    private final Progress progress;
     private final Timed timed = new Timed();
 
-    TimedIo(IoHandler io, LoopTimes times) {
+    TimedIo(IoHandler io, LoopTimes times, Progress progress) {
         this.io = io;
         this.times = times;
+        this.progress = progress;
     }
 
     @Override
@@ -25,6 +28,7 @@ final class TimedIo implements IoHandler {
 
     @Override
     public int run(IoHandlerContext context) {
+        progress.advance();
         timed.context = context;
         timed.activeNanos = 0;
         times.roundBegins();
