@@ -14,11 +14,18 @@ import java.util.SortedSet;
 /** The fixtures that a released build produced. CONTRIBUTING.md says how to record them. */
 final class Released {
 
+    static final String END_OF_EXPORT = "# end of export\n";
+
     private Released() {}
 
-    /** Removes the comments that mark an export as complete, which a fixture of an earlier release lacks. */
+    /** Compares an export with a recorded one. Those of the earlier releases lack the comments that mark the end. */
+    static void assertSameExport(String export, String recorded) {
+        assertThat(recorded.endsWith(END_OF_EXPORT) ? export : withoutExportMarks(export)).isEqualTo(recorded);
+    }
+
+    /** Removes the comments that mark an export as complete. */
     static String withoutExportMarks(String export) {
-        return export.replaceFirst("^instances: # .*", "instances:").replaceFirst("# end of export\n$", "");
+        return export.replaceFirst("^instances: # .*", "instances:").replaceFirst(END_OF_EXPORT + "$", "");
     }
 
     static Path file(String name) {

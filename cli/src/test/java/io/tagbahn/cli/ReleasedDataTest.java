@@ -44,7 +44,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A data directory and a client cache file that a release wrote (with tests/compatibility/record-data) open without loss. */
 @ParameterizedClass
-@ValueSource(strings = {"4b4e41d", "37a0be0", "f1ad5ac"})
+@ValueSource(strings = {"4b4e41d", "37a0be0", "f1ad5ac", "46d2cf7b"})
 final class ReleasedDataTest {
 
     private static final String SHOP = "http://example.org/shop";
@@ -56,7 +56,8 @@ final class ReleasedDataTest {
     private static final Map<String, String> ONTOLOGY_VERSIONS = Map.of(
             "4b4e41d", "ad17aee64499815c529c5e16f703911c",
             "37a0be0", "f1a347e19f71de758739effbc1651966",
-            "f1ad5ac", "f6f727bb207ce5f14ed4b9cf174bd652");
+            "f1ad5ac", "f6f727bb207ce5f14ed4b9cf174bd652",
+            "46d2cf7b", "4536eef7dce13bc2322693392a4e690e");
 
     private final Path fixture;
 
@@ -89,9 +90,8 @@ final class ReleasedDataTest {
     private void assertPersistentRegistrations(Node node) throws IOException {
         TestingRun.Outcome export =
                 TestingRun.of("export", "--registry", node.advertised().toString(), "--token", token("operator"));
-        assertThat(Released.withoutExportMarks(export.out()))
-                .as(export.err())
-                .isEqualTo(isFirstRelease() ? "instances: []\n" : Files.readString(fixture.resolve("export.yaml")));
+        assertThat(export.exitCode()).as(export.err()).isZero();
+        Released.assertSameExport(export.out(), isFirstRelease() ? "instances: []\n" : Files.readString(fixture.resolve("export.yaml")));
     }
 
     @Test
@@ -137,11 +137,12 @@ final class ReleasedDataTest {
                 .allMatch(member -> member.incarnation() >= incarnation);
     }
 
-    private void assertOntologies(RegistryClient operator) {
+    private void assertOntologies(RegistryClient operator) throws IOException {
         List<Tuple> stored =
                 new ArrayList<>(List.of(tuple(new Iri(SHOP), 1L), tuple(new Iri("http://example.org/novels"), 1L)));
         if (!isFirstRelease()) {
-            stored.add(tuple(new Iri("https://shop.example/ns"), 13L));
+            boolean hasFormerName = Files.readString(fixture.resolve("taxonomy.yaml")).contains("was:");
+            stored.add(tuple(new Iri("https://shop.example/ns"), hasFormerName ? 16L : 13L));
         }
         assertThat(operator.ontologies().list())
                 .extracting(info -> info.iri(), info -> info.triples())

@@ -29,7 +29,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The files that the commands of a release read or wrote keep their meaning. */
 @ParameterizedClass
-@ValueSource(strings = {"37a0be0", "f1ad5ac"})
+@ValueSource(strings = {"37a0be0", "f1ad5ac", "46d2cf7b"})
 @SuppressWarnings("NullAway.Init") // start() sets the node
 final class ReleasedFilesTest {
 
@@ -71,12 +71,17 @@ final class ReleasedFilesTest {
     }
 
     private void assertRecordedRegistrations() throws IOException {
-        assertThat(Released.withoutExportMarks(succeed("export").out()))
-                .isEqualTo(Files.readString(fixture.resolve("export.yaml")));
+        Released.assertSameExport(succeed("export").out(), Files.readString(fixture.resolve("export.yaml")));
         assertThat(succeed("discover", "--concept", "storage").out()).contains("192.0.2.10:5432", "[2001:db8::1]:6379");
         assertThat(succeed("discover", "--concept", "datastore").out())
                 .contains("192.0.2.10:5432")
                 .doesNotContain("6379");
+        if (Files.readString(fixture.resolve("taxonomy.yaml")).contains("was:")) {
+            assertThat(succeed("discover", "--concept", "key-value-store").out())
+                    .as("the former name of cache")
+                    .contains("[2001:db8::1]:6379")
+                    .doesNotContain("5432");
+        }
     }
 
     @Test

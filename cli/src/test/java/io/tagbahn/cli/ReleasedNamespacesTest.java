@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The namespaces, token rules, imported copies, check results and voters that a release stored open without loss. */
 @ParameterizedClass
-@ValueSource(strings = "f1ad5ac")
+@ValueSource(strings = {"f1ad5ac", "46d2cf7b"})
 final class ReleasedNamespacesTest {
 
     private final Path fixture;
@@ -67,9 +67,7 @@ final class ReleasedNamespacesTest {
 
     private void assertRecordedState(Node node) throws IOException {
         for (String namespace : List.of("shared", "copies", "prod")) {
-            assertThat(Released.withoutExportMarks(succeed(node, "operator", "export --namespace", namespace)
-                            .out()))
-                    .isEqualTo(Files.readString(fixture.resolve("export-" + namespace + ".yaml")));
+            Released.assertSameExport(succeed(node, "operator", "export --namespace", namespace).out(), Files.readString(fixture.resolve("export-" + namespace + ".yaml")));
         }
         assertThat(succeed(node, "operator", "namespace list").out())
                 .containsPattern("prod .*shared,\\s?copies")
