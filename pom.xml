@@ -86,8 +86,6 @@
     <vertx.version>5.2.3</vertx.version>
     <zipkin.version>3.6.0</zipkin.version>
 
-    <!-- The profile "analysis" turns the API comparison on. -->
-    <japicmp.skip>true</japicmp.skip>
     <!-- Whether the API comparison also fails on changes that break only recompilation. -->
     <api.sourceCompatible>true</api.sourceCompatible>
 
@@ -104,14 +102,16 @@
     <skipITs>${skipTests}</skipITs>
     <javadoc.doclint>all,-missing</javadoc.doclint>
 
-    <!-- Tests spend about half of their time waiting for sockets and timers, so four JVMs keep two cores busy. -->
+    <!-- The number of JVMs that run the test classes of one module at once. -->
     <test.forks>4</test.forks>
     <test.heap>1g</test.heap>
+    <!-- Tracking buffers costs CPU, so only the modules in which a leak fails a test turn it on. -->
+    <test.leakDetection>disabled</test.leakDetection>
     <!--
-      Tests end before the C2 compiler would pay off. Every buffer is checked for leaks, but only its allocation is recorded;
-      remove targetRecords to see where a leaked buffer was used.
+      Tests end before the C2 compiler would pay off. Only the allocation of a tracked buffer is recorded; remove
+      targetRecords to see where a leaked buffer was used.
     -->
-    <test.jvmArgs>-Xmx${test.heap} -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+UseSerialGC -Dio.netty.leakDetection.level=paranoid -Dio.netty.leakDetection.targetRecords=0 -XX:+EnableDynamicAgentLoading -Dtest.seeds=${test.seeds}</test.jvmArgs>
+    <test.jvmArgs>-Xmx${test.heap} -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+UseSerialGC -Dio.netty.leakDetection.level=${test.leakDetection} -Dio.netty.leakDetection.targetRecords=0 -XX:+EnableDynamicAgentLoading -Dtest.seeds=${test.seeds}</test.jvmArgs>
   </properties>
 
   <dependencyManagement>
@@ -543,7 +543,7 @@
           <version>3.7.0</version>
         </plugin>
         <plugin>
-          <!-- Compares a module with the signatures of the last release. Modules with a public API declare it. -->
+          <!-- Compares a module with the signatures of the last release. Modules with a public API declare it, and the profile "analysis" runs it. -->
           <groupId>com.github.siom79.japicmp</groupId>
           <artifactId>japicmp-maven-plugin</artifactId>
           <version>0.27.0</version>
@@ -564,14 +564,6 @@
               <skipXmlReport>true</skipXmlReport>
             </parameter>
           </configuration>
-          <executions>
-            <execution>
-              <id>compare-api</id>
-              <goals>
-                <goal>cmp</goal>
-              </goals>
-            </execution>
-          </executions>
         </plugin>
         <plugin>
           <groupId>com.diffplug.spotless</groupId>
@@ -683,9 +675,6 @@
     <!-- Static analysis: Error Prone, NullAway, the format and the public API. It sees only what is compiled, so run it with clean. -->
     <profile>
       <id>analysis</id>
-      <properties>
-        <japicmp.skip>false</japicmp.skip>
-      </properties>
       <build>
         <pluginManagement>
           <plugins>
@@ -712,6 +701,18 @@
                   </path>
                 </annotationProcessorPaths>
               </configuration>
+            </plugin>
+            <plugin>
+              <groupId>com.github.siom79.japicmp</groupId>
+              <artifactId>japicmp-maven-plugin</artifactId>
+              <executions>
+                <execution>
+                  <id>compare-api</id>
+                  <goals>
+                    <goal>cmp</goal>
+                  </goals>
+                </execution>
+              </executions>
             </plugin>
           </plugins>
         </pluginManagement>

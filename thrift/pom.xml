@@ -16,6 +16,8 @@
 
   <properties>
     <module.name>io.tagbahn.thrift</module.name>
+    <!-- For the tests that use NoLeaks. -->
+    <test.leakDetection>paranoid</test.leakDetection>
     <!-- A new call in the IDL adds a method to a generated interface. That is allowed. -->
     <api.sourceCompatible>false</api.sourceCompatible>
     <!-- The generated classes copy the IDL's comments, which are plain text and not HTML. -->

@@ -17,6 +17,8 @@
 
   <properties>
     <module.name>io.tagbahn.lab</module.name>
+    <!-- The fuzzers fail on a leaked buffer. -->
+    <test.leakDetection>paranoid</test.leakDetection>
     <!-- Not published. -->
     <maven.deploy.skip>true</maven.deploy.skip>
     <maven.javadoc.skip>true</maven.javadoc.skip>
