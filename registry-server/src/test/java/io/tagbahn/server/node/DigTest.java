@@ -4,7 +4,6 @@ package io.tagbahn.server.node;
 import static io.tagbahn.server.node.TestingCaller.instance;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
 import java.io.InputStream;
@@ -12,27 +11,18 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Queries a node with BIND's dig. Skipped if dig is missing, unless TAGBAHN_REQUIRE_CLIENTS is set. */
+/** Queries a node with BIND's dig. It is in the slow suite because the default build needs only a JDK. */
+@Tag("slow")
 class DigTest {
 
     private static final String NS = "http://example.org/works#";
 
     @RegisterExtension
     private final TestingDnsNode at = new TestingDnsNode(Map.of("dns.concepts", "works=" + NS + "Work"));
-
-    @BeforeAll
-    static void requireOrSkip() throws InterruptedException {
-        try {
-            run(List.of("dig", "-v"));
-        } catch (IOException e) {
-            assumeTrue(System.getenv("TAGBAHN_REQUIRE_CLIENTS") != null, "dig is not installed");
-            throw new AssertionError("dig is not installed", e);
-        }
-    }
 
     private static String run(List<String> command) throws IOException, InterruptedException {
         Process process = new ProcessBuilder(command).redirectErrorStream(true).start();

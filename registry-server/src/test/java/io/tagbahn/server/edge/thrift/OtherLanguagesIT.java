@@ -2,7 +2,6 @@
 package io.tagbahn.server.edge.thrift;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.tagbahn.model.NotReady;
 import io.tagbahn.model.Overloaded;
@@ -47,7 +46,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Runs the examples in {@code integrations/node} and {@code integrations/python} against a real node, with the stock
  * Thrift libraries.
  *
- * <p>A test is skipped if its language is not installed, unless TAGBAHN_REQUIRE_CLIENTS is set.
+ * <p>The tests need Node.js, npm, OpenSSL and Python with the thrift package.
  */
 @Tag("slow")
 class OtherLanguagesIT {
@@ -93,7 +92,7 @@ class OtherLanguagesIT {
     @Test
     void nodeJsCallsTheRegistryInEveryForm() throws IOException {
         Path client = copyOf("node");
-        requireOrSkip(succeeds(client, "npm", "--version") && succeeds(client, "node", "--version"), "Node.js");
+        assertInstalled(succeeds(client, "npm", "--version") && succeeds(client, "node", "--version"), "Node.js");
         run(client, "npm", "ci", "--no-audit", "--no-fund");
         assertThat(run(client, "node", "--test")).contains("# pass 21").contains("# fail 0");
         assertExample(client, "node", "example.js");
@@ -105,7 +104,7 @@ class OtherLanguagesIT {
         Optional<String> python = Stream.of("python3", "/usr/bin/python3")
                 .filter(command -> succeeds(client, command, "-c", "import thrift"))
                 .findFirst();
-        requireOrSkip(python.isPresent(), "Python with the thrift package");
+        assertInstalled(python.isPresent(), "Python with the thrift package");
         assertThat(run(client, python.orElseThrow(), "-m", "unittest", "-v"))
                 .contains("Ran 10 tests")
                 .contains("OK");
@@ -118,7 +117,7 @@ class OtherLanguagesIT {
     private void assertExample(Path client, String... command) throws IOException {
         assertThat(run(client, command)).contains("watch update: 0 instances", "deregistered");
 
-        requireOrSkip(succeeds(client, "openssl", "version"), "OpenSSL");
+        assertInstalled(succeeds(client, "openssl", "version"), "OpenSSL");
         Path certificate = certificate(client, "node");
         Path data = folder.resolve("guarded");
         Token.Created token = Token.bootstrap(Optional.empty(), Instant.now(), new SecureRandom());
@@ -178,11 +177,8 @@ class OtherLanguagesIT {
         return target;
     }
 
-    private static void requireOrSkip(boolean present, String what) {
-        if (System.getenv("TAGBAHN_REQUIRE_CLIENTS") != null) {
-            assertThat(present).as("%s is installed", what).isTrue();
-        }
-        assumeTrue(present, what + " is not installed");
+    private static void assertInstalled(boolean present, String what) {
+        assertThat(present).as("%s is installed", what).isTrue();
     }
 
     private boolean succeeds(Path directory, String... command) {
