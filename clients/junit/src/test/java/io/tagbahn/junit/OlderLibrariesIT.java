@@ -20,12 +20,12 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Runs both client artifacts in applications that have older versions of their libraries. */
-@Tag("slow")
 class OlderLibrariesIT {
 
     @RegisterExtension
     static final TagbahnExtension tagbahn = new TagbahnExtension();
 
+    @Tag("slow")
     @ParameterizedTest
     @CsvSource({
         "netty-common netty-buffer netty-transport, Netty 4.2",
