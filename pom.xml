@@ -758,6 +758,8 @@
             <configuration>
               <doclint>${javadoc.doclint}</doclint>
               <quiet>true</quiet>
+              <!-- All types of these packages are internal. Elsewhere, the tag @hidden leaves internal types out. -->
+              <excludePackageNames>io.tagbahn.text,io.tagbahn.text.*,io.tagbahn.client.resilience</excludePackageNames>
               <!-- The jars have automatic module names but no module descriptors. -->
               <legacyMode>true</legacyMode>
               <!-- Keeps the build from fetching link targets. -->
