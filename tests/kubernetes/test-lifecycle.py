@@ -13,7 +13,6 @@ from pathlib import Path
 
 from chart_testing import (
     CHART,
-    CHART_PATH,
     NAMESPACE,
     check,
     control_plane,
@@ -29,6 +28,7 @@ from chart_testing import (
 from local_pods import Json, LocalPods
 
 RELEASED = "f1ad5ac"
+RELEASED_CHART_PATH = "cli/src/main/dist/share/helm/tagbahn"
 PARTS = ("--set", "router.enabled=true,importer.enabled=true,metrics.enabled=true")
 
 
@@ -128,9 +128,9 @@ def set_update_strategy(kind: str) -> None:
 
 
 def install_and_scale(work: Path, kubelet: Kubelet, processes: LocalPods) -> None:
-    run("git", "archive", "--output", work / "released.tar", RELEASED, CHART_PATH)
+    run("git", "archive", "--output", work / "released.tar", RELEASED, RELEASED_CHART_PATH)
     run("tar", "-xf", work / "released.tar", "-C", work)
-    helm("install", "tagbahn", str(work / CHART_PATH), "--set", "image.tag=v1,metrics.enabled=true")
+    helm("install", "tagbahn", str(work / RELEASED_CHART_PATH), "--set", "image.tag=v1,metrics.enabled=true")
     kubelet.settle("the released chart starts three nodes", 0, ["v1"] * 3)
     token = processes.execute("tagbahn-0", "token bootstrap --data-dir /var/lib/tagbahn").stdout
     keys, first = secrets(), kubelet.uids()[0]
