@@ -12,7 +12,8 @@ def exists(name: str) -> bool:
         pkgutil.resolve_name(name)
     except AttributeError:
         owner, _, member = name.rpartition(".")
-        return any(member in inspect.get_annotations(each) for each in inspect.getmro(pkgutil.resolve_name(owner)))
+        classes = getattr(pkgutil.resolve_name(owner), "__mro__", ())
+        return any(member in inspect.get_annotations(each) for each in classes)
     return True
 
 
