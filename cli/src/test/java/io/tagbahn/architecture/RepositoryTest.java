@@ -65,7 +65,10 @@ final class RepositoryTest {
     void defaultBuildSkipsNoTest() {
         Pattern conditional = Pattern.compile("\\bAssump" + "tions\\b|org\\.junit\\.jupiter\\.api\\.condition");
         Pattern slowClass = Pattern.compile("(?m)^@Tag\\(\"slow\"\\)");
-        assertThat(offenders("java", (file, text) -> conditional.matcher(text).find() && !slowClass.matcher(text).find()))
+        assertThat(offenders(
+                        "java",
+                        (file, text) -> conditional.matcher(text).find()
+                                && !slowClass.matcher(text).find()))
                 .as("tests that can be skipped, but are not in the slow suite")
                 .isEmpty();
     }

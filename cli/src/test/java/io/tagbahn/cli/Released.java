@@ -20,7 +20,8 @@ final class Released {
 
     /** Compares an export with a recorded one. Those of the earlier releases lack the comments that mark the end. */
     static void assertSameExport(String export, String recorded) {
-        assertThat(recorded.endsWith(END_OF_EXPORT) ? export : withoutExportMarks(export)).isEqualTo(recorded);
+        assertThat(recorded.endsWith(END_OF_EXPORT) ? export : withoutExportMarks(export))
+                .isEqualTo(recorded);
     }
 
     /** Removes the comments that mark an export as complete. */

@@ -91,7 +91,8 @@ final class ReleasedDataTest {
         TestingRun.Outcome export =
                 TestingRun.of("export", "--registry", node.advertised().toString(), "--token", token("operator"));
         assertThat(export.exitCode()).as(export.err()).isZero();
-        Released.assertSameExport(export.out(), isFirstRelease() ? "instances: []\n" : Files.readString(fixture.resolve("export.yaml")));
+        Released.assertSameExport(
+                export.out(), isFirstRelease() ? "instances: []\n" : Files.readString(fixture.resolve("export.yaml")));
     }
 
     @Test
@@ -141,7 +142,8 @@ final class ReleasedDataTest {
         List<Tuple> stored =
                 new ArrayList<>(List.of(tuple(new Iri(SHOP), 1L), tuple(new Iri("http://example.org/novels"), 1L)));
         if (!isFirstRelease()) {
-            boolean hasFormerName = Files.readString(fixture.resolve("taxonomy.yaml")).contains("was:");
+            boolean hasFormerName =
+                    Files.readString(fixture.resolve("taxonomy.yaml")).contains("was:");
             stored.add(tuple(new Iri("https://shop.example/ns"), hasFormerName ? 16L : 13L));
         }
         assertThat(operator.ontologies().list())

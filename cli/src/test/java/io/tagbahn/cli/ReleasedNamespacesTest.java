@@ -67,7 +67,9 @@ final class ReleasedNamespacesTest {
 
     private void assertRecordedState(Node node) throws IOException {
         for (String namespace : List.of("shared", "copies", "prod")) {
-            Released.assertSameExport(succeed(node, "operator", "export --namespace", namespace).out(), Files.readString(fixture.resolve("export-" + namespace + ".yaml")));
+            Released.assertSameExport(
+                    succeed(node, "operator", "export --namespace", namespace).out(),
+                    Files.readString(fixture.resolve("export-" + namespace + ".yaml")));
         }
         assertThat(succeed(node, "operator", "namespace list").out())
                 .containsPattern("prod .*shared,\\s?copies")

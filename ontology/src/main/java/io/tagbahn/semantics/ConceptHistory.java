@@ -59,7 +59,9 @@ public final class ConceptHistory {
      * @param plainNames the {@linkplain PlainNames terms} of the services and tags that were under the concept
      * @param isRemoved true if the concept is gone, so that only the terms under it are known
      * @param until the version of the change
+     * @hidden
      */
+    @Internal
     public record LastMeaning(
             List<TagPattern> patterns, List<Iri> plainNames, boolean isRemoved, long until, String warning) {}
 
