@@ -72,6 +72,7 @@ public final class Concepts {
     }
 
     private final Closure closure;
+    private final Suggestions names;
     private final Map<String, Entry> entries = new HashMap<>();
     private final List<Iri> listed = new ArrayList<>();
     private final Map<Integer, List<Iri>> listedByClass = new HashMap<>();
@@ -101,6 +102,10 @@ public final class Concepts {
             findFormerNames(sorted);
         }
         sorted.forEach(this::index);
+        this.names = new Suggestions(
+                listed.size() > SUGGESTED_AMONG_MAX
+                        ? List.of()
+                        : listed.stream().map(Concepts::shortName).toList());
     }
 
     /** Of several equivalent concepts, a former name belongs to the one that its own axiom names. */
@@ -313,24 +318,20 @@ public final class Concepts {
                         + (closest.isEmpty() ? "" : "; did you mean '" + String.join("' or '", closest) + "'?"));
     }
 
-    /** Returns the names that are a few edits away, and then those that contain the name. */
-    private List<String> closest(String name) {
+    /** Returns the names that are a few edits away, and then those that contain the name. The work is limited. */
+    public List<String> closest(String name) {
         String local = folded(name.substring(name.indexOf(':') + 1));
-        if (listed.size() > SUGGESTED_AMONG_MAX) {
-            return inEachNamespace(local)
-                    .limit(SUGGESTED_NAMESPACES_MAX)
-                    .flatMap(term -> closure.probablyMeant(term).stream())
-                    .map(Concepts::shortName)
-                    .distinct()
-                    .limit(SUGGESTIONS_MAX)
-                    .toList();
-        }
-        List<String> names = listed.stream().map(Concepts::shortName).toList();
+        Stream<String> oneEditAway = inEachNamespace(local)
+                .limit(SUGGESTED_NAMESPACES_MAX)
+                .flatMap(term -> closure.probablyMeant(term).stream())
+                .filter(term -> Optional.ofNullable(entries.get(term.value()))
+                        .filter(this::isCurrent)
+                        .isPresent())
+                .map(Concepts::shortName);
+        List<String> similar = names.closest(local, SUGGESTIONS_MAX);
         return Stream.concat(
-                        Suggestions.closest(local, names, SUGGESTIONS_MAX).stream(),
-                        names.stream()
-                                .filter(other ->
-                                        local.length() > 2 && folded(other).contains(local)))
+                        similar.isEmpty() ? oneEditAway : similar.stream(),
+                        local.length() > 2 ? names.containing(local, SUGGESTIONS_MAX).stream() : Stream.empty())
                 .distinct()
                 .limit(SUGGESTIONS_MAX)
                 .toList();
@@ -589,12 +590,12 @@ public final class Concepts {
     /** Like {@link #offeredThrough}, but among {@link #allNamed} concepts. */
     public Set<Iri> namedThrough(Set<String> advertisedTerms) {
         Set<Iri> named = new HashSet<>();
-        List<String> names = closure.names();
+        List<String> iris = closure.names();
         advertisedTerms.stream()
                 .mapToInt(closure::node)
                 .filter(node -> node >= 0)
                 .forEach(node -> closure.terms().forEachAbove(node, above -> {
-                    Entry entry = above < names.size() ? entries.get(names.get(above)) : null;
+                    Entry entry = above < iris.size() ? entries.get(iris.get(above)) : null;
                     if (entry != null) {
                         named.add(entry.iri());
                     }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.semantics;
 
+import io.tagbahn.text.Suggestions;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Locale;
@@ -99,7 +100,7 @@ final class TermSuggester {
      */
     private static int distance(String iri, String name, String term) {
         String other = name(term);
-        int letters = letters(name, other);
+        int letters = Suggestions.edits(name, other, 2);
         if (letters > 2 || (letters > 0 && name.length() < 4)) {
             return Integer.MAX_VALUE;
         }
@@ -108,23 +109,5 @@ final class TermSuggester {
             return Integer.MAX_VALUE;
         }
         return letters + (sameNamespace ? 0 : 4);
-    }
-
-    /** Returns the Levenshtein distance, capped at three. */
-    private static int letters(String one, String other) {
-        int[] row = new int[other.length() + 1];
-        for (int j = 0; j < row.length; j++) {
-            row[j] = j;
-        }
-        for (int i = 1; i <= one.length(); i++) {
-            int diagonal = row[0];
-            row[0] = i;
-            for (int j = 1; j <= other.length(); j++) {
-                int replaced = diagonal + (one.charAt(i - 1) == other.charAt(j - 1) ? 0 : 1);
-                diagonal = row[j];
-                row[j] = Math.min(replaced, 1 + Math.min(row[j], row[j - 1]));
-            }
-        }
-        return Math.min(3, row[other.length()]);
     }
 }

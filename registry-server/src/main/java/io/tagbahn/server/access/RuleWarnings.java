@@ -6,16 +6,12 @@ import io.tagbahn.model.TagPattern;
 import io.tagbahn.model.TokenLimits;
 import io.tagbahn.semantics.Closure;
 import io.tagbahn.semantics.Concepts;
-import io.tagbahn.text.Suggestions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
 /** Finds the limits of a new token that are valid but probably match nothing. */
 public final class RuleWarnings {
-
-    /** Bounds the search for a similar name, which runs on the request's thread. */
-    private static final int SUGGESTED_AMONG_MAX = 2_000;
 
     private RuleWarnings() {}
 
@@ -67,11 +63,6 @@ public final class RuleWarnings {
         Concepts concepts = closure.concepts();
         return closure.probablyMeant(unknown)
                 .map(concepts::nameOf)
-                .or(() -> Suggestions.nearest(
-                        Concepts.shortName(unknown),
-                        concepts.all().stream()
-                                .limit(SUGGESTED_AMONG_MAX)
-                                .map(Concepts::shortName)
-                                .toList()));
+                .or(() -> concepts.closest(Concepts.shortName(unknown)).stream().findFirst());
     }
 }
