@@ -15,7 +15,6 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -38,17 +37,14 @@ public final class ConceptHistory {
     /** The size limit of the facts as text. */
     static final int CHARS_MAX = 4 << 20;
 
-    /** The key for the properties that did not yet match with subject and object exchanged. */
-    static final String ONE_WAY = "one-way";
-
     private static final Comparator<Fact> NEWEST_FIRST =
             Comparator.comparingLong(Fact::until).reversed();
 
-    record Fact(String key, String term, long until) {
+    record Fact(FactKey key, String term, long until) {
 
         /** An upper bound on the length of its line. */
         int chars() {
-            return key.length() + term.length() + 24;
+            return key.encodedLength() + term.length() + 24;
         }
     }
 
@@ -66,22 +62,7 @@ public final class ConceptHistory {
             List<TagPattern> patterns, List<Iri> plainNames, boolean isRemoved, long until, String warning) {}
 
     /** The version until which each key stood for each term. */
-    private volatile Map<String, Map<String, Long>> facts = Map.of();
-
-    /** The key for the terms under a concept. A removed term also has a fact about itself. */
-    static String conceptKey(String iri) {
-        return "concept " + iri;
-    }
-
-    /** The key for the concept to which a short or prefixed name resolved. */
-    static String nameKey(String name) {
-        return "name " + name.toLowerCase(Locale.ROOT);
-    }
-
-    /** The key for the concepts that a plain tag named through {@code concept-tags}. */
-    static String tagKey(String tag) {
-        return "tag " + tag;
-    }
+    private volatile Map<FactKey, Map<String, Long>> facts = Map.of();
 
     // ------------------------------------------------------------ changes
 
@@ -115,7 +96,7 @@ public final class ConceptHistory {
                     || Concepts.iri(fields[1]).isEmpty()) {
                 throw new IOException("line " + (read.size() + 1) + " of the history is damaged");
             }
-            read.add(new Fact(fields[2], fields[1], Long.parseLong(fields[0])));
+            read.add(new Fact(FactKey.decode(fields[2]), fields[1], Long.parseLong(fields[0])));
         }
         add(read);
     }
@@ -138,7 +119,7 @@ public final class ConceptHistory {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         try (OutputStream out = new GZIPOutputStream(bytes)) {
             for (Fact fact : facts) {
-                out.write((fact.until() + "\t" + fact.term() + "\t" + fact.key() + "\n")
+                out.write((fact.until() + "\t" + fact.term() + "\t" + fact.key().encode() + "\n")
                         .getBytes(StandardCharsets.UTF_8));
             }
         } catch (IOException e) {
@@ -154,7 +135,7 @@ public final class ConceptHistory {
     }
 
     private synchronized void add(List<Fact> added) {
-        Map<String, Map<String, Long>> next = new HashMap<>();
+        Map<FactKey, Map<String, Long>> next = new HashMap<>();
         List<Fact> newestFirst =
                 Stream.concat(all(), added.stream()).sorted(NEWEST_FIRST).toList();
         long chars = 0;
@@ -178,13 +159,13 @@ public final class ConceptHistory {
      * @param millis {@link Long#MAX_VALUE} to ask only about removals
      */
     public boolean wasUnder(Iri term, Iri concept, long millis, Closure now) {
-        long until = facts.isEmpty() ? 0 : until(conceptKey(concept.value()), term);
+        long until = facts.isEmpty() ? 0 : until(FactKey.concept(concept.value()), term);
         return until > 0 && (millis < until || until == removal(term, now) || until == removal(concept, now));
     }
 
     /** Returns the concepts that a plain tag named at a time, or until they were removed. */
     public List<Iri> namedByTag(String tag, long millis, Closure now) {
-        return facts.getOrDefault(tagKey(tag), Map.of()).entrySet().stream()
+        return facts.getOrDefault(FactKey.tag(tag), Map.of()).entrySet().stream()
                 .filter(fact -> millis < fact.getValue() || fact.getValue() == removal(new Iri(fact.getKey()), now))
                 .map(fact -> new Iri(fact.getKey()))
                 .toList();
@@ -192,16 +173,16 @@ public final class ConceptHistory {
 
     /** Returns whether a property became {@linkplain Closure#answersExchanged inverse or symmetric} after a time. */
     public boolean wasOneWay(Iri property, long millis) {
-        return millis < until(ONE_WAY, property);
+        return millis < until(FactKey.ONE_WAY, property);
     }
 
-    private long until(String key, Iri term) {
+    private long until(FactKey key, Iri term) {
         return facts.getOrDefault(key, Map.of()).getOrDefault(term.value(), 0L);
     }
 
     /** Returns the version that removed a term, or 0 if it is known or never was. */
     private long removal(Iri term, Closure now) {
-        return now.knows(term) ? 0 : until(conceptKey(term.value()), term);
+        return now.knows(term) ? 0 : until(FactKey.concept(term.value()), term);
     }
 
     // ------------------------------------------------------------ watches
@@ -229,13 +210,14 @@ public final class ConceptHistory {
         }
         List<TagPattern> patterns = new ArrayList<>();
         List<Iri> plainNames = new ArrayList<>();
-        facts.getOrDefault(conceptKey(concept.orElseThrow().value()), Map.of()).forEach((term, until) -> {
-            if (until == removal && PlainNames.isTerm(term)) {
-                plainNames.add(new Iri(term));
-            } else if (until == removal) {
-                patterns.add(new TagPattern.Concept(new Iri(term)));
-            }
-        });
+        facts.getOrDefault(FactKey.concept(concept.orElseThrow().value()), Map.of())
+                .forEach((term, until) -> {
+                    if (until == removal && PlainNames.isTerm(term)) {
+                        plainNames.add(new Iri(term));
+                    } else if (until == removal) {
+                        patterns.add(new TagPattern.Concept(new Iri(term)));
+                    }
+                });
         long until = named.map(Fact::until).orElse(removal);
         return Optional.of(new LastMeaning(
                 patterns,
@@ -266,13 +248,13 @@ public final class ConceptHistory {
 
     /** Returns the newest fact about a name that does not resolve now. */
     private Optional<Fact> lostName(String name, Closure now) {
-        Map<String, Long> concepts = facts.get(nameKey(name));
+        Map<String, Long> concepts = facts.get(FactKey.name(name));
         if (concepts == null || now.concepts().candidates(name).size() == 1) {
             return Optional.empty();
         }
         // Two concepts can differ only in letter case, and so share a key.
         return concepts.entrySet().stream()
-                .map(concept -> new Fact(name, concept.getKey(), concept.getValue()))
+                .map(concept -> new Fact(FactKey.name(name), concept.getKey(), concept.getValue()))
                 .max(Comparator.comparingLong(Fact::until)
                         .thenComparing(fact -> fact.term().endsWith(name))
                         .thenComparing(Fact::term));

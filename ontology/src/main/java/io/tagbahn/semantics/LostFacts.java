@@ -43,10 +43,10 @@ final class LostFacts {
         return chars <= ConceptHistory.CHARS_MAX && steps <= STEPS_MAX;
     }
 
-    private void add(String key, String term) {
+    private void add(FactKey key, String term) {
         // A synonym may contain a line break, and a term of an older document may not be a valid IRI.
         if (isComplete()
-                && key.chars().noneMatch(Character::isISOControl)
+                && key.subject().chars().noneMatch(Character::isISOControl)
                 && Concepts.iri(term).isPresent()) {
             Fact fact = new Fact(key, term, version);
             facts.add(fact);
@@ -61,10 +61,10 @@ final class LostFacts {
                 .flatMap(List::stream)
                 .filter(name -> after.concepts().candidates(name).size() != 1)
                 .filter(name -> concepts.candidates(name).equals(List.of(concept)))
-                .forEach(name -> add(ConceptHistory.nameKey(name), concept.value()));
+                .forEach(name -> add(FactKey.name(name), concept.value()));
         if (concepts.hasConceptTag(concept)
                 && !concepts.namedByTag(shortName).equals(after.concepts().namedByTag(shortName))) {
-            add(ConceptHistory.tagKey(shortName), concept.value());
+            add(FactKey.tag(shortName), concept.value());
         }
     }
 
@@ -80,7 +80,7 @@ final class LostFacts {
 
     private void findAncestors(Iri term, int node) {
         if (!after.knows(term) && !PlainNames.isTerm(term.value())) {
-            add(ConceptHistory.conceptKey(term.value()), term.value());
+            add(FactKey.concept(term.value()), term.value());
         }
         Set<String> kept = after.matchedBy(term);
         steps += kept.size();
@@ -88,7 +88,7 @@ final class LostFacts {
             steps++;
             String name = above < before.names().size() ? before.names().get(above) : term.value();
             if (!kept.contains("<" + name + ">") && !Axiom.isBlank(name) && !Vocabulary.isReserved(name)) {
-                add(ConceptHistory.conceptKey(name), term.value());
+                add(FactKey.concept(name), term.value());
             }
         });
     }
@@ -118,7 +118,7 @@ final class LostFacts {
             after.names().stream()
                     .flatMap(name -> Concepts.iri(name).stream())
                     .filter(term -> after.answersExchanged(term) && !before.answersExchanged(term))
-                    .forEach(term -> add(ConceptHistory.ONE_WAY, term.value()));
+                    .forEach(term -> add(FactKey.ONE_WAY, term.value()));
         }
     }
 }
