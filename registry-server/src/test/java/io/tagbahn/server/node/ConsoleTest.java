@@ -4,6 +4,7 @@ package io.tagbahn.server.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tagbahn.server.node.TestingWeb.Answer;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -15,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -23,7 +25,8 @@ import org.junit.jupiter.api.io.TempDir;
 /** The console's files, as served by a real node. Browser tests are in {@code src/test/console}. */
 final class ConsoleTest {
 
-    private static final long BYTES_MAX = 200_000;
+    /** The most that the first page may load, compressed. */
+    private static final long FIRST_PAGE_BYTES_MAX = 50_000;
 
     private static final Map<String, String> TYPES = Map.of(
             "html", "text/html; charset=utf-8",
@@ -96,20 +99,29 @@ final class ConsoleTest {
     }
 
     @Test
-    void listNamesEveryFileAndFilesAreSmall() throws IOException {
-        Path source = Path.of("src/main/resources/ui");
-        List<String> there = new ArrayList<>();
-        long bytes = 0;
-        try (Stream<Path> all = Files.list(source)) {
-            for (Path each : all.toList()) {
-                there.add(each.getFileName().toString());
-                bytes += Files.size(each);
+    void listNamesEveryFile() throws IOException {
+        try (Stream<Path> all = Files.list(Path.of("src/main/resources/ui"))) {
+            assertThat(all.map(file -> file.getFileName().toString()).filter(name -> !name.equals("files.txt")))
+                    .containsExactlyInAnyOrderElementsOf(files());
+        }
+    }
+
+    @Test
+    void firstPageIsSmall() throws IOException {
+        List<String> loaded = new ArrayList<>(List.of("index.html", "icons.svg"));
+        ByteArrayOutputStream compressed = new ByteArrayOutputStream();
+        for (int i = 0; i < loaded.size(); i++) {
+            String text = resource("/ui/" + loaded.get(i));
+            found("(?:from '|import '|href=\"|src=\")\\./([\\w.-]+)", text).stream()
+                    .filter(name -> !loaded.contains(name))
+                    .forEach(loaded::add);
+            try (GZIPOutputStream file = new GZIPOutputStream(compressed)) {
+                file.write(text.getBytes(StandardCharsets.UTF_8));
             }
         }
-        there.remove("files.txt");
 
-        assertThat(files()).containsExactlyInAnyOrderElementsOf(there);
-        assertThat(bytes).isLessThan(BYTES_MAX);
+        assertThat(loaded).contains("console.css", "services.js").doesNotContain("planner.js");
+        assertThat((long) compressed.size()).isLessThan(FIRST_PAGE_BYTES_MAX);
     }
 
     @Test
