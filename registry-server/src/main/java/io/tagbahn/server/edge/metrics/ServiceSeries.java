@@ -36,27 +36,30 @@ final class ServiceSeries {
         }
     }
 
-    private final Map<Family, StringBuilder> texts = new EnumMap<>(Family.class);
+    /** The series that an alert fires on, or that qualify the others. */
+    private final Map<Family, StringBuilder> alarming = new EnumMap<>(Family.class);
+
+    /** The other series, which make room for alarming ones at the limit. */
+    private final Map<Family, StringBuilder> ordinary = new EnumMap<>(Family.class);
+
     private int series;
     private int omitted;
 
-    /** Adds the series of a namespace. At the limit, those of healthy services are the first to be left out. */
+    /** Adds the series of a namespace. */
     void add(ServiceInventory inventory) {
         String namespace = label("namespace", inventory.namespace().name());
-        add(
-                Family.SERVICE_SERIES_INCOMPLETE,
-                namespace,
-                inventory.degradedReason() == DegradedReason.INCOMPLETE ? 1 : 0);
+        boolean isIncomplete = inventory.degradedReason() == DegradedReason.INCOMPLETE;
+        add(Family.SERVICE_SERIES_INCOMPLETE, namespace, isIncomplete ? 1 : 0, true);
         Map<String, Integer> byConcept = new TreeMap<>();
         inventory
                 .instancesByConcept()
                 .forEach((concept, count) -> byConcept.put(inventory.concepts().nameOf(concept), count));
-        byConcept.forEach(
-                (name, count) -> add(Family.CONCEPT_INSTANCES, namespace + "," + label("concept", name), count));
+        byConcept.forEach((name, count) ->
+                add(Family.CONCEPT_INSTANCES, namespace + "," + label("concept", name), count, count == 0));
         inventory
                 .importAges()
                 .forEach((name, age) ->
-                        add(Family.IMPORT_AGE_SECONDS, namespace + "," + label("import", name), age.toSeconds()));
+                        add(Family.IMPORT_AGE_SECONDS, namespace + "," + label("import", name), age.toSeconds(), true));
         inventory.services().stream()
                 .sorted(Comparator.comparing(ServiceSummary::health).thenComparing(ServiceSummary::name))
                 .forEach(service -> add(inventory.namespace(), service));
@@ -67,21 +70,24 @@ final class ServiceSeries {
         String labels = label("namespace", namespace.name()) + "," + label("service", service.name());
         InstanceCounts counts = service.counts();
         if (service.lost().isPresent()) {
-            add(Family.SERVICE_LOST, labels, 1);
+            add(Family.SERVICE_LOST, labels, 1, true);
         }
-        add(Family.SERVICE_INSTANCES, labels + ",status=\"up\"", counts.up());
-        add(Family.SERVICE_INSTANCES, labels + ",status=\"failing\"", counts.failing());
-        add(Family.SERVICE_INSTANCES, labels + ",status=\"draining\"", counts.draining());
-        add(Family.SERVICE_INSTANCES, labels + ",status=\"out_of_service\"", counts.outOfService());
+        add(Family.SERVICE_INSTANCES, labels + ",status=\"up\"", counts.up(), false);
+        add(Family.SERVICE_INSTANCES, labels + ",status=\"failing\"", counts.failing(), counts.failing() > 0);
+        add(Family.SERVICE_INSTANCES, labels + ",status=\"draining\"", counts.draining(), false);
+        add(Family.SERVICE_INSTANCES, labels + ",status=\"out_of_service\"", counts.outOfService(), false);
     }
 
-    private void add(Family family, String labels, long value) {
-        if (series == SERIES_MAX) {
+    private void add(Family family, String labels, long value, boolean isAlarming) {
+        if (series < SERIES_MAX) {
+            series++;
+        } else {
             omitted++;
-            return;
+            if (!isAlarming || !(dropLast(Family.SERVICE_INSTANCES) || dropLast(Family.CONCEPT_INSTANCES))) {
+                return;
+            }
         }
-        series++;
-        text(family)
+        text(isAlarming ? alarming : ordinary, family)
                 .append(family.metric)
                 .append('{')
                 .append(labels)
@@ -90,7 +96,17 @@ final class ServiceSeries {
                 .append('\n');
     }
 
-    private StringBuilder text(Family family) {
+    /** Drops the last ordinary series of a family. Returns false if there is none. */
+    private boolean dropLast(Family family) {
+        StringBuilder text = text(ordinary, family);
+        if (text.isEmpty()) {
+            return false;
+        }
+        text.setLength(text.lastIndexOf("\n", text.length() - 2) + 1);
+        return true;
+    }
+
+    private static StringBuilder text(Map<Family, StringBuilder> texts, Family family) {
         return texts.computeIfAbsent(family, first -> new StringBuilder());
     }
 
@@ -101,11 +117,13 @@ final class ServiceSeries {
 
     /** Ends the scrape and returns its text. */
     String finish() {
-        text(Family.SERVICE_SERIES_OMITTED).append(Family.SERVICE_SERIES_OMITTED.metric + " " + omitted + "\n");
+        text(alarming, Family.SERVICE_SERIES_OMITTED)
+                .append(Family.SERVICE_SERIES_OMITTED.metric + " " + omitted + "\n");
         StringBuilder all = new StringBuilder();
         for (Family family : Family.values()) {
             all.append("# HELP " + family.metric + " " + family.help + "\n# TYPE " + family.metric + " gauge\n")
-                    .append(text(family));
+                    .append(text(alarming, family))
+                    .append(text(ordinary, family));
         }
         return all.toString();
     }

@@ -76,7 +76,7 @@ public final class ServiceInventory {
         return offered.stream().sorted(Comparator.comparing(Iri::value)).toList();
     }
 
-    /** Returns the number of available instances of each concept that a registration or a lost instance inventory. */
+    /** Returns the number of available instances of each concept that a registration or a lost instance offers. */
     public Map<Iri, Integer> instancesByConcept() {
         Map<Iri, Integer> instances = new HashMap<>(counts.byConcept());
         Set<String> terms = lostTerms.values().stream().flatMap(Set::stream).collect(Collectors.toSet());

@@ -4,8 +4,12 @@ package io.tagbahn.server.edge.metrics;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tagbahn.model.InstanceCounts;
+import io.tagbahn.model.Loss;
 import io.tagbahn.model.Namespace;
 import io.tagbahn.model.ServiceSummary;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 final class ServiceSeriesTest {
@@ -34,5 +38,25 @@ final class ServiceSeriesTest {
                 .isEqualTo(ServiceSeries.SERIES_MAX);
         assertThat(text.lines().filter(line -> line.startsWith("tagbahn_service_series_omitted")))
                 .containsExactly("tagbahn_service_series_omitted 8");
+    }
+
+    @Test
+    void lostAndFailingServicesOfLaterNamespacesAreKeptAtTheLimit() {
+        for (int i = 0; i < ServiceSeries.SERIES_MAX / 4; i++) {
+            series.add(Namespace.DEFAULT, new ServiceSummary("s" + i, new InstanceCounts(1, 0, 0, 0)));
+        }
+        Loss loss = new Loss(Instant.EPOCH, "its lease expired");
+        series.add(new Namespace("prod"), new ServiceSummary("cards", InstanceCounts.NONE, Optional.of(loss)));
+        series.add(new Namespace("test"), new ServiceSummary("wallet", new InstanceCounts(0, 2, 0, 0)));
+
+        List<String> lines =
+                series.finish().lines().filter(line -> !line.startsWith("#")).toList();
+
+        assertThat(lines).hasSize(ServiceSeries.SERIES_MAX + 1);
+        assertThat(lines.stream().filter(line -> !line.contains("default")))
+                .containsExactly(
+                        "tagbahn_service_instances{namespace=\"test\",service=\"wallet\",status=\"failing\"} 2",
+                        "tagbahn_service_lost{namespace=\"prod\",service=\"cards\"} 1",
+                        "tagbahn_service_series_omitted 9");
     }
 }
