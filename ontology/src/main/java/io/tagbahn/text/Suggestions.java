@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.text;
 
+import io.tagbahn.annotation.Internal;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
@@ -14,7 +15,11 @@ import java.util.Optional;
  *
  * <p>Anyone can send a mistyped word, so the work for one is limited. Most candidates are ruled out by their length and
  * their letters. If very many resemble the word, the later ones are not compared.
+ *
+ * @hidden
  */
+@Internal
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know the tag @hidden
 public final class Suggestions {
 
     private static final int WORD_CHARS_MAX = 256;
@@ -55,6 +60,11 @@ public final class Suggestions {
     /** Returns the first of the closest candidates, if it differs by at most one edit in three characters, up to three. */
     public static Optional<String> nearest(String typed, Collection<String> candidates) {
         return new Suggestions(candidates).closest(typed, 1).stream().findFirst();
+    }
+
+    /** Like {@link #closest(String, int)}, for candidates that are used once. */
+    public static List<String> closest(String typed, Collection<String> candidates, int limit) {
+        return limit > 0 ? new Suggestions(candidates).closest(typed, limit) : List.of();
     }
 
     /** Returns up to {@code limit} candidates that are as close as {@link #nearest} requires, closest first. */
