@@ -1,11 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.architecture;
 
+import static com.tngtech.archunit.base.DescribedPredicate.describe;
 import static com.tngtech.archunit.base.DescribedPredicate.not;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.belongToAnyOf;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
+import static com.tngtech.archunit.core.domain.properties.HasName.Predicates.nameMatching;
+import static com.tngtech.archunit.lang.conditions.ArchConditions.have;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noFields;
 import static io.tagbahn.architecture.Packages.CACHE;
 import static io.tagbahn.architecture.Packages.CLUSTER;
 import static io.tagbahn.architecture.Packages.INFERENCE;
@@ -16,6 +20,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
+import com.tngtech.archunit.core.domain.JavaField;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
@@ -26,11 +31,14 @@ import io.tagbahn.server.cluster.read.ReadGap;
 import io.tagbahn.server.cluster.read.ServiceCensus;
 import io.tagbahn.server.cluster.replica.BroadcastResult;
 import io.tagbahn.server.cluster.write.WriteResult;
+import io.tagbahn.server.inference.ClusterInference;
 import io.tagbahn.server.inference.Fallback;
+import io.tagbahn.server.inference.InferenceEngine;
 import io.tagbahn.server.inference.QueryLookupResult;
 import io.tagbahn.server.inference.SemanticLookupResult;
 import io.tagbahn.server.inference.explain.Outcome;
 import io.tagbahn.server.namespace.WriteGate;
+import io.tagbahn.server.ontology.cluster.OntologyReplicator;
 import io.tagbahn.server.store.InstanceView;
 import io.tagbahn.server.store.Utf8;
 import io.tagbahn.server.watch.Delta;
@@ -41,7 +49,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
-/** No service and no route can read or write registrations without the caller's namespace and token being applied. */
+/** No service and no route can use registrations or ontologies without the checks of the gateway. */
 final class GatewayRules {
 
     private static final String GATEWAY = "io.tagbahn.server.service.gateway..";
@@ -85,6 +93,36 @@ final class GatewayRules {
     @ArchTest
     static final ArchRule eurekaReadsThroughViews =
             confined("eureka", "EurekaIndexes|EurekaIndex", "EurekaApi|EurekaView|ResponseCache|WriteRoutes");
+
+    @ArchTest
+    static final ArchRule ontologiesComeFromTheGateway = noClasses()
+            .that(resideInAnyPackage(SERVICE, "io.tagbahn.server.edge..")
+                    .and(not(resideInAnyPackage(GATEWAY, "io.tagbahn.server.edge.peer.."))))
+            .should()
+            .dependOnClassesThat(belongToAnyOf(OntologyReplicator.class, InferenceEngine.class, ClusterInference.class))
+            .because("only the gateway checks that the ontologies are current");
+
+    @ArchTest
+    static final ArchRule ontologiesAreNotKept = noFields()
+            .that()
+            .areDeclaredInClassesThat(
+                    resideInAnyPackage(SERVICE, "io.tagbahn.server.edge..").and(not(resideInAPackage(GATEWAY))))
+            .should(have(describe(
+                    "a supplier of the ontologies as their type",
+                    (JavaField field) -> field.getType()
+                            .getName()
+                            .matches(".*Supplier<.*[.](Closure|Concepts|OntologyRepository|OntologySet)>"))))
+            .because("a request must get them from the gateway, which checks that they are current");
+
+    /** An index or a view of it lives for one step of a request. Only {@code Mirrored} holds it for longer. */
+    @ArchTest
+    static final ArchRule mirrorIndexesAreReachedThroughMirrored = noFields()
+            .that()
+            .areDeclaredInClassesThat()
+            .haveNameNotMatching(".*[.]ConsulIndex")
+            .should()
+            .haveRawType(nameMatching("io[.]tagbahn[.]server[.]edge[.].*[.](ConsulCatalog|ConsulIds|EurekaIndexes)"))
+            .because("each use of an index must say how current the index has to be");
 
     private GatewayRules() {}
 

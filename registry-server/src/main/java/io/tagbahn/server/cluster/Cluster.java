@@ -228,6 +228,16 @@ public final class Cluster implements AutoCloseable {
         return context().freshness().isCurrent(copiedIn);
     }
 
+    /** See {@link CatchUpTracker#isStalled}. */
+    public boolean isStalled() {
+        return context().freshness().isStalled();
+    }
+
+    /** See {@link CatchUpTracker#checkNotStalled}. */
+    public void checkNotStalled() {
+        context().freshness().checkNotStalled();
+    }
+
     /** See {@link CatchUpTracker#isHolding}. */
     public boolean isHolding() {
         return context().freshness().isHolding();

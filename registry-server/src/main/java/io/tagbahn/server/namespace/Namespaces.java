@@ -27,13 +27,18 @@ public final class Namespaces {
     private volatile Map<Namespace, NamespaceInfo> definitions = Map.of(Namespace.DEFAULT, DEFAULT);
     private volatile WriteGate gate = WriteGate.OPEN;
     private volatile BooleanSupplier isComplete = () -> true;
+    private volatile BooleanSupplier isJoining = () -> false;
 
     /** Empty until the table has a row. Every member must respond before the first one is written, so none misses it. */
     private volatile Optional<TableStatus> freshness = Optional.empty();
 
-    /** @param caughtUp whether this node has every definition that was acknowledged before it started */
-    public void replicatedBy(WriteGate writes, BooleanSupplier caughtUp) {
+    /**
+     * @param joining whether this node has yet to copy the definitions from the nodes that it sees
+     * @param caughtUp whether this node has every definition that was acknowledged before it started
+     */
+    public void replicatedBy(WriteGate writes, BooleanSupplier joining, BooleanSupplier caughtUp) {
         gate = writes;
+        isJoining = joining;
         isComplete = caughtUp;
     }
 
@@ -52,8 +57,13 @@ public final class Namespaces {
         return freshness.map(TableStatus::isCurrent).orElse(true);
     }
 
-    /** @throws NotReady if any fallback list, even an empty one, may have changed during a pause */
+    /** @throws NotReady if any fallback list, even an empty one, may have changed before the start or during a pause */
     public void checkCaughtUp() {
+        if (isJoining.getAsBoolean()) {
+            throw new NotReady(
+                    "this node is still joining its cluster; retry later or on another node",
+                    Optional.of(Duration.ofMillis(250)));
+        }
         freshness.filter(TableStatus::isCatchingUp).ifPresent(TableStatus::checkCurrent);
     }
 

@@ -129,6 +129,7 @@ record ClusterStartup(
         // If this takes longer, the node starts anyway, and reports that it is not ready.
         cluster.ownership()
                 .started()
+                .runAfterBoth(engine.repository().whenLoaded(), () -> {})
                 .completeOnTimeout(null, START_SECONDS_MAX, TimeUnit.SECONDS)
                 .join();
     }
@@ -157,7 +158,7 @@ record ClusterStartup(
         Quotas quotas =
                 new Quotas(config.quotas(), cluster.context(), connections.roleUnlessStalled(PeerClient::features));
         HealthChecker health = healthChecker(cluster, connections.roleUnlessStalled(PeerClient::features));
-        WatchHub watches = opened.add(new WatchHub(cluster, inference, config.watches(), ticker));
+        WatchHub watches = opened.add(new WatchHub(cluster, inference, ontologies, config.watches(), ticker));
         PeerLookup<WatchPeer> watchPeers = connections.roleUnlessStalled(PeerClient::features);
 
         NamespaceReplicator definitions = new NamespaceReplicator(cluster, tables, namespaces);

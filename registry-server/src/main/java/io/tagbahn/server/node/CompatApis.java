@@ -25,7 +25,6 @@ final class CompatApis {
     /** The names under which clients know Consul. Nobody can register them in public DNS, so they allow no rebinding. */
     private static final List<String> CONSUL_HOSTS = List.of("consul", "consul.service.consul");
 
-    private final Joined joined;
     private final CloseStack opened;
     private final Optional<RegistryMirror> mirror;
     private final Optional<ConsulApi> consul;
@@ -35,17 +34,15 @@ final class CompatApis {
     CompatApis(
             NodeConfig config,
             Services services,
-            Joined joined,
             Supplier<HostPort> advertised,
             DataDirectory directory,
             Node.Sources sources,
             CloseStack opened) {
-        this.joined = joined;
+
         this.opened = opened;
         CompatConfig compat = config.compat();
         this.mirror = compat.consul() || compat.eureka()
-                ? Optional.of(new RegistryMirror(
-                        services.guard(), () -> joined.inference().closure(), thread("mirror")))
+                ? Optional.of(new RegistryMirror(services.guard(), thread("mirror")))
                 : Optional.empty();
         this.consul = mirror.filter(any -> compat.consul())
                 .map(shared -> new ConsulApi(
@@ -84,7 +81,7 @@ final class CompatApis {
     /** Call once the node has joined. At shutdown, waiting requests are then answered before the ports drain. */
     void start() {
         eureka.ifPresent(EurekaApi::start);
-        mirror.ifPresent(shared -> opened.add(shared).start(joined.cluster(), joined.ontologies()::isReady));
+        mirror.ifPresent(shared -> opened.add(shared).start());
         consul.ifPresent(opened::add);
     }
 

@@ -159,7 +159,7 @@ public final class Node implements AutoCloseable {
             store.restorePersistent(registrations.load(), registrations);
             inference.start();
             store.start();
-            this.guard = new RequestGuard(access.access(), data(store), inference::closure, id, sources.ticker());
+            this.guard = new RequestGuard(access.access(), data(store), id, sources.ticker());
             NodeInfo info = new NodeInfo(
                     id,
                     version(),
@@ -181,7 +181,7 @@ public final class Node implements AutoCloseable {
                     () -> forked(sources.random()));
             this.tracing = config.tracing().map(settings -> opened.add(new Tracing(settings, id, version())));
             EventLoops loops = opened.add(config.rpc().startLoops(sources.ticker()));
-            this.compat = new CompatApis(config, services, joined, this::advertised, directory, sources, opened);
+            this.compat = new CompatApis(config, services, this::advertised, directory, sources, opened);
             CallMeters meters = new CallMeters();
             this.metrics = new NodeMetrics(parts(store, inference, meters, directory.writer()));
             CredentialMetrics.register(metrics.metrics(), access, keys, sources.clock());
@@ -264,6 +264,7 @@ public final class Node implements AutoCloseable {
                 this::cluster,
                 joined::cache,
                 joined::inference,
+                joined::ontologies,
                 joined::watches,
                 (id, view) -> joined.parts().watchPeers().get(id, view),
                 () -> joined.parts().health());
@@ -277,7 +278,7 @@ public final class Node implements AutoCloseable {
                 new RegistrationsService(guard),
                 access.backup(guard),
                 new QueryService(guard),
-                new OntologyService(guard, joined::ontologies, limits),
+                new OntologyService(guard, limits),
                 new WatchService(guard, limits),
                 access.service(guard, limits),
                 new NamespaceService(guard, () -> joined.parts().namespaces()));
@@ -456,11 +457,11 @@ public final class Node implements AutoCloseable {
     }
 
     /**
-     * Returns true once the node has its share of the data. If tokens are required, a restarted node becomes {@linkplain
+     * Returns true once the node has its ontologies and its share of the data. If tokens are required, a restarted node becomes {@linkplain
      * NodeStatus#ready() ready} only when it has also met a majority, which may need other nodes to start.
      */
     public boolean hasJoined() {
-        return guard.isReady() && cluster().isReady();
+        return guard.isReady() && guard.data().isReady();
     }
 
     public NodeStatus status() {

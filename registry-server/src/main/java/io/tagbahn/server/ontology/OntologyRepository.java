@@ -65,7 +65,7 @@ public final class OntologyRepository {
 
     private volatile OntologySet active;
     private volatile Consumer<Closure> listener = closure -> {};
-    private volatile boolean loaded;
+    private final CompletableFuture<Void> loaded = new CompletableFuture<>();
 
     /** What happens to a change that cannot be written to disk. */
     public enum IfUnwritable {
@@ -101,7 +101,12 @@ public final class OntologyRepository {
 
     /** Returns whether the persisted ontologies have been loaded. */
     public boolean isLoaded() {
-        return loaded;
+        return loaded.isDone();
+    }
+
+    /** Completes once the persisted ontologies have been loaded. */
+    public CompletionStage<Void> whenLoaded() {
+        return loaded.minimalCompletionStage();
     }
 
     /**
@@ -147,7 +152,7 @@ public final class OntologyRepository {
             if (!read.isEmpty()) {
                 activate(active.with(read, all -> Closure.of(all, config.scope(), history)), read.keySet());
             }
-            loaded = true;
+            loaded.complete(null);
             return null;
         });
     }

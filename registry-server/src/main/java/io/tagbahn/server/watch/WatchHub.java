@@ -16,6 +16,7 @@ import io.tagbahn.server.cluster.read.LogFollower;
 import io.tagbahn.server.cluster.read.ReadGap;
 import io.tagbahn.server.inference.ClusterInference;
 import io.tagbahn.server.limits.SharedLimit;
+import io.tagbahn.server.ontology.cluster.OntologyReplicator;
 import io.tagbahn.server.protocol.LoggedChange;
 import io.tagbahn.server.trace.Span;
 import java.time.Duration;
@@ -98,10 +99,16 @@ public final class WatchHub implements WatchPeer, AutoCloseable {
     private long polledNanos;
 
     /** Creates a hub with its own thread. */
-    public WatchHub(Cluster cluster, ClusterInference inference, WatchTerms config, LongSupplier ticker) {
+    public WatchHub(
+            Cluster cluster,
+            ClusterInference inference,
+            OntologyReplicator ontologies,
+            WatchTerms config,
+            LongSupplier ticker) {
         this(
                 cluster,
                 inference,
+                ontologies,
                 config,
                 ticker,
                 new ThreadScheduler("watches", ThreadScheduler.OnClose.DISCARD, Span::carried));
@@ -110,26 +117,33 @@ public final class WatchHub implements WatchPeer, AutoCloseable {
     private WatchHub(
             Cluster cluster,
             ClusterInference inference,
+            OntologyReplicator ontologies,
             WatchTerms config,
             LongSupplier ticker,
             ThreadScheduler thread) {
-        this(cluster, inference, config, ticker, thread, thread::close);
+        this(cluster, inference, ontologies, config, ticker, thread, thread::close);
     }
 
     /** @param timer runs all tasks, one at a time; the hub does not close it */
     public WatchHub(
-            Cluster cluster, ClusterInference inference, WatchTerms config, LongSupplier ticker, Scheduler timer) {
-        this(cluster, inference, config, ticker, timer, () -> {});
+            Cluster cluster,
+            ClusterInference inference,
+            OntologyReplicator ontologies,
+            WatchTerms config,
+            LongSupplier ticker,
+            Scheduler timer) {
+        this(cluster, inference, ontologies, config, ticker, timer, () -> {});
     }
 
     private WatchHub(
             Cluster cluster,
             ClusterInference inference,
+            OntologyReplicator ontologies,
             WatchTerms config,
             LongSupplier ticker,
             Scheduler timer,
             Runnable endTimer) {
-        this.queries = new WatchQueries(cluster, inference);
+        this.queries = new WatchQueries(cluster, inference, ontologies);
         this.cluster = cluster;
         this.inference = inference;
         this.config = config;

@@ -6,12 +6,13 @@ import io.tagbahn.server.cluster.Cluster;
 import io.tagbahn.server.cluster.read.LookupResult;
 import io.tagbahn.server.inference.ClusterInference;
 import io.tagbahn.server.inference.Fallback;
+import io.tagbahn.server.ontology.cluster.OntologyReplicator;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** Runs watched queries on the same read path as other requests. */
-record WatchQueries(Cluster cluster, ClusterInference inference) {
+record WatchQueries(Cluster cluster, ClusterInference inference, OntologyReplicator ontologies) {
 
     /** @param followed the nodes whose changes are followed, which exact lookups prefer */
     CompletionStage<WatchAnswer> run(WatchTarget target, Set<String> followed, long deadlineNanos) {
@@ -40,6 +41,7 @@ record WatchQueries(Cluster cluster, ClusterInference inference) {
                                             .where(exact.where())))
                     .thenApply(WatchAnswer::of);
         }
+        ontologies.checkCaughtUp(); // a waiting reader has passed the gateway long ago
         if (target instanceof WatchTarget.Semantic semantic) {
             return Fallback.matches(
                             target.visibility(),

@@ -354,6 +354,7 @@ final class HistoryWorkload {
                     at -> new WatchHub(
                             at.cluster,
                             at.inference,
+                            at.ontologies,
                             NodeConfig.defaults().watches(),
                             cluster::nowNanos,
                             at::schedule));

@@ -37,7 +37,7 @@ record SimulatedApis(SimulatedNode node, Services services, ConsulApi consul, Ro
         Scheduler thread = node::schedule;
         LongSupplier ticker = node.cluster.context().ticker();
         InstantSource clock = node.cluster.hybridClock();
-        RegistryMirror mirror = new RegistryMirror(services.guard(), node.inference::closure, thread);
+        RegistryMirror mirror = new RegistryMirror(services.guard(), thread);
         ConsulApi consul = new ConsulApi(
                 new ConsulConfig("dc1", address -> false, Optional.empty(), 1_000, 1_000),
                 services,
@@ -49,7 +49,7 @@ record SimulatedApis(SimulatedNode node, Services services, ConsulApi consul, Ro
                 clock);
         EurekaApi eureka = new EurekaApi(services, mirror, Optional.empty(), Duration.ZERO, thread, ticker, clock);
         eureka.start();
-        mirror.start(node.cluster, node.ontologies::isReady);
+        mirror.start();
         Router router = new Router(
                 Stream.concat(consul.routes().stream(), eureka.routes().stream())
                         .toList(),

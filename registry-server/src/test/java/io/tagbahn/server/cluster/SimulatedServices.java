@@ -34,16 +34,22 @@ record SimulatedServices(NamespaceReplicator replicator, WatchHub hub, Services 
         Cluster cluster = node.cluster;
         ClusterContext context = cluster.context();
         WatchHub hub = new WatchHub(
-                cluster, node.inference, NodeConfig.defaults().watches(), context.ticker(), node::schedule);
+                cluster,
+                node.inference,
+                node.ontologies,
+                NodeConfig.defaults().watches(),
+                context.ticker(),
+                node::schedule);
         NodeData data = new NodeData(
                 context.local(),
                 () -> cluster,
                 () -> node.cache,
                 () -> node.inference,
+                () -> node.ontologies,
                 () -> hub,
                 (id, view) -> id.equals(node.id) ? Optional.of(hub) : Optional.empty(),
                 () -> node.health.orElseThrow());
-        RequestGuard guard = new RequestGuard(access, data, node.inference::closure, node.id, context.ticker());
+        RequestGuard guard = new RequestGuard(access, data, node.id, context.ticker());
         guard.phase(Phase.READY);
         ServiceLimits limits = NodeConfig.defaults().limits().service();
         NodeInfo info =
@@ -60,7 +66,7 @@ record SimulatedServices(NamespaceReplicator replicator, WatchHub hub, Services 
                         new RegistrationsService(guard),
                         new BackupService(guard, tokens, () -> node.tokens),
                         new QueryService(guard),
-                        new OntologyService(guard, () -> node.ontologies, limits),
+                        new OntologyService(guard, limits),
                         new WatchService(guard, limits),
                         new AccessService(guard, tokens, () -> node.tokens, limits, cluster.hybridClock(), secrets),
                         new NamespaceService(guard, () -> replicator)));

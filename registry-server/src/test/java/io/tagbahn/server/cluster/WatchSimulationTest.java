@@ -63,7 +63,7 @@ class WatchSimulationTest {
     }
 
     private static WatchHub hub(SimulatedCluster cluster, SimulatedNode at, WatchTerms terms) {
-        return new WatchHub(at.cluster, at.inference, terms, cluster::nowNanos, (delay, task) -> {
+        return new WatchHub(at.cluster, at.inference, at.ontologies, terms, cluster::nowNanos, (delay, task) -> {
             boolean[] cancelled = new boolean[1];
             cluster.at(delay, () -> {
                 if (!cancelled[0]) {

@@ -196,7 +196,11 @@ class ClusterTest {
         cluster.begin("c");
         while (!cluster.node("c").status().ready()) {
             assertAllFoundAt("a", INSTANCES);
-            assertAllFoundAt("c", INSTANCES);
+            try {
+                assertAllFoundAt("c", INSTANCES);
+            } catch (NotReady e) {
+                assertThat(e).hasMessageContaining("still joining");
+            }
         }
         for (int round = 0; round < 30; round++) {
             assertAllFoundAt(cluster.ids().get(round % 3), INSTANCES);

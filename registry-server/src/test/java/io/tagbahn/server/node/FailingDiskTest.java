@@ -144,7 +144,7 @@ class FailingDiskTest {
     }
 
     @Test
-    void nodeThatCannotActivateAChangeMarksItsResults() {
+    void nodeThatCannotActivateAChangeRefusesConceptsAndIsNotReady() {
         try (TestingCluster cluster = new TestingCluster(folder, 2, Map.of())) {
             cluster.start("a");
             cluster.begin("b", Map.of("ontology.document-bytes", "1024"));
@@ -156,7 +156,9 @@ class FailingDiskTest {
                     .anyMatch(warning -> warning.startsWith("not yet in effect on b"));
             TestingWeb web = new TestingWeb(cluster.node("b").httpAddress().orElseThrow());
             String query = "/v1/matches?concept=urn:Product";
-            assertThat(web.get(query).json().path("degraded").asBoolean()).isTrue();
+            assertThat(web.get(query).problem()).isEqualTo("not-ready");
+            assertThat(web.get("/health/ready").status()).isEqualTo(503);
+            assertThat(web.get("/v1/services/books/instances").status()).isEqualTo(200);
 
             cluster.at("a").putOntology(SHOP, BOOK_IS_A_PRODUCT);
             SemanticResult products = cluster.at("b").semanticDiscover("urn:Product");

@@ -79,25 +79,27 @@ public final class SingleNodeCluster {
                 new SplittableRandom(1));
     }
 
-    public static OntologyReplicator ontologies(Cluster cluster, InferenceEngine engine) {
+    private static OntologyReplicator ontologies(Cluster cluster, InferenceEngine engine) {
         return new OntologyReplicator(engine.repository(), cluster.context(), (id, view) -> Optional.empty());
     }
 
     /** Returns the data of a node that serves registrations and exact lookups only. */
-    public static NodeData data(Cluster cluster, Supplier<ReadCache> cache) {
+    public static NodeData data(Cluster cluster, InferenceEngine engine, Supplier<ReadCache> cache) {
+        OntologyReplicator ontologies = ontologies(cluster, engine);
         return new NodeData(
                 cluster.context().local(),
                 () -> cluster,
                 cache,
                 SingleNodeCluster::absent,
+                () -> ontologies,
                 SingleNodeCluster::absent,
                 (id, view) -> Optional.empty(),
                 SingleNodeCluster::absent);
     }
 
-    /** Like {@link #data(Cluster, Supplier)}, with an empty read cache. */
-    public static NodeData data(Cluster cluster) {
-        return data(cluster, () -> new ReadCache(cluster, Closure::empty, 1 << 20));
+    /** Like {@link #data(Cluster, InferenceEngine, Supplier)}, with an empty read cache. */
+    public static NodeData data(Cluster cluster, InferenceEngine engine) {
+        return data(cluster, engine, () -> new ReadCache(cluster, Closure::empty, 1 << 20));
     }
 
     @SuppressWarnings("TypeParameterUnusedInFormals") // it never returns

@@ -327,6 +327,11 @@ public final class ClusterView {
         return member != null && member.stage() == NodeStage.JOINING;
     }
 
+    /** Returns true if this node sees other members, and has not copied their data and tables yet. */
+    public boolean isJoiningOthers() {
+        return reachable.size() > 1 && isJoining(self);
+    }
+
     /** Returns which copies each node should have on the pending ring. */
     public ExpectedCopies expectedCopies() {
         return digests.copies();

@@ -16,6 +16,7 @@ import io.tagbahn.server.edge.http.Route;
 import io.tagbahn.server.limits.CacheBudget;
 import io.tagbahn.server.limits.SharedLimit;
 import io.tagbahn.server.protocol.MirrorLag;
+import io.tagbahn.server.service.gateway.Mirrored;
 import io.tagbahn.server.service.gateway.RegistryMirror;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -62,7 +63,7 @@ final class BlockingQueries implements AutoCloseable {
             List.of("tag", "passing", "filter", "node-meta", "concepts", "pretty");
 
     private final RegistryMirror mirror;
-    private final ConsulCatalog catalog;
+    private final Mirrored<ConsulCatalog> catalog;
     private final ConsulConfig config;
     private final Scheduler thread;
     private final LongSupplier ticker;
@@ -119,11 +120,15 @@ final class BlockingQueries implements AutoCloseable {
         Watch(long nowNanos) {
             this.restsUntilNanos = nowNanos;
         }
+
+        Request anyRequest() {
+            return parked.keySet().iterator().next();
+        }
     }
 
     BlockingQueries(
             RegistryMirror mirror,
-            ConsulCatalog catalog,
+            Mirrored<ConsulCatalog> catalog,
             ConsulConfig config,
             Scheduler thread,
             LongSupplier ticker,
@@ -149,7 +154,7 @@ final class BlockingQueries implements AutoCloseable {
             Request request = request(call, query, viewer, options);
             return options.mayBlock() || options.mustCatchUp()
                     ? submit(request, () -> prepare(request))
-                    : mirror.refresh().thenCompose(staleness -> answerStale(request, staleness));
+                    : viewer.refresh().thenCompose(staleness -> answerStale(request, staleness));
         });
     }
 
@@ -176,7 +181,9 @@ final class BlockingQueries implements AutoCloseable {
     private Version version(Request request) {
         List<Namespace> namespaces = request.query().namespaces().apply(request.viewer());
         return new Version(
-                namespaces, catalog.version(Group.of(namespaces, request.query().topics())));
+                namespaces,
+                catalog.seenBy(request.viewer())
+                        .version(Group.of(namespaces, request.query().topics())));
     }
 
     /** @param changed whether the result has changed while the request waited */
@@ -217,12 +224,12 @@ final class BlockingQueries implements AutoCloseable {
         if (request.options().mustCatchUp()) {
             catchUp(request, staleness -> begin(request, true, staleness));
         } else {
-            after(mirror.refresh(), request, staleness -> begin(request, false, staleness));
+            after(request.viewer().refresh(), request, staleness -> begin(request, false, staleness));
         }
     }
 
     private void catchUp(Request request, Consumer<MirrorLag> next) {
-        after(mirror.catchUp(request.options().lagMax()), request, next);
+        after(request.viewer().catchUp(request.options().lagMax()), request, next);
     }
 
     /** Continues on the scheduler, or fails the request. */
@@ -258,11 +265,13 @@ final class BlockingQueries implements AutoCloseable {
     private Optional<Cached> evaluate(List<Request> requests) {
         Request first = requests.get(0);
         try {
-            mirror.checkComplete();
+
             Version version = version(first);
             Cached cached = cache.getIfPresent(first.key());
             if (cached == null || !cached.version().equals(version)) {
-                Result result = first.query().result().apply(catalog.views(first.viewer(), version.namespaces()));
+                Result result = first.query()
+                        .result()
+                        .apply(catalog.seenBy(first.viewer()).views(first.viewer(), version.namespaces()));
                 cached = new Cached(first.options().pretty() ? result.pretty() : result, version, tick(cached, result));
                 cache.put(first.key(), cached);
             }
@@ -287,8 +296,9 @@ final class BlockingQueries implements AutoCloseable {
     /** Ends a wait. If the node was paused meanwhile, or the request bounds the result's age, the copy catches up first. */
     private void release(Request request, Cached cached) {
         int known = unpark(request).map(Parked::digest).orElse(cached.result().digest());
-        if (closed || (mirror.isCurrent() && request.options().lagMax().isEmpty())) {
-            reply(request, cached, known != cached.result().digest(), mirror.staleness());
+        Optional<MirrorLag> lag = request.viewer().lagIfCurrent();
+        if (lag.isPresent() && (closed || request.options().lagMax().isEmpty())) {
+            reply(request, cached, known != cached.result().digest(), lag.get());
             return;
         }
         catchUp(
@@ -344,7 +354,7 @@ final class BlockingQueries implements AutoCloseable {
         refreshing = !watches.isEmpty();
         if (refreshing) {
             thread.after(REFRESH_INTERVAL, this::keepRefreshing);
-            mirror.refresh();
+            watches.values().iterator().next().anyRequest().viewer().refresh();
         }
     }
 
@@ -381,9 +391,10 @@ final class BlockingQueries implements AutoCloseable {
     /** Makes the waiting lookups follow a changed fallback list. */
     void namespacesChanged() {
         thread.execute(() -> watches.values().forEach(watch -> {
-            Request request = watch.parked.keySet().iterator().next();
-            List<Group> groups =
-                    Group.of(version(request).namespaces(), request.query().topics());
+            Request request = watch.anyRequest();
+            List<Group> groups = Group.of(
+                    request.query().namespaces().apply(request.viewer()),
+                    request.query().topics());
             if (!groups.equals(watch.groups)) {
                 subscribe(watch, groups);
                 scheduleRefresh(watch);

@@ -8,6 +8,7 @@ import io.tagbahn.server.edge.ConsulDirectory;
 import io.tagbahn.server.edge.InstanceWrites;
 import io.tagbahn.server.edge.http.Route;
 import io.tagbahn.server.service.Services;
+import io.tagbahn.server.service.gateway.Mirrored;
 import io.tagbahn.server.service.gateway.RegistryMirror;
 import io.tagbahn.server.service.registration.CheckService;
 import java.time.InstantSource;
@@ -40,10 +41,11 @@ public final class ConsulApi implements AutoCloseable {
             InstantSource clock) {
         ConsulCatalog catalog = new ConsulCatalog();
         Documents documents = new Documents(config.datacenter());
-        this.queries = new BlockingQueries(mirror, catalog, config, thread, ticker, clock);
+        Mirrored<ConsulCatalog> mirrored = new Mirrored<>(mirror, catalog);
+        this.queries = new BlockingQueries(mirror, mirrored, config, thread, ticker, clock);
         this.directory = new ConsulLookups(
                 config.datacenter(),
-                context -> mirror.read(context).thenApply(viewer -> catalog.views(viewer, viewer.lookupOrder())),
+                context -> mirrored.read(context, (current, viewer) -> current.views(viewer, viewer.lookupOrder())),
                 advertised,
                 CallContext.NONE);
         mirror.follow((namespace, updated, removed) -> queries.changed(catalog.apply(namespace, updated, removed)));
@@ -51,7 +53,7 @@ public final class ConsulApi implements AutoCloseable {
         routes.addAll(new CatalogRoutes(mirror, queries, documents, config).routes());
         routes.addAll(new AgentRoutes(mirror, queries, documents, config).routes());
         routes.addAll(new MemberRoutes(services, mirror, config, advertised).routes());
-        routes.addAll(new WriteRoutes(services, checks, mirror, catalog, config, new InstanceWrites()).routes());
+        routes.addAll(new WriteRoutes(services, checks, mirror, mirrored, config, new InstanceWrites()).routes());
         routes.addAll(new UnsupportedRoutes(queries).routes());
         routes.replaceAll(new Tenancy(config, services.guard())::guarded);
     }

@@ -8,6 +8,7 @@ import io.tagbahn.model.InstanceStatus;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.LeaseGrant;
 import io.tagbahn.model.LeaseRef;
+import io.tagbahn.model.Namespace;
 import io.tagbahn.model.NotFound;
 import io.tagbahn.model.RegisterMode;
 import io.tagbahn.model.RegisterRequest;
@@ -16,6 +17,7 @@ import io.tagbahn.server.access.ReservedKeys;
 import io.tagbahn.server.edge.InstanceWrites;
 import io.tagbahn.server.protocol.NamedCheck;
 import io.tagbahn.server.protocol.NamedChecks;
+import io.tagbahn.server.service.gateway.Mirrored;
 import io.tagbahn.server.service.gateway.OverrideReasons;
 import io.tagbahn.server.service.gateway.RegistryMirror;
 import io.tagbahn.server.service.registration.RegistryService;
@@ -39,46 +41,40 @@ final class ConsulWriter {
             Pattern.compile("serfHealth$|_node_maintenance$|_service_maintenance:");
 
     private final RegistryService registry;
-    private final RegistryMirror mirror;
-    private final ConsulIndex index;
+    private final Namespace namespace;
     private final InstanceWrites writes;
     private final CallContext context;
     private final boolean isLimited;
-    private final ConsulIds ids;
+    private final Mirrored<ConsulIds> mirrored;
 
     /** @throws io.tagbahn.model.Unauthorized if the request's token is invalid */
     ConsulWriter(
             RegistryService registry,
             RegistryMirror mirror,
-            ConsulIndex index,
+            Mirrored<ConsulCatalog> catalog,
+            Namespace namespace,
             InstanceWrites writes,
             CallContext context) {
         this.registry = registry;
-        this.mirror = mirror;
-        this.index = index;
+        this.namespace = namespace;
         this.writes = writes;
         this.context = context;
         var limits = mirror.writeLimits(context);
         this.isLimited = limits.isPresent();
-        this.ids = new ConsulIds(
-                index,
+        this.mirrored = catalog.map(all -> new ConsulIds(
+                all.index(namespace),
                 instance -> limits.map(within -> within.covers().test(instance.registration()))
-                        .orElse(true));
+                        .orElse(true)));
     }
 
-    ConsulIndex index() {
-        return index;
-    }
-
-    ConsulIds ids() {
-        return ids;
+    /** Returns the instances of the request's namespace, as the caller's ids name them. */
+    Mirrored<ConsulIds> ids() {
+        return mirrored;
     }
 
     /** Completes once this node's reads show the earlier writes, or at once if they cannot catch up. */
     CompletionStage<Void> caughtUp() {
-        return mirror.isComplete()
-                ? mirror.catchUp().exceptionally(error -> null)
-                : CompletableFuture.completedFuture(null);
+        return mirrored.bestEffort().thenAccept(ids -> {});
     }
 
     /**
@@ -86,12 +82,13 @@ final class ConsulWriter {
      *
      * @param hasOwn whether the request describes the node too; a limited token's word then does not replace it
      */
-    Optional<ConsulNode> knownNode(String name, boolean hasOwn) {
-        return index.in(Topic.node(name)).stream()
-                .filter(instance -> instance.isConsuls() && (isLimited || !hasOwn || !instance.isLimited()))
-                .filter(ids.isOwn())
-                .min(NodeClaim.STRONGEST_FIRST)
-                .map(ConsulInstance::node);
+    CompletionStage<Optional<ConsulNode>> knownNode(String name, boolean hasOwn) {
+        return mirrored.current()
+                .thenApply(ids -> ids.index().in(Topic.node(name)).stream()
+                        .filter(instance -> instance.isConsuls() && (isLimited || !hasOwn || !instance.isLimited()))
+                        .filter(ids.isOwn())
+                        .min(NodeClaim.STRONGEST_FIRST)
+                        .map(ConsulInstance::node));
     }
 
     /**
@@ -102,14 +99,15 @@ final class ConsulWriter {
      */
     CompletionStage<Void> register(ConsulRegistration registration, Predicate<NamedCheck> kept) {
         return writes.inTurn(
-                index.namespace(),
+                namespace,
                 registration.instance().id(),
-                () -> caughtUp()
-                        .thenCompose(current -> replace(registration, kept))
+                () -> mirrored.bestEffort()
+                        .thenCompose(ids -> replace(ids, registration, kept))
                         .thenCompose(written -> caughtUp()));
     }
 
-    private CompletionStage<Void> replace(ConsulRegistration registration, Predicate<NamedCheck> kept) {
+    private CompletionStage<Void> replace(ConsulIds ids, ConsulRegistration registration, Predicate<NamedCheck> kept) {
+        ConsulIndex index = ids.index();
         ConsulNode node = registration.node();
         Instance sent = registration.instance();
         List<ConsulInstance> here = ids.at(node.name(), Topic.serviceId(registration.serviceId()));
@@ -143,7 +141,12 @@ final class ConsulWriter {
                     ids.isOwn());
             instance = with(instance, ConsulRegistration.NODE_CLAIM, Optional.of(claim.text()));
         }
-        return write(existing, instance, registration.tags(), ConsulRegistration.merged(earlier, registration.checks()))
+        return write(
+                        ids,
+                        existing,
+                        instance,
+                        registration.tags(),
+                        ConsulRegistration.merged(earlier, registration.checks()))
                 .thenCompose(grant -> remove(superseded));
     }
 
@@ -151,12 +154,13 @@ final class ConsulWriter {
     CompletionStage<Void> changeChecks(ConsulInstance service, Function<List<NamedCheck>, NamedChecks> change) {
         InstanceId id = service.instance().id();
         return writes.inTurn(
-                index.namespace(),
+                namespace,
                 id,
-                () -> mirror.catchUp()
-                        .thenCompose(caughtUp -> {
-                            ConsulInstance known = index.get(id).orElseThrow(() -> unknownService(service.id()));
+                () -> mirrored.current()
+                        .thenCompose(ids -> {
+                            ConsulInstance known = ids.index().get(id).orElseThrow(() -> unknownService(service.id()));
                             return write(
+                                    ids,
                                     Optional.of(known),
                                     known.instance(),
                                     Tag.parseAll("Tags", known.registration().tags()),
@@ -168,7 +172,7 @@ final class ConsulWriter {
 
     /** Writes a registration. The generation of the one that was read detects a write that came in between. */
     private CompletionStage<LeaseGrant> write(
-            Optional<ConsulInstance> read, Instance instance, List<Tag> tags, NamedChecks checks) {
+            ConsulIds ids, Optional<ConsulInstance> read, Instance instance, List<Tag> tags, NamedChecks checks) {
         Instance complete = checks.declaredBy(instance);
         if (isLimited) {
             refuseBuiltInIds(
@@ -220,7 +224,9 @@ final class ConsulWriter {
 
     /** Maintenance ends with the registration, as in Consul, if the token may end it. An operator's override stays. */
     private CompletionStage<Void> remove(InstanceId id) {
-        boolean maintained = index.get(id)
+        boolean maintained = mirrored.lastKnown()
+                .index()
+                .get(id)
                 .flatMap(instance -> instance.registration().operatorReason())
                 .filter(reason -> reason.startsWith(ConsulInstance.MAINTENANCE))
                 .isPresent();

@@ -58,10 +58,10 @@ record MemberRoutes(Services services, RegistryMirror mirror, ConsulConfig confi
      * fails while the node cannot answer reads.
      */
     private CompletionStage<HttpReply> leader(HttpCall call) {
-        if (!services.registry().status().ready()) {
-            throw new NotReady("No cluster leader: the node is starting or stopping", Optional.empty());
+        if (!mirror.isServing()) {
+            throw new NotReady("No cluster leader: the node is starting, catching up or stopping", Optional.empty());
         }
-        mirror.checkComplete();
+
         return CompletableFuture.completedFuture(json(call, advertised.get().toString()));
     }
 

@@ -21,6 +21,7 @@ import io.tagbahn.server.protocol.CheckStatus;
 import io.tagbahn.server.protocol.NamedCheck;
 import io.tagbahn.server.protocol.NamedChecks;
 import io.tagbahn.server.service.Services;
+import io.tagbahn.server.service.gateway.Mirrored;
 import io.tagbahn.server.service.gateway.RegistryMirror;
 import io.tagbahn.server.service.gateway.RequestGuard;
 import io.tagbahn.server.service.registration.CheckService;
@@ -39,7 +40,7 @@ record WriteRoutes(
         Services services,
         CheckService checks,
         RegistryMirror mirror,
-        ConsulCatalog catalog,
+        Mirrored<ConsulCatalog> catalog,
         ConsulConfig config,
         InstanceWrites writes) {
 
@@ -79,8 +80,9 @@ record WriteRoutes(
     /** Creating the writer authenticates, before a handler looks into the index. */
     private Route put(String path, Operation operation, Handler handler) {
         return ConsulDialect.route("PUT", path, operation, call -> {
-            ConsulIndex index = catalog.index(services.guard().namespace(call.context()));
-            ConsulWriter writer = new ConsulWriter(services.registry(), mirror, index, writes, call.context());
+            Namespace namespace = services.guard().namespace(call.context());
+            ConsulWriter writer =
+                    new ConsulWriter(services.registry(), mirror, catalog, namespace, writes, call.context());
             return handler.run(call, writer);
         });
     }
@@ -116,18 +118,19 @@ record WriteRoutes(
     /** Finds the instances that an id means to the caller. */
     private CompletionStage<List<ConsulInstance>> find(HttpCall call, ConsulWriter writer, Topic id) {
         String node = node(call).name();
-        List<ConsulInstance> here = writer.ids().at(node, id);
+        List<ConsulInstance> here = writer.ids().lastKnown().at(node, id);
         return here.isEmpty()
-                ? mirror.catchUp()
-                        .thenApply(caughtUp -> ownOrForeign(
-                                writer, ids -> ids.find(node, id, found -> !ConsulIds.hasDefaultId(found))))
+                ? writer.ids()
+                        .current()
+                        .thenApply(current -> ownOrForeign(
+                                current, ids -> ids.find(node, id, found -> !ConsulIds.hasDefaultId(found))))
                 : done(here);
     }
 
     /** If nothing matches within the token's limits, returns what matches outside them, so that the write is denied. */
-    private List<ConsulInstance> ownOrForeign(ConsulWriter writer, Function<ConsulIds, List<ConsulInstance>> lookup) {
-        List<ConsulInstance> own = lookup.apply(writer.ids());
-        return own.isEmpty() ? lookup.apply(new ConsulIds(writer.index(), any -> true)) : own;
+    private static List<ConsulInstance> ownOrForeign(ConsulIds ids, Function<ConsulIds, List<ConsulInstance>> lookup) {
+        List<ConsulInstance> own = lookup.apply(ids);
+        return own.isEmpty() ? lookup.apply(new ConsulIds(ids.index(), any -> true)) : own;
     }
 
     /**
@@ -174,10 +177,11 @@ record WriteRoutes(
         InstanceId usual = node(call).instanceId(call.pathVariable());
         return find(call, writer, Topic.serviceId(call.pathVariable()))
                 .thenCompose(found -> {
+                    ConsulIds ids = writer.ids().lastKnown();
                     if (found.isEmpty()) {
                         // The tombstone stops a delayed registration. The id may belong to an instance that has moved.
                         return writer.remove(
-                                writer.index()
+                                ids.index()
                                                 .get(usual)
                                                 .filter(ConsulInstance::isConsuls)
                                                 .isPresent()
@@ -187,7 +191,7 @@ record WriteRoutes(
                     Stream<ConsulInstance> copies = found.stream()
                             .filter(each ->
                                     each.isNodeNamedAfterAddress() && each.id().equals(call.pathVariable()))
-                            .flatMap(each -> writer.ids().copies(each.id(), each.instance(), each.nodeName()));
+                            .flatMap(each -> ids.copies(each.id(), each.instance(), each.nodeName()));
                     return writer.remove(idsOf(Stream.concat(found.stream(), copies)));
                 })
                 .thenApply(removed -> DONE);
@@ -233,7 +237,7 @@ record WriteRoutes(
         String id = call.pathVariable();
         return find(call, writer, Topic.checkId(id))
                 .thenApply(found -> found.stream()
-                        .filter(each -> writer.ids().mayMean(id, each))
+                        .filter(each -> writer.ids().lastKnown().mayMean(id, each))
                         .toList())
                 .thenCompose(found -> toEach(found, id, each -> report(each, id, status, output, call)))
                 .thenApply(reported -> DONE)
@@ -250,7 +254,7 @@ record WriteRoutes(
                 instance.checks().stream().anyMatch(check -> check.id().equals(id) && check.status() != status);
         return checks.report(new CheckKey(instance.instance().id(), id), status, output, call.context())
                 .thenCompose(reported -> changes
-                        ? mirror.catchUp().exceptionally(error -> null)
+                        ? catalog.bestEffort().thenAccept(shown -> {})
                         : CompletableFuture.completedFuture(null));
     }
 
@@ -307,9 +311,8 @@ record WriteRoutes(
             return registerChecksInCatalog(body, name, call, writer);
         }
         boolean hasAddress = !body.get("Address").text().isEmpty();
-        CompletionStage<Optional<ConsulNode>> known = body.get("SkipNodeUpdate").flag()
-                ? mirror.catchUp().thenApply(caughtUp -> writer.knownNode(name, hasAddress))
-                : done(Optional.empty());
+        CompletionStage<Optional<ConsulNode>> known =
+                body.get("SkipNodeUpdate").flag() ? writer.knownNode(name, hasAddress) : done(Optional.empty());
         return known.thenApply(node -> node.orElseGet(() -> ConsulRegistration.nodeOfCatalog(body)))
                 .thenCompose(node -> writer.register(ConsulRegistration.ofCatalog(body, node), check -> true))
                 .thenApply(written -> TRUE);
@@ -327,8 +330,9 @@ record WriteRoutes(
         }
         String id = serviceIds.get(0);
         NamedChecks added = CheckDefinition.ofCatalog(body, id);
-        return mirror.catchUp()
-                .thenApply(caughtUp -> ownOrForeign(writer, ids -> ids.at(node, Topic.serviceId(id))))
+        return writer.ids()
+                .current()
+                .thenApply(current -> ownOrForeign(current, ids -> ids.at(node, Topic.serviceId(id))))
                 .thenCompose(found -> toEach(found, id, service -> {
                     services.guard().checkWrite(call.context(), RequestGuard.Write.REGISTER, service.registration());
                     ConsulRegistration.refuseNodeUpdate(body, service.node());
@@ -346,22 +350,23 @@ record WriteRoutes(
         String node = ConsulRegistration.required(body.get("Node"));
         String serviceId = body.get("ServiceID").text();
         String checkId = body.get("CheckID").text();
-        return mirror.catchUp()
-                .thenCompose(caughtUp -> {
+        return writer.ids()
+                .current()
+                .thenCompose(current -> {
                     if (serviceId.isEmpty() && !checkId.isEmpty()) {
                         return removeCheck(
-                                ofConsul(ownOrForeign(writer, ids -> ids.at(node, Topic.checkId(checkId)))),
+                                ofConsul(ownOrForeign(current, ids -> ids.at(node, Topic.checkId(checkId)))),
                                 checkId,
                                 writer);
                     }
-                    List<ConsulInstance> named = writer.index().in(Topic.node(node)).stream()
+                    List<ConsulInstance> named = current.index().in(Topic.node(node)).stream()
                             .filter(each -> serviceId.isEmpty()
                                     ? each.isConsuls()
                                     : each.id().equals(serviceId))
                             .toList();
                     return writer.remove(idsOf(
                             ownOrForeign(
-                                    writer,
+                                    current,
                                     ids -> named.stream().filter(ids.isOwn()).toList())
                                     .stream()));
                 })

@@ -5,6 +5,7 @@ import io.tagbahn.server.edge.InstanceWrites;
 import io.tagbahn.server.edge.http.Route;
 import io.tagbahn.server.namespace.Namespaces;
 import io.tagbahn.server.service.Services;
+import io.tagbahn.server.service.gateway.Mirrored;
 import io.tagbahn.server.service.gateway.RegistryMirror;
 import java.time.Duration;
 import java.time.Instant;
@@ -43,21 +44,19 @@ public final class EurekaApi {
         if (lastRun.isPresent()) {
             indexes.markGap();
         }
-        mirror.follow((namespace, updated, removed) -> {
-            // The mirror is loading what happened while it did not follow the cluster.
-            if (!mirror.isComplete()) {
-                indexes.markGap();
-                warmUp.loaded(updated);
-            }
-            indexes.apply(namespace, updated, removed);
+        mirror.onLoad(loaded -> {
+            indexes.markGap();
+            warmUp.loaded(loaded);
         });
+        mirror.follow(indexes::apply);
+        Mirrored<EurekaIndexes> mirrored = new Mirrored<>(mirror, indexes);
         this.routes = Stream.concat(
                         new ReadRoutes(
-                                        context -> mirror.read(context).thenApply(indexes::views),
+                                        context -> mirrored.read(context, EurekaIndexes::views),
                                         warmUp,
                                         new ResponseCache(thread))
                                 .routes().stream(),
-                        new WriteRoutes(services, mirror, indexes, warmUp, new InstanceWrites()).routes().stream())
+                        new WriteRoutes(services, mirrored, warmUp, new InstanceWrites()).routes().stream())
                 .flatMap(EurekaDialect::atEveryPath)
                 .toList();
     }

@@ -21,9 +21,9 @@ import io.tagbahn.server.edge.http.LenientJson;
 import io.tagbahn.server.edge.http.Route;
 import io.tagbahn.server.service.Services;
 import io.tagbahn.server.service.gateway.DenialLog;
+import io.tagbahn.server.service.gateway.Mirrored;
 import io.tagbahn.server.service.gateway.OverrideReasons;
 import io.tagbahn.server.service.gateway.RegistrationView;
-import io.tagbahn.server.service.gateway.RegistryMirror;
 import io.tagbahn.server.service.gateway.RequestGuard.Write;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
@@ -35,12 +35,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** Registration, heartbeats, cancellation, status overrides and metadata. The services authorize each write. */
-record WriteRoutes(
-        Services services, RegistryMirror mirror, EurekaIndexes indexes, WarmUp warmUp, InstanceWrites writes) {
+record WriteRoutes(Services services, Mirrored<EurekaIndexes> indexes, WarmUp warmUp, InstanceWrites writes) {
 
     private static final int BODY_BYTES_MAX = 256 << 10;
 
@@ -117,23 +115,26 @@ record WriteRoutes(
             Operation operation,
             int status,
             Function<HttpCall, CompletionStage<Void>> run) {
-        return route(method, path, operation, status, call -> run.apply(call).thenCompose(written -> tryCatchUp()));
+        return route(
+                method,
+                path,
+                operation,
+                status,
+                call -> run.apply(call)
+                        .thenCompose(written -> indexes.bestEffort())
+                        .thenAccept(shown -> {}));
     }
 
-    private CompletionStage<Void> tryCatchUp() {
-        return mirror.isComplete() ? mirror.catchUp().exceptionally(e -> null) : NOTHING;
+    private Mirrored<EurekaIndex> index(HttpCall call) {
+        return indexes.map(all -> all.of(services.guard().namespace(call.context())));
     }
 
-    private EurekaIndex index(HttpCall call) {
-        return indexes.of(services.guard().namespace(call.context()));
-    }
-
-    private Optional<EurekaInstance> find(HttpCall call) {
-        return index(call).find(call.pathVariable(), call.pathVariables().get(1));
+    private static Optional<EurekaInstance> find(EurekaIndex index, HttpCall call) {
+        return index.find(call.pathVariable(), call.pathVariables().get(1));
     }
 
     private CompletionStage<EurekaInstance> current(HttpCall call) {
-        return mirror.catchUp().thenApply(caughtUp -> find(call).orElseThrow(WriteRoutes::unknown));
+        return index(call).current().thenApply(index -> find(index, call).orElseThrow(WriteRoutes::unknown));
     }
 
     /** Runs a change on the instance's current state, and again if its generation shows that it was not current. */
@@ -164,11 +165,16 @@ record WriteRoutes(
                         call.context(), Write.REGISTER, instance.serviceName().value());
         EurekaStatus override =
                 EurekaStatus.reported(json.get(EurekaXml.OVERRIDDEN_STATUS).text());
-        Supplier<Optional<EurekaInstance>> earlier = () ->
-                index(call).find(call.pathVariable(), EurekaIds.of(instance)).filter(EurekaInstance::isEurekas);
-        return (earlier.get().isPresent() ? NOTHING : tryCatchUp()).thenCompose(current -> {
-            Optional<EurekaInstance> known = earlier.get();
-            InstanceId id = known.map(found -> found.instance().id()).orElseGet(() -> freeId(index(call), instance));
+        Function<EurekaIndex, Optional<EurekaInstance>> earlier =
+                index -> index.find(call.pathVariable(), EurekaIds.of(instance)).filter(EurekaInstance::isEurekas);
+        Mirrored<EurekaIndex> mirrored = index(call);
+        CompletionStage<EurekaIndex> consulted =
+                earlier.apply(mirrored.lastKnown()).isPresent()
+                        ? CompletableFuture.completedStage(mirrored.lastKnown())
+                        : mirrored.bestEffort();
+        return consulted.thenCompose(index -> {
+            Optional<EurekaInstance> known = earlier.apply(index);
+            InstanceId id = known.map(found -> found.instance().id()).orElseGet(() -> freeId(index, instance));
             boolean isOverridden = known.flatMap(EurekaInstance::override).isPresent();
             // A registration that a newer one has overtaken only renews the lease.
             return known.filter(found -> found.isRenewable() && found.isNewerThan(instance))
@@ -250,10 +256,11 @@ record WriteRoutes(
     /** A 404 makes the client register again. It is sent only on current data, so that a lagging node causes no write. */
     private CompletionStage<Void> heartbeat(HttpCall call) {
         long lastDirty = call.nonEmpty("lastDirtyTimestamp").isPresent() ? call.number("lastDirtyTimestamp") : 0;
-        return renew(call, lastDirty)
+        Mirrored<EurekaIndex> mirrored = index(call);
+        return renew(mirrored.lastKnown(), call, lastDirty)
                 .thenCompose(renewed -> renewed
                         ? CompletableFuture.completedStage(true)
-                        : mirror.catchUp().thenCompose(caughtUp -> renew(call, lastDirty)))
+                        : mirrored.current().thenCompose(index -> renew(index, call, lastDirty)))
                 .thenAccept(renewed -> {
                     if (!renewed) {
                         throw unknown();
@@ -261,8 +268,8 @@ record WriteRoutes(
                 });
     }
 
-    private CompletionStage<Boolean> renew(HttpCall call, long lastDirty) {
-        return find(call)
+    private CompletionStage<Boolean> renew(EurekaIndex index, HttpCall call, long lastDirty) {
+        return find(index, call)
                 .filter(known -> known.isRenewable()
                         && !known.isOlderThan(lastDirty)
                         && known.ownStatus() != EurekaStatus.UNKNOWN)

@@ -74,6 +74,7 @@ public final class NamespaceReplicator {
         this.limits = new InstanceLimits(cluster);
         namespaces.replicatedBy(
                 new NamespaceGate(table, contents, limits),
+                () -> cluster.view().isJoiningOthers(),
                 () -> cluster.isReady() && table.freshness().isCurrent());
         table.onChange(keys -> {
             limits.invalidate();

@@ -4,18 +4,19 @@ package io.tagbahn.server.ontology.cluster;
 import io.tagbahn.server.cluster.view.ClusterView;
 import io.tagbahn.server.ontology.OntologySet;
 import io.tagbahn.server.protocol.OntologyHead;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.LongSupplier;
 
-/** The ontology changes that this node knows of but has not activated. Thread-safe. */
+/** The ontology changes that this node knows of but has not activated. Thread-safe; with no such change, reads take no lock. */
 final class MissedChanges {
 
     /** A change that another node has. Its caller may have been answered from {@code dueNanos} on. */
     private record Change(OntologyHead head, String source, long dueNanos) {}
 
     /** The newest known change of each IRI, until it is active. */
-    private final Map<String, Change> changes = new HashMap<>();
+    private final Map<String, Change> changes = new ConcurrentHashMap<>();
 
     synchronized void add(OntologyHead head, String source, long dueNanos) {
         changes.merge(
@@ -35,7 +36,11 @@ final class MissedChanges {
     }
 
     /** A change counts only while its source is reachable. Otherwise it may be lost, and would count forever. */
-    synchronized boolean isEmpty(OntologySet active, ClusterView view, long nowNanos) {
+    boolean isEmpty(OntologySet active, ClusterView view, LongSupplier ticker) {
+        return changes.isEmpty() || isNoneOverdue(active, view, ticker.getAsLong());
+    }
+
+    private synchronized boolean isNoneOverdue(OntologySet active, ClusterView view, long nowNanos) {
         changes.values().removeIf(change -> active.has(change.head()));
         return changes.values().stream()
                 .noneMatch(change ->

@@ -61,6 +61,10 @@ public final class OntologyReplicator implements OntologyPeer {
     /** The pause after a document did not fit into the heap. Each attempt costs seconds of work and a collection. */
     private static final Duration AFTER_REFUSAL = Duration.ofMinutes(1);
 
+    private static final String LOADING = "the node is still loading its ontologies";
+    private static final String BEHIND =
+            "this node may lack a change to the ontologies, and is catching up; retry later or on another node";
+
     private static final Logger log = LoggerFactory.getLogger(OntologyReplicator.class);
 
     /** The steps to readiness, which is never lost again. */
@@ -75,6 +79,7 @@ public final class OntologyReplicator implements OntologyPeer {
     private final ClusterContext context;
     private final PeerLookup<OntologyPeer> peers;
     private final TableSync sync;
+    private final WaitingRequests waiting;
     private final Map<OntologyHead, CompletionStage<Boolean>> fetching = new ConcurrentHashMap<>();
 
     /** The latest version of each IRI that did not fit into the heap. */
@@ -95,6 +100,7 @@ public final class OntologyReplicator implements OntologyPeer {
         this.context = context;
         this.peers = peers;
         this.sync = new TableSync("ontologies", context, this::pull);
+        this.waiting = new WaitingRequests(context, this::isCaughtUp);
     }
 
     public void start() {
@@ -112,9 +118,52 @@ public final class OntologyReplicator implements OntologyPeer {
         return stage.get() == Stage.READY;
     }
 
-    /** Returns false if this node may lack an acknowledged change. It then starts to catch up. */
+    /**
+     * Returns true if this node may answer requests from its ontologies. It may not while it starts, after a pause, or while
+     * it knows of a change that it lacks. A node that cannot reach a majority answers, as on one side of a partition.
+     */
+    public boolean isCaughtUp() {
+        return !sync.freshness().isCatchingUp() && hasKnownChanges();
+    }
+
+    /** Returns true if requests that need the ontologies are answered, at once or after the short wait that follows a pause. */
+    public boolean isAvailable() {
+        return (context.freshness().isHolding() || !sync.freshness().isCatchingUp()) && hasKnownChanges();
+    }
+
+    private boolean hasKnownChanges() {
+        // A node that started alone becomes ready with the documents on its disk, and meets the others later.
+        return isReady()
+                && (sync.freshness().hasMetMajority() || !(context.view().isJoiningOthers() || sync.isCatchingUp()))
+                && missed.isEmpty(repository.active(), context.view(), context.ticker());
+    }
+
+    /** @throws NotReady unless this node {@linkplain #isCaughtUp has caught up} */
+    public void checkCaughtUp() {
+        if (!isCaughtUp()) {
+            throw new NotReady(isReady() ? BEHIND : LOADING, Optional.of(RETRY));
+        }
+    }
+
+    /**
+     * Delays a request while the ontologies catch up. A node that is starting does not make its callers wait, because
+     * another node can serve them sooner. The request must still call {@link #checkCaughtUp}.
+     */
+    public CompletionStage<Void> awaitCaughtUp(Duration patience) {
+        return isReady() ? waiting.add(patience) : CompletableFuture.completedFuture(null);
+    }
+
+    /** Returns true if {@link #checkCaughtUp} has thrown the error on a node that had started. */
+    public static boolean isBehind(NotReady error) {
+        return BEHIND.equals(error.getMessage());
+    }
+
+    /**
+     * Returns false if this node may lack an acknowledged change, also one from the other side of a partition that has just
+     * healed. It then starts to catch up.
+     */
     public boolean isCurrent() {
-        return !sync.isCatchingUp() && missed.isEmpty(repository.active(), context.view(), context.nowNanos());
+        return !sync.isCatchingUp() && missed.isEmpty(repository.active(), context.view(), context.ticker());
     }
 
     /** Returns this node's repository. It may lack active documents until {@link #isReady}. */
@@ -280,8 +329,7 @@ public final class OntologyReplicator implements OntologyPeer {
     }
 
     private static <T> CompletionStage<T> stillLoading() {
-        return CompletableFuture.failedFuture(
-                new NotReady("the node is still loading its ontologies", Optional.of(RETRY)));
+        return CompletableFuture.failedFuture(new NotReady(LOADING, Optional.of(RETRY)));
     }
 
     /** Tries all documents. Fails only if a call was lost, because only then can a prompt retry help. */
@@ -294,7 +342,11 @@ public final class OntologyReplicator implements OntologyPeer {
                 .orElseGet(() -> CompletableFuture.completedFuture(null));
         for (OntologyHead head : heads.heads()) {
             if (!set.has(head)) {
-                missed.add(head, node, context.nowNanos());
+                // An announced change that is being fetched is not overdue, because its caller still waits for this
+                // node.
+                if (!fetching.containsKey(head) || sync.freshness().isCatchingUp()) {
+                    missed.add(head, node, context.nowNanos());
+                }
                 all = all.thenCompose(done -> fetch(node, head, context.deadlineAfter(FETCH)))
                         .handle((taken, error) -> {
                             if (error != null && !context.isClosed()) {

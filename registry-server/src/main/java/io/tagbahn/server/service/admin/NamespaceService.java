@@ -48,6 +48,7 @@ public final class NamespaceService {
                 throw new NotReady(
                         "node is still loading the cluster's namespaces", Optional.of(RequestGuard.NOT_READY_RETRY));
             }
+            guard.namespaces().checkCaughtUp();
             return withCounts
                     ? replicator.get().countInstances().thenApply(counts -> list(caller, Optional.of(counts)))
                     : CompletableFuture.completedFuture(list(caller, Optional.empty()));

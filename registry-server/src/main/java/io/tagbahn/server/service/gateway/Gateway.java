@@ -55,6 +55,15 @@ public final class Gateway {
         return new Writes(guard, caller, context);
     }
 
+    /**
+     * Returns the ontologies.
+     *
+     * @throws io.tagbahn.model.NotReady if they may be outdated on this node
+     */
+    public Ontologies ontologies() {
+        return new Ontologies(guard.ontologies().replicator());
+    }
+
     /** Returns the reads of the durable state, for backups. */
     public Exports exports() {
         return new Exports(guard, caller);

@@ -4,11 +4,11 @@ package io.tagbahn.server.service.gateway;
 import io.tagbahn.model.Member;
 import io.tagbahn.server.cache.ReadCache;
 import io.tagbahn.server.cluster.Cluster;
-import io.tagbahn.server.cluster.ownership.CatchUpTracker;
 import io.tagbahn.server.cluster.replica.LocalStore;
 import io.tagbahn.server.cluster.replica.PeerLookup;
 import io.tagbahn.server.health.cluster.HealthChecker;
 import io.tagbahn.server.inference.ClusterInference;
+import io.tagbahn.server.ontology.cluster.OntologyReplicator;
 import io.tagbahn.server.watch.WatchHub;
 import io.tagbahn.server.watch.WatchPeer;
 import java.util.List;
@@ -24,6 +24,7 @@ public final class NodeData {
     private final Supplier<Cluster> cluster;
     private final Supplier<ReadCache> cache;
     private final Supplier<ClusterInference> inference;
+    private final Supplier<OntologyReplicator> ontologies;
     private final Supplier<WatchHub> watches;
     private final PeerLookup<WatchPeer> watchPeers;
     private final Supplier<HealthChecker> health;
@@ -34,6 +35,7 @@ public final class NodeData {
             Supplier<Cluster> cluster,
             Supplier<ReadCache> cache,
             Supplier<ClusterInference> inference,
+            Supplier<OntologyReplicator> ontologies,
             Supplier<WatchHub> watches,
             PeerLookup<WatchPeer> watchPeers,
             Supplier<HealthChecker> health) {
@@ -41,6 +43,7 @@ public final class NodeData {
         this.cluster = cluster;
         this.cache = cache;
         this.inference = inference;
+        this.ontologies = ontologies;
         this.watches = watches;
         this.watchPeers = watchPeers;
         this.health = health;
@@ -54,16 +57,19 @@ public final class NodeData {
         return cluster.get();
     }
 
-    CatchUpTracker freshness() {
-        return cluster().context().freshness();
-    }
-
     ReadCache cache() {
         return cache.get();
     }
 
+    /** @throws io.tagbahn.model.NotReady unless the ontologies are current */
     ClusterInference inference() {
+        ontologies().checkCaughtUp();
         return inference.get();
+    }
+
+    /** Requests reach the ontologies through {@link CurrentOntologies}. */
+    OntologyReplicator ontologies() {
+        return ontologies.get();
     }
 
     WatchHub watches() {
@@ -78,9 +84,14 @@ public final class NodeData {
         return health.get();
     }
 
-    /** Returns true once this node has the data that it owns and serves reads. */
+    /** Returns true once this node has its ontologies and the data that it owns. */
     public boolean isReady() {
-        return cluster().isReady();
+        return cluster().isReady() && ontologies().isReady();
+    }
+
+    /** Returns the version of this node's set of ontologies, whether or not it is current. */
+    public String ontologyVersion() {
+        return ontologies().repository().active().closure().version();
     }
 
     /** Returns the members that this node knows of. */

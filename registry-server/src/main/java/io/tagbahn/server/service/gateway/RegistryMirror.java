@@ -15,7 +15,6 @@ import io.tagbahn.model.StoreKeys;
 import io.tagbahn.semantics.Closure;
 import io.tagbahn.server.access.Permissions;
 import io.tagbahn.server.access.Principal;
-import io.tagbahn.server.cluster.Cluster;
 import io.tagbahn.server.cluster.read.RecordMirror;
 import io.tagbahn.server.protocol.Change;
 import io.tagbahn.server.protocol.MirrorLag;
@@ -30,10 +29,9 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -41,7 +39,7 @@ import org.jspecify.annotations.Nullable;
  * A followed copy of all registrations, whatever their status, with the concepts that each offers. It serves the APIs of
  * other registries, whose clients expect unhealthy instances and whole catalogs. Thread-safe.
  *
- * <p>An API builds its own index from {@link #follow}, and calls {@link #read} before it answers from that index.
+ * <p>An API builds its own index from {@link #follow}, and its routes reach that index only through {@link Mirrored}.
  */
 public final class RegistryMirror implements AutoCloseable {
 
@@ -52,25 +50,26 @@ public final class RegistryMirror implements AutoCloseable {
     }
 
     private static final Duration ONTOLOGY_CHECK = Duration.ofMillis(100);
+    private static final Duration ONTOLOGY_WAIT = Duration.ofSeconds(1);
 
     private final RequestGuard guard;
-    private final Supplier<Closure> closures;
+
     private final Scheduler thread;
     private final List<Listener> listeners = new CopyOnWriteArrayList<>();
+    private final List<Consumer<List<MirroredInstance>>> loadListeners = new CopyOnWriteArrayList<>();
 
     /** By store key. Confined to the thread. */
     private final Map<InstanceId, RegistrationView> registrations = new HashMap<>();
 
     private volatile @Nullable RecordMirror records;
-    private volatile BooleanSupplier ontologiesLoaded = () -> false;
 
     /** The closure from which the listeners' concepts derive. Null until the ontologies are loaded. */
     private volatile @Nullable Closure applied;
 
     /** @param thread runs the mirror and its listeners */
-    public RegistryMirror(RequestGuard guard, Supplier<Closure> closures, Scheduler thread) {
+    public RegistryMirror(RequestGuard guard, Scheduler thread) {
         this.guard = guard;
-        this.closures = closures;
+
         this.thread = thread;
     }
 
@@ -79,25 +78,28 @@ public final class RegistryMirror implements AutoCloseable {
         listeners.add(listener);
     }
 
+    /**
+     * Adds a listener for the changes that happened while the mirror did not follow the cluster. It runs before the other
+     * listeners get these changes. Call before {@link #start}.
+     */
+    public void onLoad(Consumer<List<MirroredInstance>> listener) {
+        loadListeners.add(listener);
+    }
+
     /** Starts following, once the node has joined its cluster. */
-    public void start(Cluster cluster, BooleanSupplier loaded) {
-        ontologiesLoaded = loaded;
+    public void start() {
         thread.execute(this::followOntologies);
-        RecordMirror started = cluster.mirror(thread, this::changed);
+        RecordMirror started = guard.data().cluster().mirror(thread, this::changed);
         records = started;
         started.start();
     }
 
     private void followOntologies() {
         thread.after(ONTOLOGY_CHECK, this::followOntologies);
-        applyOntologies();
+        guard.closureIfCurrent().ifPresent(this::apply);
     }
 
-    private void applyOntologies() {
-        if (applied == null && !ontologiesLoaded.getAsBoolean()) {
-            return;
-        }
-        Closure closure = closures.get();
+    private void apply(Closure closure) {
         if (!closure.equals(applied)) {
             publish(closure, registrations.values(), List.of());
             applied = closure;
@@ -126,10 +128,14 @@ public final class RegistryMirror implements AutoCloseable {
                 removed.stream().collect(groupingBy(StoreKeys::namespace, mapping(StoreKeys::plain, toList())));
         Stream.concat(updated.keySet().stream(), gone.keySet().stream())
                 .distinct()
-                .forEach(namespace -> listeners.forEach(listener -> listener.changed(
-                        namespace,
-                        updated.getOrDefault(namespace, List.of()),
-                        gone.getOrDefault(namespace, List.of()))));
+                .forEach(namespace -> {
+                    List<MirroredInstance> instances = updated.getOrDefault(namespace, List.of());
+                    if (!isComplete()) {
+                        loadListeners.forEach(listener -> listener.accept(instances));
+                    }
+                    listeners.forEach(listener ->
+                            listener.changed(namespace, instances, gone.getOrDefault(namespace, List.of())));
+                });
     }
 
     private static MirroredInstance withConcepts(RegistrationView view, Closure closure) {
@@ -149,11 +155,13 @@ public final class RegistryMirror implements AutoCloseable {
                 context, Permissions.READ, RequestGuard.READ_DEADLINE_DEFAULT, (deadlineNanos, gateway) -> {
                     Viewer viewer = new Viewer(gateway.caller(), context.fallback());
                     viewer.checkFallback();
-                    return isCurrent() && closures.get().equals(applied)
+                    return isCurrent()
                             ? CompletableFuture.completedFuture(viewer)
                             : guard.whileAllowed(
                                     gateway.caller(),
-                                    catchUp().thenApply(done -> viewer).toCompletableFuture());
+                                    catchUp(Optional.empty())
+                                            .thenApply(lag -> viewer)
+                                            .toCompletableFuture());
                 });
     }
 
@@ -170,65 +178,55 @@ public final class RegistryMirror implements AutoCloseable {
                 : Optional.of(new WriteLimits(
                         caller.id(),
                         view -> Permissions.mayModify(
-                                caller, view.instance(), view.tags(), view.generation(), closures)));
+                                caller, view.instance(), view.tags(), view.generation(), guard.ontologies())));
     }
 
     /** @param token the id of the token that has these limits */
     public record WriteLimits(String token, Predicate<RegistrationView> covers) {}
 
-    /**
-     * Completes once the listeners have received every write that was acknowledged before this call, at any node.
-     *
-     * @return fails with {@link io.tagbahn.model.NotReady} if the copy does not become complete within a few seconds
-     */
-    public CompletionStage<Void> catchUp() {
-        return catchUp(Optional.empty()).thenAccept(staleness -> {});
-    }
-
-    /** See {@link RecordMirror#catchUp(Optional)}. */
-    public CompletionStage<MirrorLag> catchUp(Optional<Duration> lagMax) {
+    /** Completes once the listeners have received every write and every ontology that was acknowledged before this call. */
+    CompletionStage<MirrorLag> catchUp(Optional<Duration> lagMax) {
         RecordMirror started = records;
         if (started == null) {
             return CompletableFuture.failedFuture(RecordMirror.incomplete());
         }
         return guard.afterHold(CallContext.NONE, () -> started.catchUp(lagMax))
+                .thenCompose(lag -> guard.ontologies().await(ONTOLOGY_WAIT).thenApply(released -> lag))
                 .thenApplyAsync(
-                        staleness -> {
-                            applyOntologies();
+                        lag -> {
+                            apply(guard.closure());
                             checkComplete();
-                            return staleness;
+                            return lag;
                         },
                         thread);
     }
 
-    /** See {@link RecordMirror#refresh}. */
-    public CompletionStage<MirrorLag> refresh() {
+    /** Returns false if a read must {@link #catchUp} first, as after a pause or a change of the ontologies. */
+    private boolean isCurrent() {
         RecordMirror started = records;
-        return started == null ? CompletableFuture.failedFuture(RecordMirror.incomplete()) : started.refresh();
-    }
-
-    /** Returns how current the copy is. Call only after a {@link #read} has succeeded. */
-    public MirrorLag staleness() {
-        return Objects.requireNonNull(records).staleness();
-    }
-
-    /** Returns false if a read must {@link #catchUp} first, as after a pause. */
-    public boolean isCurrent() {
-        RecordMirror started = records;
-        return started != null && started.isCurrent() && applied != null && !guard.isHolding();
+        return started != null
+                && started.isCurrent()
+                && !guard.isHolding()
+                && guard.closureIfCurrent()
+                        .filter(closure -> closure.equals(applied))
+                        .isPresent();
     }
 
     /** Returns true unless registrations may be missing from the copy. */
-    public boolean isComplete() {
+    boolean isComplete() {
         RecordMirror started = records;
         return started != null && started.isComplete() && applied != null;
     }
 
-    /** @throws io.tagbahn.model.NotReady if registrations may be missing from the copy */
-    public void checkComplete() {
+    private void checkComplete() {
         if (!isComplete()) {
             throw RecordMirror.incomplete();
         }
+    }
+
+    /** Returns true if this node answers reads from the copy, at once or after a short wait. It is for health probes. */
+    public boolean isServing() {
+        return guard.isServing() && isComplete();
     }
 
     @Override
@@ -239,7 +237,10 @@ public final class RegistryMirror implements AutoCloseable {
         }
     }
 
-    /** An authorized reader. It sees what a listing of registrations would show to its token. */
+    /**
+     * An authorized reader. It sees what a listing of registrations would show to its token. The copy was current when the
+     * reader was created. A response after a wait needs a {@link MirrorLag}, which only a copy that is current again gives.
+     */
     public final class Viewer {
 
         private final Principal caller;
@@ -249,6 +250,25 @@ public final class RegistryMirror implements AutoCloseable {
         private Viewer(Principal caller, boolean fallsBack) {
             this.caller = caller;
             this.fallsBack = fallsBack;
+        }
+
+        /** See {@link RecordMirror#refresh}. */
+        public CompletionStage<MirrorLag> refresh() {
+            return Objects.requireNonNull(records).refresh();
+        }
+
+        /** See {@link RecordMirror#catchUp(Optional)}. */
+        public CompletionStage<MirrorLag> catchUp(Optional<Duration> lagMax) {
+            return RegistryMirror.this.catchUp(lagMax);
+        }
+
+        /** Returns the copy's lag after a wait, or empty if the reader must {@link #catchUp} before it is answered. */
+        public Optional<MirrorLag> lagIfCurrent() {
+            return isCurrent() ? Optional.of(Objects.requireNonNull(records).staleness()) : Optional.empty();
+        }
+
+        void checkComplete() {
+            RegistryMirror.this.checkComplete();
         }
 
         /** Returns the namespace of the request. */
@@ -299,11 +319,12 @@ public final class RegistryMirror implements AutoCloseable {
          */
         public Optional<MirroredInstance> visible(MirroredInstance instance, String ownPrefix) {
             RegistrationView whole = instance.registration();
-            return guard.visibility(caller)
+            Closure closure = Objects.requireNonNull(applied);
+            return new TokenVisibility(caller, () -> closure)
                     .visible(whole, key -> key.startsWith(ownPrefix))
                     .map(view -> view.tags().size() == whole.tags().size()
                             ? new MirroredInstance(view, instance.concepts())
-                            : withConcepts(view, closures.get()));
+                            : withConcepts(view, closure));
         }
 
         /**

@@ -25,6 +25,7 @@ import io.tagbahn.server.cluster.Cluster;
 import io.tagbahn.server.inference.Fallback;
 import io.tagbahn.server.inference.Visibility;
 import io.tagbahn.server.namespace.Namespaces;
+import io.tagbahn.server.ontology.cluster.OntologyReplicator;
 import io.tagbahn.server.protocol.PersistentCopy;
 import io.tagbahn.server.trace.Span;
 import java.time.Duration;
@@ -45,6 +46,9 @@ import java.util.function.Supplier;
  *
  * <p>Authorization happens here for all protocols. An edge only forwards the token's text. A request that passes
  * gets a {@link Gateway}.
+ *
+ * <p>Nothing outdated is handed out. Tokens, fallback lists and ontologies are checked where they are obtained, so a request
+ * that needs one of them waits briefly or fails with {@link NotReady}, and a request that needs none is not delayed.
  */
 public final class RequestGuard {
 
@@ -57,7 +61,7 @@ public final class RequestGuard {
 
     private final Access access;
     private final NodeData data;
-    private final Supplier<Closure> closure;
+    private final CurrentOntologies closure;
     private final String node;
     private final LongSupplier ticker;
     private final Namespaces namespaces = new Namespaces();
@@ -71,13 +75,12 @@ public final class RequestGuard {
 
     /**
      * @param access authenticates tokens
-     * @param closure the current closure, for tokens limited to a concept
      * @param node this node's id
      */
-    public RequestGuard(Access access, NodeData data, Supplier<Closure> closure, String node, LongSupplier ticker) {
+    public RequestGuard(Access access, NodeData data, String node, LongSupplier ticker) {
         this.access = access;
         this.data = data;
-        this.closure = closure;
+        this.closure = new CurrentOntologies(data);
         this.node = node;
         this.ticker = ticker;
         namespaces.onChange(polls::endDenied);
@@ -110,9 +113,13 @@ public final class RequestGuard {
         return phase == Phase.READY;
     }
 
-    /** Returns true if this node has its data and can judge tokens, so that it is worth sending requests to. */
+    /** Returns true if this node has its data, current ontologies and current tokens, so that it is worth sending requests to. */
     public boolean isServing() {
-        return isReady() && data.isReady() && !data.freshness().isStalled() && access.isAvailable();
+        return isReady()
+                && data.isReady()
+                && !data.cluster().isStalled()
+                && data.ontologies().isAvailable()
+                && access.isAvailable();
     }
 
     public void audit(Audit newAudit) {
@@ -141,6 +148,7 @@ public final class RequestGuard {
     public List<Namespace> readableNamespaces(CallContext context) {
         checkPhase();
         Principal caller = counted(() -> caller(context));
+        namespaces.checkCaughtUp();
         return namespaces.all().stream()
                 .map(NamespaceInfo::name)
                 .filter(name -> caller.in(name).has(Scope.READ))
@@ -152,9 +160,22 @@ public final class RequestGuard {
         return data;
     }
 
-    /** Returns the closure of this node's current ontologies. */
+    /**
+     * Returns the closure of the cluster's ontologies.
+     *
+     * @throws NotReady if this node's ontologies may be outdated
+     */
     public Closure closure() {
         return closure.get();
+    }
+
+    /** Like {@link #closure}, for advice that a response can do without. It is empty if the ontologies may be outdated. */
+    public Optional<Closure> closureIfCurrent() {
+        return closure.ifCurrent();
+    }
+
+    CurrentOntologies ontologies() {
+        return closure;
     }
 
     Access access() {
@@ -205,16 +226,18 @@ public final class RequestGuard {
     public <T> CompletionStage<T> admitted(
             CallContext context, Permission permission, Duration defaultTimeout, GatewayCall<T> call) {
         if (!isHolding()) {
-            return start(context, permission, defaultTimeout, call);
+            return startOrWait(context, permission, defaultTimeout, call);
         }
         long arrivalNanos = ticker.getAsLong();
-        return afterHold(context, () -> {
-            CallContext later = context.deadline()
-                    .map(deadline -> deadline.minusNanos(ticker.getAsLong() - arrivalNanos))
-                    .map(left -> context.withDeadline(left.isNegative() ? Duration.ZERO : left))
-                    .orElse(context);
-            return start(later, permission, defaultTimeout, call);
-        });
+        return afterHold(context, () -> startOrWait(since(arrivalNanos, context), permission, defaultTimeout, call));
+    }
+
+    /** Returns the context of a request that has waited, with what is left of its deadline. */
+    private CallContext since(long arrivalNanos, CallContext context) {
+        return context.deadline()
+                .map(deadline -> deadline.minusNanos(ticker.getAsLong() - arrivalNanos))
+                .map(left -> context.withDeadline(left.isNegative() ? Duration.ZERO : left))
+                .orElse(context);
     }
 
     /** See {@link Cluster#isHolding}. Without tokens and namespaces, requests have nothing to wait for. */
@@ -236,27 +259,38 @@ public final class RequestGuard {
         return Span.carried(data.cluster().hold(patience)).thenCompose(released -> step.get());
     }
 
-    private <T> CompletionStage<T> start(
+    /** Starts a request. If it asks for ontologies that are catching up, it starts again after at most half of its deadline. */
+    private <T> CompletionStage<T> startOrWait(
             CallContext context, Permission permission, Duration defaultTimeout, GatewayCall<T> call) {
         try {
-            checkPhase();
-            // Authorize before checking the deadline, so that an expired deadline cannot hide a denial from the audit
-            // log.
-            Principal caller = caller(context, permission);
-            if (context.deadline().isPresent() && context.deadline().get().compareTo(Duration.ZERO) <= 0) {
-                throw deadlineExceeded();
-            }
-            return call.start(
-                    ticker.getAsLong() + nanos(context.deadline().orElse(defaultTimeout)),
-                    new Gateway(this, caller, context));
+            return run(context, permission, defaultTimeout, call);
         } catch (RegistryException e) {
-            return CompletableFuture.failedFuture(e);
+            if (!(e instanceof NotReady refusal && OntologyReplicator.isBehind(refusal))) {
+                return CompletableFuture.failedFuture(e);
+            }
         }
+        long arrivalNanos = ticker.getAsLong();
+        return Span.carried(
+                        closure.await(context.deadline().orElse(defaultTimeout).dividedBy(2)))
+                .thenCompose(released -> run(since(arrivalNanos, context), permission, defaultTimeout, call));
+    }
+
+    private <T> CompletionStage<T> run(
+            CallContext context, Permission permission, Duration defaultTimeout, GatewayCall<T> call) {
+        checkPhase();
+        // Authorize before checking the deadline, so that an expired deadline cannot hide a denial from the audit log.
+        Principal caller = caller(context, permission);
+        if (context.deadline().isPresent() && context.deadline().get().compareTo(Duration.ZERO) <= 0) {
+            throw deadlineExceeded();
+        }
+        return call.start(
+                ticker.getAsLong() + nanos(context.deadline().orElse(defaultTimeout)),
+                new Gateway(this, caller, context));
     }
 
     private void checkPhase() {
         switch (phase) {
-            case READY -> data.freshness().checkNotStalled();
+            case READY -> data.cluster().checkNotStalled();
             case STARTING -> throw new NotReady("node is starting", Optional.of(NOT_READY_RETRY));
             case STOPPING -> throw new NotReady("node is stopping; retry on another node", Optional.empty());
         }
@@ -401,7 +435,7 @@ public final class RequestGuard {
 
     /** Authenticates again after a long poll, because the token or the namespace may have been deleted in the meantime. */
     void recheck(Principal caller) {
-        data.freshness().checkNotStalled();
+        data.cluster().checkNotStalled();
         checkStillValid(caller);
         access.checkSynchronized(caller);
     }

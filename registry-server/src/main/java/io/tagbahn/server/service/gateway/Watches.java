@@ -81,11 +81,13 @@ public final class Watches {
 
     /** Watches a semantic query. */
     public CompletionStage<WatchHub.Update> matches(MatchQuery query, Selector selector, Poll poll) {
+        guard.data().ontologies().checkCaughtUp();
         return watch(new WatchTarget.Semantic(query, selector, guard.lookupVisibility(caller, context)), poll);
     }
 
     /** Watches a query over several terms. */
     public CompletionStage<WatchHub.Update> query(InstanceQuery query, Poll poll) {
+        guard.data().ontologies().checkCaughtUp();
         return watch(new WatchTarget.Query(query, guard.lookupVisibility(caller, context)), poll);
     }
 

@@ -29,11 +29,11 @@ import io.tagbahn.server.access.Permissions;
 import io.tagbahn.server.ontology.OntologyDraft;
 import io.tagbahn.server.ontology.OntologyRepository;
 import io.tagbahn.server.ontology.OntologySet;
-import io.tagbahn.server.ontology.cluster.OntologyReplicator;
 import io.tagbahn.server.protocol.OntologyHead;
 import io.tagbahn.server.service.gateway.AllNamespaces;
 import io.tagbahn.server.service.gateway.AuditEntry;
 import io.tagbahn.server.service.gateway.Gateway;
+import io.tagbahn.server.service.gateway.Ontologies;
 import io.tagbahn.server.service.gateway.RequestGuard;
 import io.tagbahn.server.service.gateway.ServiceLimits;
 import java.time.Duration;
@@ -57,8 +57,6 @@ public final class OntologyService {
 
     static final Duration PUT_DEADLINE_DEFAULT = Duration.ofSeconds(60);
 
-    private static final Duration NOT_READY_RETRY = Duration.ofSeconds(1);
-
     /**
      * The maximum number of concurrent uploads. Each holds a decompressed document and its compiled closure in memory.
      */
@@ -71,7 +69,6 @@ public final class OntologyService {
 
     private final RequestGuard guard;
 
-    private final Supplier<OntologyReplicator> replicator;
     private final ServiceLimits limits;
     private final ConceptBrowser browser;
     private final Semaphore drafts = new Semaphore(DRAFTS_MAX);
@@ -80,20 +77,12 @@ public final class OntologyService {
     /** The version of the latest change in progress, by ontology. */
     private final Map<Iri, Long> changing = new ConcurrentHashMap<>();
 
-    public OntologyService(RequestGuard guard, Supplier<OntologyReplicator> replicator, ServiceLimits limits) {
+    public OntologyService(RequestGuard guard, ServiceLimits limits) {
 
         this.guard = guard;
 
-        this.replicator = replicator;
         this.limits = limits;
         this.browser = new ConceptBrowser(limits);
-    }
-
-    private OntologyRepository repository() {
-        if (!replicator.get().isReady()) {
-            throw new NotReady("node is still loading its ontologies", Optional.of(NOT_READY_RETRY));
-        }
-        return replicator.get().repository();
     }
 
     /**
@@ -115,8 +104,8 @@ public final class OntologyService {
         boolean holds(Optional<String> contentHash);
     }
 
-    private void check(Iri iri, Condition condition) {
-        Optional<OntologyHead> head = repository().active().head(iri.value());
+    private static void check(OntologyRepository repository, Iri iri, Condition condition) {
+        Optional<OntologyHead> head = repository.active().head(iri.value());
         Optional<String> hash = head.filter(known -> !known.isRemoved()).map(OntologyHead::contentHash);
         if (!condition.holds(hash)) {
             throw new StaleGeneration(
@@ -138,13 +127,16 @@ public final class OntologyService {
                 guard.admitted(context, permission(options), PUT_DEADLINE_DEFAULT, (deadlineNanos, gateway) -> {
                     Compression.check(put.contentEncoding());
                     SourceFormat.ofMediaType(put.mediaType()); // rejects an unknown type before it takes a permit
-                    check(put.iri(), condition); // also here, to save parsing the document
+                    Ontologies ontologies = gateway.ontologies();
+                    check(ontologies.repository(), put.iri(), condition); // also here, to save parsing the document
                     return drafting(
+                            ontologies.repository(),
                             put.iri(),
                             gateway,
                             version -> put(
                                     put,
-                                    new Change(put.iri(), version, options, condition, details, deadlineNanos),
+                                    new Change(
+                                            ontologies, put.iri(), version, options, condition, details, deadlineNanos),
                                     gateway.allNamespaces()));
                 });
         return audited("putOntology", options, details, context, done);
@@ -152,12 +144,17 @@ public final class OntologyService {
 
     /** An upload or removal in progress. */
     private record Change(
+            Ontologies ontologies,
             Iri iri,
             long version,
             ChangeOptions options,
             Condition condition,
             Map<String, String> details,
             long deadlineNanos) {
+
+        OntologyRepository repository() {
+            return ontologies.repository();
+        }
 
         boolean isApplied(OntologyImpact impact) {
             return !options.dryRun() && !options.refuses(impact);
@@ -181,8 +178,9 @@ public final class OntologyService {
     }
 
     /** Runs a change that holds a draft in memory, and passes it its version. */
-    private <T> CompletionStage<T> drafting(Iri iri, Gateway gateway, LongFunction<CompletionStage<T>> change) {
-        Supplier<CompletionStage<T>> start = () -> withPermit(drafts, () -> withVersion(iri, change));
+    private <T> CompletionStage<T> drafting(
+            OntologyRepository repository, Iri iri, Gateway gateway, LongFunction<CompletionStage<T>> change) {
+        Supplier<CompletionStage<T>> start = () -> withPermit(drafts, () -> withVersion(repository, iri, change));
         return Permissions.mayChangeOntologies(gateway.caller()) ? start.get() : withPermit(readersDrafts, start);
     }
 
@@ -196,8 +194,9 @@ public final class OntologyService {
         return withCleanup(change, permits::release);
     }
 
-    private <T> CompletionStage<T> withVersion(Iri iri, LongFunction<CompletionStage<T>> change) {
-        long version = nextVersion(iri);
+    private <T> CompletionStage<T> withVersion(
+            OntologyRepository repository, Iri iri, LongFunction<CompletionStage<T>> change) {
+        long version = nextVersion(repository, iri);
         return withCleanup(() -> change.apply(version), () -> changing.remove(iri, version));
     }
 
@@ -214,7 +213,7 @@ public final class OntologyService {
     }
 
     private CompletionStage<OntologyReceipt> put(OntologyPut put, Change change, AllNamespaces allNamespaces) {
-        OntologyRepository repository = repository();
+        OntologyRepository repository = change.repository();
         int bytesMax = repository.config().document().bytesMax();
         return repository
                 .draft(put.iri(), put.mediaType(), memory -> {
@@ -233,7 +232,7 @@ public final class OntologyService {
             Change change, Closure before, Closure after, AllNamespaces allNamespaces) {
         long nowNanos = guard.nanoTime();
         return allNamespaces.impact(
-                before, after, repository()::execute, nowNanos + (change.deadlineNanos() - nowNanos) / 2);
+                before, after, change.repository()::execute, nowNanos + (change.deadlineNanos() - nowNanos) / 2);
     }
 
     private CompletionStage<OntologyReceipt> conclude(
@@ -247,8 +246,12 @@ public final class OntologyService {
             });
         }
         Optional<OntologyEffect> effect = change.options().dryRun() ? Optional.of(review.effect()) : Optional.empty();
-        return CompletableFuture.completedFuture(
-                receipt(change, info(draft.ontology(), knownVersion(change.iri())), review.warnings(), effect, impact));
+        return CompletableFuture.completedFuture(receipt(
+                change,
+                info(draft.ontology(), knownVersion(change.repository(), change.iri())),
+                review.warnings(),
+                effect,
+                impact));
     }
 
     /** Returns the warnings about the outcome. */
@@ -277,21 +280,20 @@ public final class OntologyService {
         // The repository runs this in the same task that applies the change.
         Runnable admission = () -> {
             guard.checkDeadline(change.deadlineNanos());
-            check(change.iri(), change.condition());
+            check(change.repository(), change.iri(), change.condition());
             if (change.options().ifSafe()
-                    && !repository().active().closure().version().equals(reviewed)) {
+                    && !change.repository().active().closure().version().equals(reviewed)) {
                 throw new NotReady(
                         "the ontologies changed while the impact was computed; retry", Optional.of(DRAFTS_RETRY));
             }
         };
-        return replicator
-                .get()
+        return change.ontologies()
                 .replicate(head, document, draft, admission, change.deadlineNanos())
                 .thenApply(result -> {
                     AuditEntry.addNodes(change.details(), result);
                     result.requireDurable();
                     List<String> warnings = new ArrayList<>();
-                    if (!repository().active().head(head.iri()).equals(Optional.of(head))) {
+                    if (!change.repository().active().head(head.iri()).equals(Optional.of(head))) {
                         change.details().put("superseded", "true");
                         warnings.add("not in effect: superseded by a later change");
                     }
@@ -309,17 +311,13 @@ public final class OntologyService {
      * version exceeds the one known here and is at least the hybrid clock, which orders concurrent changes on different
      * nodes.
      */
-    private long nextVersion(Iri iri) {
-        long least = Math.max(knownVersion(iri) + 1, guard.data().hybridMillis());
+    private long nextVersion(OntologyRepository repository, Iri iri) {
+        long least = Math.max(knownVersion(repository, iri) + 1, guard.data().hybridMillis());
         return changing.merge(iri, least, (last, next) -> Math.max(last + 1, next));
     }
 
-    private long knownVersion(Iri iri) {
-        return repository()
-                .active()
-                .head(iri.value())
-                .map(OntologyHead::version)
-                .orElse(0L);
+    private static long knownVersion(OntologyRepository repository, Iri iri) {
+        return repository.active().head(iri.value()).map(OntologyHead::version).orElse(0L);
     }
 
     private static OntologyReceipt receipt(
@@ -363,14 +361,17 @@ public final class OntologyService {
     /** Like {@link #remove(Iri, CallContext)}, but fails with {@link StaleGeneration} if the condition is false. */
     public CompletionStage<Void> remove(Iri iri, Condition condition, CallContext context) {
         Map<String, String> details = new ConcurrentHashMap<>(Map.of("ontology", iri.value()));
-        CompletionStage<Void> done =
-                guard.admitted(context, Permissions.CHANGE_ONTOLOGIES, PUT_DEADLINE_DEFAULT, deadlineNanos -> {
-                    checkRemovable(iri);
-                    String active = repository().active().closure().version();
+        CompletionStage<Void> done = guard.admitted(
+                context, Permissions.CHANGE_ONTOLOGIES, PUT_DEADLINE_DEFAULT, (deadlineNanos, gateway) -> {
+                    Ontologies ontologies = gateway.ontologies();
+                    checkRemovable(ontologies.repository(), iri);
+                    String active = ontologies.repository().active().closure().version();
                     return withVersion(
+                            ontologies.repository(),
                             iri,
                             version -> remove(
                                             new Change(
+                                                    ontologies,
                                                     iri,
                                                     version,
                                                     ChangeOptions.APPLY,
@@ -389,32 +390,36 @@ public final class OntologyService {
         Map<String, String> details = new ConcurrentHashMap<>(Map.of("ontology", iri.value()));
         CompletionStage<OntologyReceipt> done =
                 guard.admitted(context, permission(options), PUT_DEADLINE_DEFAULT, (deadlineNanos, gateway) -> {
-                    checkRemovable(iri);
-                    check(iri, condition);
+                    Ontologies ontologies = gateway.ontologies();
+                    checkRemovable(ontologies.repository(), iri);
+                    check(ontologies.repository(), iri, condition);
                     return drafting(
+                            ontologies.repository(),
                             iri,
                             gateway,
                             version -> reviewAndRemove(
-                                    new Change(iri, version, options, condition, details, deadlineNanos),
+                                    new Change(ontologies, iri, version, options, condition, details, deadlineNanos),
                                     gateway.allNamespaces()));
                 });
         return audited("removeOntology", options, details, context, done);
     }
 
     /** A removal that is not on disk yet may be repeated. */
-    private void checkRemovable(Iri iri) {
-        if (repository().isSaved(iri.value())) {
-            head(iri);
+    private static void checkRemovable(OntologyRepository repository, Iri iri) {
+        if (repository.isSaved(iri.value())) {
+            head(repository, iri);
         }
     }
 
     private CompletionStage<OntologyReceipt> reviewAndRemove(Change change, AllNamespaces allNamespaces) {
-        long known = knownVersion(change.iri());
-        OntologyInfo info = Optional.ofNullable(
-                        repository().active().ontologies().get(change.iri().value()))
+        long known = knownVersion(change.repository(), change.iri());
+        OntologyInfo info = Optional.ofNullable(change.repository()
+                        .active()
+                        .ontologies()
+                        .get(change.iri().value()))
                 .map(ontology -> info(ontology, known))
                 .orElseGet(() -> new OntologyInfo(change.iri(), "", known, 0, 0, 0));
-        return repository().draftRemoval(change.iri()).thenCompose(draft -> {
+        return change.repository().draftRemoval(change.iri()).thenCompose(draft -> {
             String reviewed = draft.before().version(); // so that the draft is garbage when the removal is applied
             return impact(change, draft.before(), draft.after(), allNamespaces).thenCompose(impact -> {
                 CompletionStage<List<String>> outcome = change.isApplied(impact)
@@ -430,8 +435,8 @@ public final class OntologyService {
         return replicate(change, head, new byte[0], Optional.empty(), reviewed);
     }
 
-    private OntologyHead head(Iri iri) {
-        return repository()
+    private static OntologyHead head(OntologyRepository repository, Iri iri) {
+        return repository
                 .active()
                 .head(iri.value())
                 .filter(head -> !head.isRemoved())
@@ -459,10 +464,11 @@ public final class OntologyService {
 
     private CompletionStage<EncodedDocument> get(
             Iri iri, UnaryOperator<OntologyDocument> form, boolean gzip, CallContext context) {
-        return guard.admitted(context, Permissions.READ_ONTOLOGIES, PUT_DEADLINE_DEFAULT, deadlineNanos -> {
-            OntologyHead head = head(repository().active().named(iri));
-            OntologyInfo info = info(repository().active(), head);
-            return repository().document(head).thenApply(stored -> {
+        return guard.admitted(context, Permissions.READ_ONTOLOGIES, PUT_DEADLINE_DEFAULT, (deadlineNanos, gateway) -> {
+            OntologyRepository repository = gateway.ontologies().repository();
+            OntologyHead head = head(repository, repository.active().named(iri));
+            OntologyInfo info = info(repository.active(), head);
+            return repository.document(head).thenApply(stored -> {
                 OntologyDocument document = form.apply(new OntologyDocument(info, stored, head.mediaType()));
                 byte[] sent = gzip ? Compression.compress(document.document()) : document.document();
                 if (sent.length > limits.answerBytesMax()) {
@@ -486,11 +492,10 @@ public final class OntologyService {
      * @return fails with {@link NotFound}, or with {@link Overloaded} if the heap has no room for them
      */
     public CompletionStage<Ontology> withTriples(Iri iri, CallContext context) {
-        return guard.admitted(
-                context,
-                Permissions.READ_ONTOLOGIES,
-                PUT_DEADLINE_DEFAULT,
-                deadlineNanos -> repository().withTriples(head(iri)));
+        return guard.admitted(context, Permissions.READ_ONTOLOGIES, PUT_DEADLINE_DEFAULT, (deadlineNanos, gateway) -> {
+            OntologyRepository repository = gateway.ontologies().repository();
+            return repository.withTriples(head(repository, iri));
+        });
     }
 
     /**
@@ -504,7 +509,7 @@ public final class OntologyService {
         boolean onlyResolves = query.concept().map(ConceptQuery::named).equals(Optional.of(query.limitedTo(1)));
         Permission permission = onlyResolves ? Permissions.RESOLVE_CONCEPTS : Permissions.READ;
         return guard.admitted(context, permission, PUT_DEADLINE_DEFAULT, (deadlineNanos, gateway) -> {
-            OntologyRepository repository = repository();
+            OntologyRepository repository = gateway.ontologies().repository();
             if (onlyResolves && !gateway.caller().has(Scope.READ)) {
                 String name = query.concept().orElseThrow();
                 ConceptInfo bare = new ConceptInfo(
@@ -539,7 +544,7 @@ public final class OntologyService {
     private Iri resolved(String field, String concept) {
         try {
             return ConceptQuery.fullIri(concept)
-                    .orElseGet(() -> repository().active().closure().concepts().require(concept));
+                    .orElseGet(() -> guard.closure().concepts().require(concept));
         } catch (InvalidArgument e) {
             throw e.at(field);
         }
@@ -547,8 +552,8 @@ public final class OntologyService {
 
     /** Lists all ontologies, sorted by IRI. */
     public CompletionStage<List<OntologyInfo>> list(CallContext context) {
-        return guard.read(context, Permissions.READ_ONTOLOGIES, deadlineNanos -> {
-            OntologySet set = repository().active();
+        return guard.read(context, Permissions.READ_ONTOLOGIES, (deadlineNanos, gateway) -> {
+            OntologySet set = gateway.ontologies().repository().active();
             return CompletableFuture.completedFuture(
                     set.present().stream().map(head -> info(set, head)).toList());
         });

@@ -143,7 +143,7 @@ public final class RegistryService {
     private List<TagWarning> warnings(RegisterRequest request) {
         List<TagWarning> warnings = new ArrayList<>();
         int bytes = 0;
-        Closure closure = guard.closure();
+        Closure closure = guard.closureIfCurrent().orElseGet(Closure::empty);
         int checked = 0;
         Tag harmless = null;
         RegistrationWarnings likely = new RegistrationWarnings(request, closure);
@@ -316,7 +316,7 @@ public final class RegistryService {
                 node.replicas().getAsInt(),
                 guard.data().entryCount(),
                 guard.data().instanceCount(),
-                up ? guard.closure().version() : "none",
+                up ? guard.data().ontologyVersion() : "none",
                 Duration.ofNanos(guard.nanoTime() - node.startedNanos()),
                 node.clusterId().get(),
                 up ? guard.data().voters() : List.of());

@@ -15,7 +15,6 @@ import io.tagbahn.server.cluster.Cluster;
 import io.tagbahn.server.cluster.replica.LocalStore;
 import io.tagbahn.server.inference.InferenceEngine;
 import io.tagbahn.server.node.NodeConfig;
-import io.tagbahn.server.ontology.cluster.OntologyReplicator;
 import io.tagbahn.server.service.SingleNodeCluster;
 import io.tagbahn.server.service.gateway.Phase;
 import io.tagbahn.server.service.gateway.RequestGuard;
@@ -56,9 +55,9 @@ class OntologyServiceTest {
     private final Cluster cluster = SingleNodeCluster.of(replica, nanos::get, clock);
     private final ServiceLimits limits = new ServiceLimits(10, 10, 10, ServiceLimits.RESPONSE_BYTES_MIN);
     private final RequestGuard guard =
-            new RequestGuard(Access.open(), SingleNodeCluster.data(cluster), meaning::closure, "n", nanos::get);
-    private final OntologyReplicator replicator = SingleNodeCluster.ontologies(cluster, meaning);
-    private final OntologyService service = new OntologyService(guard, () -> replicator, limits);
+            new RequestGuard(Access.open(), SingleNodeCluster.data(cluster, meaning), "n", nanos::get);
+
+    private final OntologyService service = new OntologyService(guard, limits);
     private final CompletableFuture<Void> held = new CompletableFuture<>();
 
     @BeforeEach

@@ -70,7 +70,7 @@ class RegistryServiceTest {
     private final InferenceEngine meaning = SingleNodeCluster.meaning(System::nanoTime);
     private final Cluster cluster = SingleNodeCluster.of(replica, System::nanoTime, InstantSource.system());
     private final RequestGuard guard =
-            new RequestGuard(Access.open(), SingleNodeCluster.data(cluster), meaning::closure, "n", System::nanoTime);
+            new RequestGuard(Access.open(), SingleNodeCluster.data(cluster, meaning), "n", System::nanoTime);
     private final RegistryService service =
             new RegistryService(guard, new NodeInfo("n", "1", System.nanoTime(), () -> 1, Optional::empty), LIMITS);
     private final DiscoveryService discovery = new DiscoveryService(guard, LIMITS);
@@ -79,6 +79,7 @@ class RegistryServiceTest {
     void start() {
         replica.onEntries(meaning.indexer());
         meaning.start();
+        meaning.repository().whenLoaded().toCompletableFuture().join();
         replica.start();
         cluster.start(List.of());
         guard.phase(Phase.READY);

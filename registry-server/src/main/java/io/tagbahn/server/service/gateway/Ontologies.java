@@ -1,0 +1,30 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.server.service.gateway;
+
+import io.tagbahn.server.cluster.replica.BroadcastResult;
+import io.tagbahn.server.ontology.OntologyDraft;
+import io.tagbahn.server.ontology.OntologyRepository;
+import io.tagbahn.server.ontology.cluster.OntologyReplicator;
+import io.tagbahn.server.protocol.OntologyHead;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+
+/** The part of a {@link Gateway} that reads and changes the ontologies. They were current when the request obtained it. */
+public final class Ontologies {
+
+    private final OntologyReplicator replicator;
+
+    Ontologies(OntologyReplicator replicator) {
+        this.replicator = replicator;
+    }
+
+    public OntologyRepository repository() {
+        return replicator.repository();
+    }
+
+    /** See {@link OntologyReplicator#replicate}. */
+    public CompletionStage<BroadcastResult> replicate(
+            OntologyHead head, byte[] document, Optional<OntologyDraft> draft, Runnable admission, long deadlineNanos) {
+        return replicator.replicate(head, document, draft, admission, deadlineNanos);
+    }
+}
