@@ -151,7 +151,7 @@ public final class Cluster implements AutoCloseable {
      */
     public void start(List<BooleanSupplier> readiness) {
         LeaseExpiry expiry = new LeaseExpiry(context, hints);
-        local.onExpiry(expiry::accept);
+        local.onExpiry(expiry::accept, id -> view().isHome(id));
         List<BooleanSupplier> conditions = new ArrayList<>(readiness);
         conditions.addAll(List.of(overrides.sync()::isReady, persistent.sync()::isReady, ownership.voters()::isSaved));
         ownership.start(

@@ -7,7 +7,7 @@ import java.util.List;
  * The result of one lease expiry pass.
  *
  * @param ended instances whose leases expired; they have been removed
- * @param ending instances whose leases expire shortly unless they are {@linkplain RegistrationStore#prolong prolonged}
+ * @param ending instances whose leases have lapsed here, and which the other homes must be asked about
  * @param more whether expired leases remain for the next pass
  */
 public record Expiry(List<InstanceSnapshot> ended, List<InstanceSnapshot> ending, boolean more) {

@@ -2,8 +2,10 @@
 package io.tagbahn.server.store;
 
 import io.tagbahn.model.ImportMetadata;
+import io.tagbahn.model.InstanceId;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.Predicate;
 
 /**
  * A count of the leases that have lost their heartbeats, estimated from a sample on a large node.
@@ -21,10 +23,14 @@ record LeaseCensus(int total, int silent, int arrived, long typicalNanos) {
 
     static final int HEARTBEATS_PER_LEASE = 3;
 
-    /** @param sample leases chosen evenly from all {@code total} */
-    static LeaseCensus of(List<StoredInstance> sample, int total, long nowNanos) {
-        List<StoredInstance> counted =
-                sample.stream().filter(lease -> !isExempt(lease)).toList();
+    /**
+     * @param sample leases chosen evenly from all {@code total}
+     * @param isCurrentHome selects the leases that count. A former home gets no heartbeats for the records that it still has.
+     */
+    static LeaseCensus of(List<StoredInstance> sample, int total, Predicate<InstanceId> isCurrentHome, long nowNanos) {
+        List<StoredInstance> counted = sample.stream()
+                .filter(lease -> !isExempt(lease) && isCurrentHome.test(lease.id()))
+                .toList();
         double scale = (double) total / Math.max(1, sample.size());
         int countedTotal = total - (int) (scale * (sample.size() - counted.size()));
         long[] silent = counted.stream()

@@ -1,11 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.store;
 
+import io.tagbahn.model.InstanceId;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /**
  * The leases of one namespace on a node, including lapsed ones that {@link SelfPreservation} retains.
@@ -29,7 +31,10 @@ final class LeaseTable {
 
     private final SelfPreservation preservation;
 
-    LeaseTable(SelfPreservationConfig config) {
+    private final Predicate<InstanceId> isCurrentHome;
+
+    LeaseTable(SelfPreservationConfig config, Predicate<InstanceId> isCurrentHome) {
+        this.isCurrentHome = isCurrentHome;
         this.preservation = new SelfPreservation(config);
     }
 
@@ -118,7 +123,7 @@ final class LeaseTable {
         List<StoredInstance> sample = new ArrayList<>();
         running.sample(stride, sample);
         retained.sample(stride, sample);
-        return LeaseCensus.of(sample, size(), nowNanos);
+        return LeaseCensus.of(sample, size(), isCurrentHome, nowNanos);
     }
 
     /** The hold starts now and not at the expiry, because this process may have been paused in between. */

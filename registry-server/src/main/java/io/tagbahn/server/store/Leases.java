@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.store;
 
+import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.Namespace;
 import io.tagbahn.model.StoreKeys;
 import java.util.ArrayList;
@@ -8,6 +9,8 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
 
 /**
  * The leases of a node. Each namespace has a {@link LeaseTable} of its own, so that its silent leases neither pause expiry in
@@ -19,18 +22,46 @@ final class Leases {
     private final Map<Namespace, LeaseTable> tables = new LinkedHashMap<>();
     private volatile Map<Namespace, ExpiryPause> pauses = Map.of();
 
+    private volatile Predicate<InstanceId> isCurrentHome = id -> true;
+
+    /** When a lapsed lease of each namespace was last found to be still undecided. */
+    private final Map<Namespace, Long> overdueNanos = new HashMap<>();
+
+    private volatile Set<Namespace> overdue = Set.of();
+
     Leases(SelfPreservationConfig config) {
         this.config = config;
     }
 
     /** Returns the table for an instance's lease. It is valid until the next {@link #due}. */
     LeaseTable of(StoredInstance instance) {
-        return tables.computeIfAbsent(StoreKeys.namespace(instance.id()), first -> new LeaseTable(config));
+        return tables.computeIfAbsent(
+                StoreKeys.namespace(instance.id()), first -> new LeaseTable(config, id -> isCurrentHome.test(id)));
     }
 
     /** Returns the namespaces in which self-preservation has paused expiry. Thread-safe. */
     Map<Namespace, ExpiryPause> pauses() {
         return pauses;
+    }
+
+    void currentHomeOf(Predicate<InstanceId> instances) {
+        isCurrentHome = instances;
+    }
+
+    /** Keeps a lease that is {@link #due} until its next check. */
+    void keepLapsed(StoredInstance instance, long nowNanos) {
+        of(instance).extend(instance, nowNanos + RegistrationStore.RECHECK_INTERVAL.toNanos());
+        if (!instance.isEnding()) {
+            instance.markEnding(nowNanos);
+        } else if (isCurrentHome.test(instance.id())
+                && overdueNanos.put(StoreKeys.namespace(instance.id()), nowNanos) == null) {
+            overdue = Set.copyOf(overdueNanos.keySet());
+        }
+    }
+
+    /** Returns the namespaces in which a lapsed lease has recently outlasted its first check. Thread-safe. */
+    Set<Namespace> overdue() {
+        return overdue;
     }
 
     int size() {
@@ -40,6 +71,11 @@ final class Leases {
     /** See {@link LeaseTable#due}. */
     List<StoredInstance> due(int max, long nowNanos) {
         tables.values().removeIf(table -> table.size() == 0);
+        if (overdueNanos
+                .values()
+                .removeIf(since -> nowNanos - since > 2 * RegistrationStore.RECHECK_INTERVAL.toNanos())) {
+            overdue = Set.copyOf(overdueNanos.keySet());
+        }
         List<StoredInstance> due = new ArrayList<>();
         Map<Namespace, ExpiryPause> paused = new HashMap<>();
         tables.forEach((namespace, table) -> {

@@ -24,6 +24,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.ObjLongConsumer;
 import java.util.function.Predicate;
@@ -48,12 +49,12 @@ public final class RegistrationStore {
     /** Most leases that one tick expires, so that a mass expiry does not block other writes. */
     public static final int EXPIRED_PER_TICK_MAX = 1_000;
 
-    /** Grace period of an expired lease, during which the other homes are asked whether it was renewed there. */
-    public static final Duration GRACE_PERIOD = Duration.ofMillis(400);
+    /** The interval at which a tick reports a lapsed lease again, as long as it is neither renewed nor expired. */
+    public static final Duration RECHECK_INTERVAL = Duration.ofMillis(400);
 
     private final StoreState state;
     private final PersistentRegistrations persistent;
-    private boolean usesGracePeriod;
+    private boolean hasOtherHomes;
 
     public RegistrationStore(StoreLimits limits, LeaseTerms leaseLimits, SelfPreservationConfig preservation) {
         this.state = new StoreState(limits, leaseLimits, preservation);
@@ -300,22 +301,19 @@ public final class RegistrationStore {
     }
 
     /**
-     * Expires up to {@link #EXPIRED_PER_TICK_MAX} leases, writes their tombstones, and discards old tombstones.
-     * Lookups return an instance until the tick that removes it.
+     * Handles up to {@link #EXPIRED_PER_TICK_MAX} lapsed leases, and discards old tombstones. A store without other homes
+     * expires these leases. Any other only reports them, and keeps them until it is told to {@link #expire} them.
      */
     public Expiry tick(Now now) {
         List<InstanceSnapshot> ended = new ArrayList<>();
         List<InstanceSnapshot> ending = new ArrayList<>();
         List<StoredInstance> due = state.leases().due(EXPIRED_PER_TICK_MAX, now.nanos());
         for (StoredInstance stored : due) {
-            if (usesGracePeriod && !stored.isEnding()) {
+            if (hasOtherHomes) {
                 ending.add(state.snapshot(stored, now));
-                state.leases().of(stored).extend(stored, now.nanos() + GRACE_PERIOD.toNanos());
-                stored.ending(true);
+                state.leases().keepLapsed(stored, now.nanos());
             } else {
-                ended.add(state.snapshot(stored, now));
-                state.departs(stored, true, now);
-                state.drop(stored, stored.generation(), true, now);
+                ended.add(expire(stored, now));
             }
         }
         boolean more = state.showImported(EXPIRED_PER_TICK_MAX) || due.size() == EXPIRED_PER_TICK_MAX;
@@ -324,6 +322,32 @@ public final class RegistrationStore {
             persistent.purge(now);
         }
         return new Expiry(ended, ending, more);
+    }
+
+    /**
+     * Expires a lapsed lease that no home has renewed, and returns its last state.
+     *
+     * @param askedNanos when the other homes were asked. Nothing changes unless the lease has been lapsed ever since.
+     */
+    public Optional<InstanceSnapshot> expire(LeaseRef lease, long askedNanos, Now now) {
+        return lapsedSince(lease, askedNanos).map(stored -> expire(stored, now));
+    }
+
+    /** Like {@link #expire}, on a former home whose copy has outlived the record on the homes. It reports no departure. */
+    public void discard(LeaseRef lease, long askedNanos, Now now) {
+        lapsedSince(lease, askedNanos).ifPresent(stored -> state.drop(stored, stored.generation(), true, now));
+    }
+
+    private Optional<StoredInstance> lapsedSince(LeaseRef lease, long sinceNanos) {
+        return Optional.ofNullable(state.find(lease.instanceId()))
+                .filter(stored -> stored.generation() == lease.generation() && stored.isEndingSince(sinceNanos));
+    }
+
+    private InstanceSnapshot expire(StoredInstance stored, Now now) {
+        InstanceSnapshot last = state.snapshot(stored, now);
+        state.departs(stored, true, now);
+        state.drop(stored, stored.generation(), true, now);
+        return last;
     }
 
     public ImportedCopies imported() {
@@ -354,16 +378,21 @@ public final class RegistrationStore {
      * Sets the entries that this node owns. From now on records are posted under these only; existing postings under
      * other entries stay until they are {@linkplain #releasePosted released}.
      *
-     * @param hasOtherHomes whether there are other homes to ask; if so, a tick reports a lease as ending before it expires it
+     * @param hasOtherHomes whether there are other homes to ask; if so, a tick expires no lease
      */
     public void own(Predicate<String> owned, boolean hasOtherHomes) {
         state.own(owned);
-        usesGracePeriod = hasOtherHomes;
+        this.hasOtherHomes = hasOtherHomes;
     }
 
     /** Like {@link #own} for all entries, as on a single node or in a cluster with no more members than replicas. */
     public void ownAll(boolean hasOtherHomes) {
         own(StoreState.ALL, hasOtherHomes);
+    }
+
+    /** Sets the test for the instances of which this node is a current home, and thus gets the heartbeats. Thread-safe. */
+    public void currentHomeOf(Predicate<InstanceId> instances) {
+        state.leases().currentHomeOf(instances);
     }
 
     /** Merges a change from another node and marks the instance as confirmed. Idempotent and commutative. */
@@ -503,6 +532,11 @@ public final class RegistrationStore {
     /** Returns the namespaces in which self-preservation has paused expiry, because too many heartbeats were lost. */
     public Map<Namespace, ExpiryPause> expiryPauses() {
         return state.leases().pauses();
+    }
+
+    /** Returns the namespaces with a lapsed lease whose expiry is waiting for another home. Thread-safe. */
+    public Set<Namespace> overdueNamespaces() {
+        return state.leases().overdue();
     }
 
     // Reads

@@ -302,7 +302,7 @@ final class StoreState {
     void lease(StoredInstance stored, int leaseMillis, long leftMillis, Now now) {
         boolean hadLease = stored.hasLease();
         stored.leaseMillis(leaseMillis);
-        stored.ending(false);
+        stored.clearEnding();
         long expiresNanos = now.nanos() + leftMillis * NANOS_PER_MILLI;
         if (leaseMillis == Change.RecordCopy.NO_LEASE) {
             if (hadLease) {
@@ -320,7 +320,7 @@ final class StoreState {
     }
 
     /**
-     * Returns the remaining lease time to report to other nodes: 0 during the grace period, and more than is left
+     * Returns the remaining lease time to report to other nodes: 0 once the lease has lapsed, and more than is left
      * during self-preservation.
      */
     long leftMillis(StoredInstance stored, Now now) {
@@ -341,7 +341,7 @@ final class StoreState {
         if (stored.isHome()) {
             stored.home(false);
             checked.update(stored);
-            stored.ending(false);
+            stored.clearEnding();
             stored.leaseMillis(0);
             stored.entries(new String[0], stored.posted());
         }

@@ -35,8 +35,10 @@ final class StoredInstance implements Posting {
     private String[] posted = NONE;
 
     private boolean home;
-    /** Whether the lease has lapsed and is in its grace period. */
+    /** Whether the lease has lapsed here, and the other homes have yet to confirm that. */
     private boolean ending;
+
+    private long endingSinceNanos;
 
     private long generation;
     /** Hash of the full registration that this state derives from. */
@@ -146,8 +148,17 @@ final class StoredInstance implements Posting {
         return ending;
     }
 
-    void ending(boolean newEnding) {
-        ending = newEnding;
+    boolean isEndingSince(long nanos) {
+        return ending && endingSinceNanos - nanos <= 0;
+    }
+
+    void markEnding(long nowNanos) {
+        ending = true;
+        endingSinceNanos = nowNanos;
+    }
+
+    void clearEnding() {
+        ending = false;
     }
 
     long generation() {

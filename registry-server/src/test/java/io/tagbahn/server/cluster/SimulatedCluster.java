@@ -117,6 +117,9 @@ public final class SimulatedCluster {
     BiFunction<String, Instance, CompletionStage<ProbeResult>> prober;
 
     /** Applies to nodes started later. */
+    SelfPreservationConfig selfPreservation = SelfPreservationConfig.off();
+
+    /** Applies to nodes started later. */
     Set<String> lostNodes = Set.of();
     /** Applies to the voters of nodes started later, and not to their member lists. */
     Duration forget = NodeConfig.defaults().cluster().forget();
@@ -218,7 +221,7 @@ public final class SimulatedCluster {
             this.id = process.id();
             this.number = number;
             this.process = process;
-            this.store = new RegistrationStore(limits, leases, SelfPreservationConfig.off());
+            this.store = new RegistrationStore(limits, leases, selfPreservation);
             this.roster = roster(number, replicas);
             roster.update(process.machine().members());
             LocalStore replica = new LocalStore(

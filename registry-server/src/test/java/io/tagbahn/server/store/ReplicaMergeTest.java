@@ -367,9 +367,12 @@ class ReplicaMergeTest {
         assertThat(store.tick(later).ending()).isEmpty();
         Now over = new Now(end.nanos() + 10_000_000_000L, 0);
         assertThat(store.tick(over).ending()).hasSize(1);
-        assertThat(store.tick(new Now(over.nanos() + RegistrationStore.GRACE_PERIOD.toNanos(), 0))
-                        .expired())
-                .isEqualTo(1);
+        Now muchLater = new Now(over.nanos() + Duration.ofHours(1).toNanos(), 0);
+        assertThat(store.tick(muchLater).ending()).hasSize(1);
+        assertThat(store.expire(new LeaseRef(ID, 5), end.nanos(), muchLater))
+                .as("on responses from before it was prolonged")
+                .isEmpty();
+        assertThat(store.expire(new LeaseRef(ID, 5), over.nanos(), muchLater)).isPresent();
     }
 
     @Test

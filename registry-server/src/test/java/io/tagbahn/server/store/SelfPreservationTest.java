@@ -80,6 +80,8 @@ class SelfPreservationTest {
             Expiry expiry;
             do {
                 expiry = store.tick(now());
+                // The other homes, if any, have no time left either.
+                expiry.ending().forEach(lapsed -> store.expire(new LeaseRef(lapsed.id(), 1), now().nanos(), now()));
             } while (expiry.more());
             everPaused |= !store.expiryPauses().isEmpty();
         }
@@ -263,7 +265,7 @@ class SelfPreservationTest {
             }
             run(500);
         }
-        run(1_000 + RegistrationStore.GRACE_PERIOD.toMillis());
+        run(1_000 + RegistrationStore.RECHECK_INTERVAL.toMillis());
 
         assertThat(store.instanceCount()).isZero();
         assertThat(store.expiryPauses()).isEmpty();

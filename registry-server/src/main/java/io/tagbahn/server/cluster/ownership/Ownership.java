@@ -212,14 +212,14 @@ public final class Ownership {
     }
 
     private ReplicaStatus narrowed(ReplicaStatus status, Namespace namespace) {
-        return status.selfPreserving() ? status.withSelfPreserving(local.isSelfPreserving(namespace)) : status;
+        return status.selfPreserving() ? status.withSelfPreserving(local.isExpiryPaused(namespace)) : status;
     }
 
     private ReplicaStatus status(OwnershipState now, Coverage coverage) {
         return new ReplicaStatus(
                 now.view().hash(),
                 now.bootstrapped() && !droppedCopies.isLacking() && !isStale(),
-                local.isSelfPreserving(),
+                local.isExpiryPaused(),
                 coverage.hashes(),
                 OptionalLong.of(now.view().layout()));
     }

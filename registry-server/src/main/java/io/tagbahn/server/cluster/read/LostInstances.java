@@ -117,7 +117,7 @@ public final class LostInstances {
         InstanceId id = StoreKeys.plain(expired.id());
         Denial denial = denials.get(expired.id());
         long renewedMillis =
-                expired.atMillis() - expired.record().leaseMillis() - RegistrationStore.GRACE_PERIOD.toMillis();
+                expired.atMillis() - expired.record().leaseMillis() - RegistrationStore.RECHECK_INTERVAL.toMillis();
         if (denial == null || denial.event().atMillis() < renewedMillis) {
             return "the lease of " + id + " expired without a heartbeat";
         }

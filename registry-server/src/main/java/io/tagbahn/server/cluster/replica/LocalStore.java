@@ -283,22 +283,42 @@ public final class LocalStore implements AutoCloseable {
                 to -> to == Buckets.COUNT ? CompletableFuture.completedFuture(null) : walk(to, deadlineNanos, visitor));
     }
 
-    /** Sets the listener for expiring and expired leases. It runs on the writer thread. */
-    public void onExpiry(Consumer<Expiry> listener) {
+    /**
+     * Sets the listener for lapsed and expired leases. It runs on the writer thread.
+     *
+     * @param isCurrentHome see {@link RegistrationStore#currentHomeOf}
+     */
+    public void onExpiry(Consumer<Expiry> listener, Predicate<InstanceId> isCurrentHome) {
+        store.currentHomeOf(isCurrentHome);
         expiryListener = listener;
+    }
+
+    /** Queues {@link RegistrationStore#expire} for each lease. */
+    public CompletionStage<Expiry> expire(List<LeaseRef> lapsed, long askedNanos, long deadlineNanos) {
+        return writes.submit(deadlineNanos, now -> {
+            List<InstanceSnapshot> ended = new ArrayList<>();
+            lapsed.forEach(lease -> store.expire(lease, askedNanos, now).ifPresent(ended::add));
+            Expiry expiry = new Expiry(ended, List.of(), false);
+            report(expiry, now);
+            return expiry;
+        });
+    }
+
+    private void report(Expiry expiry, Now now) {
+        if (!expiry.ended().isEmpty() || !expiry.ending().isEmpty()) {
+            expiryListener.accept(expiry);
+        }
+        expired.add(expiry.ended().size());
+        expiryLog.add(expiry.ended(), now.nanos());
     }
 
     private boolean tick(Now now) {
         Map<Namespace, ExpiryPause> pausesBefore = store.expiryPauses();
         Expiry expiry = store.tick(now);
         logSelfPreservation(pausesBefore, store.expiryPauses());
-        if (!expiry.ended().isEmpty() || !expiry.ending().isEmpty()) {
-            expiryListener.accept(expiry);
-        }
+        report(expiry, now);
         leases = store.leaseCount();
         hasOverrides = store.overrides().digest() != 0;
-        expired.add(expiry.ended().size());
-        expiryLog.add(expiry.ended(), now.nanos());
         leaseEvents.forget(now.epochMillis());
         ticked = now;
         saver.tick(now);
@@ -390,8 +410,14 @@ public final class LocalStore implements AutoCloseable {
         return !store.expiryPauses().isEmpty();
     }
 
-    public boolean isSelfPreserving(Namespace namespace) {
-        return store.expiryPauses().containsKey(namespace);
+    /** Returns true while lapsed leases are kept in any namespace, by self-preservation or because a home is silent. */
+    public boolean isExpiryPaused() {
+        return isSelfPreserving() || !store.overdueNamespaces().isEmpty();
+    }
+
+    public boolean isExpiryPaused(Namespace namespace) {
+        return store.expiryPauses().containsKey(namespace)
+                || store.overdueNamespaces().contains(namespace);
     }
 
     /** Returns the number of leases on this node, as of the last tick. */

@@ -407,6 +407,11 @@ public final class ClusterView {
         return pendingHomes.owners(id.value());
     }
 
+    /** Returns true if this node is a home of the instance on the current or the pending ring. */
+    public boolean isHome(InstanceId id) {
+        return pendingHomes.owns(self, id.value()) || currentHomes.owns(self, id.value());
+    }
+
     /** Returns true if this node is the instance's first home on the current ring. */
     public boolean isFirstHome(InstanceId id) {
         List<String> homes = currentHomes.owners(id.value());

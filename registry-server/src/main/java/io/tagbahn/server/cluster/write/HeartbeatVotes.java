@@ -4,7 +4,10 @@ package io.tagbahn.server.cluster.write;
 import io.tagbahn.model.HeartbeatResult;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.LeaseRef;
+import io.tagbahn.model.NotReady;
 import io.tagbahn.server.protocol.RenewResponse;
+import io.tagbahn.text.Plural;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -16,10 +19,13 @@ import java.util.Set;
  * Combines the homes' responses to a heartbeat. Thread-safe.
  *
  * <p>A home that knows a newer generation wins. Otherwise one renewal is enough: homes that do not know the lease have
- * missed it, and get it by read repair. A bootstrapping home cannot make a lease count as unknown. A lease without any
- * response is left to the next heartbeat.
+ * missed it, and get it by read repair. A bootstrapping home cannot make a lease count as unknown. A response can only
+ * name the leases that are unknown or superseded, so a lease that no home has decided fails its whole request.
  */
 final class HeartbeatVotes {
+
+    private static final Duration RETRY_AFTER = Duration.ofSeconds(1);
+    private static final Votes NO_VOTES = new Votes();
 
     private final Map<LeaseRef, Votes> votes = new LinkedHashMap<>();
 
@@ -49,24 +55,32 @@ final class HeartbeatVotes {
         }
     }
 
-    /** Returns the result for some of the leases, or empty if no home responded for any of them. */
-    synchronized Optional<HeartbeatResult> result(List<LeaseRef> leases) {
-        boolean answered = leases.isEmpty();
+    /**
+     * Returns the result for some of the leases.
+     *
+     * @throws NotReady if one of them was not renewed, and no home could say why
+     */
+    synchronized HeartbeatResult result(List<LeaseRef> leases) {
+        int undecided = 0;
         List<LeaseRef> unknown = new ArrayList<>();
         List<LeaseRef> superseded = new ArrayList<>();
         for (LeaseRef lease : leases) {
-            Votes of = votes.get(lease);
-            if (of == null) {
-                continue;
-            }
-            answered = true;
+            Votes of = votes.getOrDefault(lease, NO_VOTES);
             if (of.superseded) {
                 superseded.add(lease);
-            } else if (of.unknown && of.renewed.isEmpty()) {
+            } else if (of.renewed.isEmpty() && of.unknown) {
                 unknown.add(lease);
+            } else if (of.renewed.isEmpty()) {
+                undecided++;
             }
         }
-        return answered ? Optional.of(new HeartbeatResult(unknown, superseded)) : Optional.empty();
+        if (undecided > 0) {
+            throw new NotReady(
+                    "no home could renew " + undecided + " of " + Plural.of(leases.size(), "lease")
+                            + "; retry the heartbeat",
+                    Optional.of(RETRY_AFTER));
+        }
+        return new HeartbeatResult(unknown, superseded);
     }
 
     synchronized List<Repair> repairs() {

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.cluster.write;
 
-import io.tagbahn.concurrent.Scheduler;
 import io.tagbahn.model.LeaseRef;
 import io.tagbahn.server.cluster.ownership.ClusterContext;
 import io.tagbahn.server.cluster.replica.Replica;
@@ -13,7 +12,6 @@ import io.tagbahn.server.store.Expiry;
 import io.tagbahn.server.store.InstanceSnapshot;
 import io.tagbahn.server.store.Now;
 import io.tagbahn.server.store.RegistrationStore;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -21,18 +19,18 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Coordinates lease expiry with the other nodes.
+ * Decides with the other homes whether a lease that has lapsed on this node expires.
  *
- * <p>Before a lease expires here, it asks the other homes for their remaining time, because this node may have missed
- * heartbeats. After it has expired, it sends the removal to the owners of the instance's entries.
+ * <p>A heartbeat succeeds if it reaches one home. A lease therefore expires only on a current home, and only once every other
+ * home has reported that it has no time left there. A slow or silent node can delay an expiry, but never cause one: the store
+ * keeps the lease and reports it again, until that node responds or is declared dead.
  */
 public final class LeaseExpiry {
-
-    /** A home counts as silent after this time, which leaves the rest of the grace period to act on that. */
-    private static final Duration SILENCE_MAX = RegistrationStore.GRACE_PERIOD.dividedBy(2);
 
     private final ClusterContext context;
     private final Hints hints;
@@ -52,59 +50,82 @@ public final class LeaseExpiry {
     }
 
     private void confirmWithHomes(ClusterView view, List<InstanceSnapshot> ending) {
-        Map<String, List<LeaseRef>> byHome = new LinkedHashMap<>();
+        // Leases are grouped by their homes, so that a silent node delays only its own.
+        Map<Set<String>, List<LeaseRef>> byHomes = new LinkedHashMap<>();
         for (InstanceSnapshot stored : ending) {
-            for (String home : view.homes(stored.id())) {
-                if (!home.equals(view.self())) {
-                    byHome.computeIfAbsent(home, node -> new ArrayList<>())
-                            .add(new LeaseRef(stored.id(), stored.generation()));
+            Set<String> others = new TreeSet<>(view.homes(stored.id()));
+            others.remove(view.self());
+            byHomes.computeIfAbsent(others, homes -> new ArrayList<>())
+                    .add(new LeaseRef(stored.id(), stored.generation()));
+        }
+        byHomes.forEach((homes, leases) -> ask(view, homes, leases));
+    }
+
+    private void ask(ClusterView view, Set<String> homes, List<LeaseRef> leases) {
+        long askedNanos = context.nowNanos();
+        long untilNanos = context.callDeadline();
+        List<CompletableFuture<LeaseTtlResponse>> calls = new ArrayList<>();
+        for (String home : homes) {
+            context.peers()
+                    .get(home, view)
+                    .filter(peer -> !peer.isStalled())
+                    .ifPresent(peer -> calls.add(peer.leases(leases, untilNanos).toCompletableFuture()));
+        }
+        for (CompletionStage<LeaseTtlResponse> call : calls) {
+            call.thenAccept(left -> context.local().write(context.callDeadline(), (store, now) -> {
+                prolong(store, leases, left, now);
+                return left;
+            }));
+        }
+        if (calls.size() == homes.size()) {
+            CompletionStage<Void> allResponded = CompletableFuture.allOf(calls.toArray(CompletableFuture<?>[]::new));
+            allResponded.thenRun(() -> decide(
+                    view, leases, calls.stream().map(CompletableFuture::join).toList(), askedNanos, untilNanos));
+        }
+    }
+
+    /** @param untilNanos after this time, the responses are too old to act on */
+    private void decide(
+            ClusterView view,
+            List<LeaseRef> leases,
+            List<LeaseTtlResponse> responses,
+            long askedNanos,
+            long untilNanos) {
+        // A node that sees another ring may know of homes that were not asked.
+        boolean isConclusive = untilNanos - context.nowNanos() > 0
+                && !context.ownership().isCutOff()
+                && context.view().layout() == view.layout()
+                && responses.stream()
+                        .allMatch(left -> left.node().ring() == view.hash()
+                                && left.leftMillis().size() == leases.size());
+        if (!isConclusive) {
+            return;
+        }
+        List<LeaseRef> expired = new ArrayList<>();
+        List<LeaseRef> outlived = new ArrayList<>();
+        for (int i = 0; i < leases.size(); i++) {
+            long leftMillis = LeaseTtlResponse.UNKNOWN;
+            for (LeaseTtlResponse response : responses) {
+                leftMillis = Math.max(leftMillis, response.leftMillis().get(i));
+            }
+            if (view.isHome(leases.get(i).instanceId())) {
+                if (leftMillis <= 0) {
+                    expired.add(leases.get(i));
                 }
+            } else if (leftMillis == LeaseTtlResponse.UNKNOWN
+                    && responses.stream().allMatch(left -> left.node().bootstrapped())) {
+                outlived.add(leases.get(i));
             }
         }
-        byHome.forEach((home, leases) -> context.peers().get(home, view).ifPresent(peer -> ask(view, peer, leases)));
-    }
-
-    private void ask(ClusterView view, Replica home, List<LeaseRef> leases) {
-        long untilNanos = context.deadlineAfter(RegistrationStore.GRACE_PERIOD);
-        List<LeaseRef> unrenewed = withoutHeartbeats(view, leases);
-        if (home.isStalled()) {
-            postpone(unrenewed, untilNanos);
-            return;
+        if (!expired.isEmpty()) {
+            context.local().expire(expired, askedNanos, untilNanos);
         }
-        CompletionStage<LeaseTtlResponse> response = home.leases(leases, untilNanos);
-        response.thenAccept(left -> context.local().write(untilNanos, (store, now) -> {
-            prolong(store, leases, left, now);
-            return left;
-        }));
-        if (!unrenewed.isEmpty()) {
-            Scheduler.Scheduled silence = context.timer().after(SILENCE_MAX, () -> postpone(unrenewed, untilNanos));
-            response.thenRun(silence::cancel);
+        if (!outlived.isEmpty()) {
+            context.local().write(untilNanos, (store, now) -> {
+                outlived.forEach(lease -> store.discard(lease, askedNanos, now));
+                return outlived;
+            });
         }
-    }
-
-    /**
-     * Returns the leases whose heartbeats may have gone only to other nodes. A former home keeps a record until anti-entropy
-     * moves it, and a node that is taking over may hold one from an earlier ring.
-     */
-    private List<LeaseRef> withoutHeartbeats(ClusterView view, List<LeaseRef> leases) {
-        if (!context.ownership().isBootstrapped()) {
-            return leases;
-        }
-        return leases.stream()
-                .filter(lease -> !view.homes(lease.instanceId()).contains(view.self()))
-                .toList();
-    }
-
-    /** Keeps leases until the next check, and so until their silent home responds or is declared dead. */
-    private void postpone(List<LeaseRef> leases, long untilNanos) {
-        if (leases.isEmpty()) {
-            return;
-        }
-        context.local().write(untilNanos, (store, now) -> {
-            leases.forEach(
-                    lease -> store.prolong(lease, context.config().peerTimeout().toMillis(), now));
-            return leases;
-        });
     }
 
     private static void prolong(RegistrationStore store, List<LeaseRef> leases, LeaseTtlResponse left, Now now) {
@@ -118,7 +139,7 @@ public final class LeaseExpiry {
     private void sendRemovals(ClusterView view, List<InstanceSnapshot> ended) {
         Map<String, List<Change>> byNode = new LinkedHashMap<>();
         for (InstanceSnapshot stored : ended) {
-            Set<String> nodes = new LinkedHashSet<>();
+            Set<String> nodes = new LinkedHashSet<>(view.homes(stored.id()));
             stored.entries().forEach(entry -> nodes.addAll(view.writeOwners(entry)));
             nodes.remove(view.self());
             Change removal = new Change.Removal(stored.id(), stored.generation(), true);

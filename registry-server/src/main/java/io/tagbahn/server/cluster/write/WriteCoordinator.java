@@ -348,11 +348,7 @@ public final class WriteCoordinator {
         if (view.isJoining(view.self())) {
             return CompletableFuture.failedFuture(Ownership.refusalWhileJoining());
         }
-        return heartbeats
-                .renew(leases, deadlineNanos)
-                .thenApply(votes -> votes.result(leases)
-                        .orElseThrow(() ->
-                                new NotReady("no home of the leases could be reached", Optional.of(RETRY_AFTER))));
+        return heartbeats.renew(leases, deadlineNanos).thenApply(votes -> votes.result(leases));
     }
 
     /** Flushes the heartbeats that wait for their batch. */

@@ -66,7 +66,7 @@ public final class Lookups {
 
     /** Returns the reason for what {@link #findLocally} found. The store of a single node is complete, but it may retain dead instances. */
     public DegradedReason localReason(Collection<List<InstanceView>> found) {
-        boolean mayBeDead = guard.data().store().isSelfPreserving(visibility.namespace());
+        boolean mayBeDead = guard.data().store().isExpiryPaused(visibility.namespace());
         for (List<InstanceView> peers : found) {
             mayBeDead = mayBeDead || InstanceView.anyUnconfirmed(peers);
         }

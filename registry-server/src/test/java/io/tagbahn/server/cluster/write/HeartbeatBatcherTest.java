@@ -2,17 +2,18 @@
 package io.tagbahn.server.cluster.write;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tagbahn.model.HeartbeatResult;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.LeaseRef;
+import io.tagbahn.model.NotReady;
 import io.tagbahn.server.protocol.RenewResponse;
 import io.tagbahn.server.protocol.ReplicaStatus;
 import io.tagbahn.server.sim.VirtualTime;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
@@ -57,7 +58,7 @@ class HeartbeatBatcherTest {
         long begunNanos = time.nowNanos();
         List<LeaseRef> leases = List.of(new LeaseRef(new InstanceId("i" + number), number));
         renewals.renew(leases, begunNanos + deadline.toNanos()).thenAccept(votes -> {
-            if (votes.result(leases).equals(Optional.of(said(leases)))) {
+            if (votes.result(leases).equals(said(leases))) {
                 waits.add(Duration.ofNanos(time.nowNanos() - begunNanos).minus(ROUND_TRIP));
             }
             then.run();
@@ -125,8 +126,9 @@ class HeartbeatBatcherTest {
         CompletionStage<HeartbeatVotes> votes = homes(List.of(new LeaseRef(new InstanceId("heard"), 2)), 0);
         time.run(SECOND);
 
-        assertThat(votes.toCompletableFuture().join().result(List.of(new LeaseRef(new InstanceId("unheard"), 2))))
-                .isEmpty();
+        assertThatThrownBy(() ->
+                        votes.toCompletableFuture().join().result(List.of(new LeaseRef(new InstanceId("unheard"), 2))))
+                .isInstanceOf(NotReady.class);
     }
 
     @Test
