@@ -38,6 +38,9 @@ final class Subscription {
     /** Whether a run is scheduled for the time when {@link #throttle} allows it. */
     boolean deferred;
 
+    /** The run that is scheduled because no change will announce the next result. */
+    Scheduler.@Nullable Scheduled retry;
+
     long incompleteSinceNanos;
     /** Whether the last result was incomplete. */
     boolean incomplete;

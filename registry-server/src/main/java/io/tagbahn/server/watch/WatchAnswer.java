@@ -27,7 +27,7 @@ public sealed interface WatchAnswer extends Degradable {
     /** Estimated memory overhead of an object, excluding its text. */
     long FIXED_BYTES = 64;
 
-    /** Returns a hash of the result. Equal results have equal tokens on every node. */
+    /** Identifies the rows, the mark and the total of the result. Equal results have equal tokens on every node. */
     String token();
 
     /** Returns the nodes that produced the result. Changes on those nodes can change it. */
@@ -105,7 +105,7 @@ public sealed interface WatchAnswer extends Degradable {
 
         @Override
         public Optional<ReadGap> unknownBecause() {
-            return found.answered() ? Optional.empty() : found.gap();
+            return found.answered() || !found.isEmpty() ? Optional.empty() : found.gap();
         }
     }
 
@@ -207,7 +207,6 @@ public sealed interface WatchAnswer extends Degradable {
         }
     }
 
-    /** The token excludes the total, so changes beyond the query's limit do not wake readers. */
     static WatchAnswer of(InstanceQuery query, QueryLookupResult found) {
         // An older node ignores the mode and the rank. Its token must differ, so that it answers and the reader
         // notices.
@@ -215,7 +214,13 @@ public sealed interface WatchAnswer extends Degradable {
         for (RankedInstance each : found.result().instances()) {
             hash = RowHash.mixed(hash, each);
         }
-        return new Ranked(found, token(withWarnings(hash, found.result().diagnostics())));
+        QueryResult result = found.result();
+        return new Ranked(
+                found,
+                DeltaTokens.of(
+                        withWarnings(hash, result.diagnostics()),
+                        result.degradedReason(),
+                        result.total() - result.instances().size()));
     }
 
     static WatchAnswer of(LookupResult found) {
@@ -223,7 +228,7 @@ public sealed interface WatchAnswer extends Degradable {
         for (List<InstanceView> peers : found.peers()) {
             hash = ContentHash.mixed(hash, hash(peers));
         }
-        return new Exact(found, token(hash));
+        return new Exact(found, DeltaTokens.of(hash, found.degradedReason(), 0));
     }
 
     /** The token excludes most diagnostics and the ontology version, so changes to those do not wake readers. */
@@ -232,7 +237,7 @@ public sealed interface WatchAnswer extends Degradable {
         for (SemanticLookupResult.Found each : found.found()) {
             hash = ContentHash.mixed(RowHash.mixed(hash, each.match()), hash(each.peers()));
         }
-        return new Semantic(found, token(withWarnings(hash, found.diagnostics())));
+        return new Semantic(found, DeltaTokens.of(withWarnings(hash, found.diagnostics()), found.degradedReason(), 0));
     }
 
     /** A new warning about a term wakes the readers, because they may get no other result for a long time. */
@@ -282,9 +287,5 @@ public sealed interface WatchAnswer extends Degradable {
             hash = ContentHash.mixed(hash, each);
         }
         return hash;
-    }
-
-    private static String token(long hash) {
-        return "w" + Long.toUnsignedString(hash, Character.MAX_RADIX);
     }
 }

@@ -67,6 +67,10 @@ public final class WatchHub implements WatchPeer, AutoCloseable {
     private static final Duration TICK = Duration.ofMillis(100);
     private static final Duration RETRY_DELAY = Duration.ofMillis(250);
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
+
+    /** How often all queries run while a node reports a state that may have made any of their results degraded. */
+    private static final Duration MARK_INTERVAL = Duration.ofSeconds(3);
+
     private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(5);
     private static final Duration CLOSE = Duration.ofSeconds(1);
 
@@ -454,7 +458,7 @@ public final class WatchHub implements WatchPeer, AutoCloseable {
             closureVersion = version;
             addDue(index.closure(inference.closure()));
         }
-        if (!feed.isComplete() && nowNanos - polledNanos > POLL_INTERVAL.toNanos()) {
+        if (!subscriptions.isEmpty() && isPollDue(nowNanos - polledNanos, version)) {
             polledNanos = nowNanos;
             due.addAll(subscriptions.values());
         }
@@ -472,6 +476,12 @@ public final class WatchHub implements WatchPeer, AutoCloseable {
             }
         }
         runDue();
+    }
+
+    /** Returns true if all queries must run, because their results may have changed without a report from the feed. */
+    private boolean isPollDue(long sinceLastNanos, String ontologyVersion) {
+        return (sinceLastNanos > POLL_INTERVAL.toNanos() && !feed.isComplete())
+                || (sinceLastNanos > MARK_INTERVAL.toNanos() && feed.mayDegrade(ontologyVersion));
     }
 
     // ------------------------------------------------------------ queries
@@ -597,7 +607,10 @@ public final class WatchHub implements WatchPeer, AutoCloseable {
     }
 
     private void rerunLater(Subscription subscription, Duration delay) {
-        thread.soon(delay, () -> rerun(subscription));
+        if (subscription.retry != null) {
+            subscription.retry.cancel();
+        }
+        subscription.retry = thread.later(delay, () -> rerun(subscription));
     }
 
     private void rerun(Subscription subscription) {

@@ -20,6 +20,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -50,16 +51,31 @@ class ExpiryPausedTest {
             assertThat(sparql(web, "ASK { ?s ?p ?o }").status()).isEqualTo(200); // loads Jena before the pause starts
             caller.register(
                     new RegisterQuery(instance("alive", "films", "10.0.0.2", 80), List.of()).setLeaseMillis(600_000));
+            WatchQuery films = new WatchQuery(WatchTarget.serviceTags(List.of("films")))
+                    .setDelta(true)
+                    .setWaitMillis(20_000);
+            films.setToken(caller.watch(films).getToken());
+            CompletableFuture<WatchResult> marked =
+                    CompletableFuture.supplyAsync(() -> caller.watch(films), task -> new Thread(task).start());
             caller.register(
                     new RegisterQuery(instance("dead", "books", "10.0.0.1", 80), List.of(BOOK)).setLeaseMillis(2_000));
             await().atMost(Duration.ofSeconds(30))
                     .until(() -> cluster.ids().stream().allMatch(id -> isPaused(cluster.node(id))));
 
+            assertThat(marked.join().isChanged()).isTrue();
+            assertThat(marked.join().getTags().getDegradedReason()).isEqualTo(DegradedReason.EXPIRY_PAUSED);
             checkThrift(caller);
             checkHttp(web);
             checkDns(cluster.node("n1"));
             checkWatch(caller);
             assertThat(isPaused(cluster.node("n1"))).isTrue();
+
+            WatchQuery games = new WatchQuery(WatchTarget.serviceTags(List.of("games"))).setWaitMillis(20_000);
+            games.setToken(caller.watch(games).getToken());
+            caller.deregister("dead", 0);
+            WatchResult unmarked = caller.watch(games);
+            assertThat(unmarked.isChanged()).isTrue();
+            assertThat(unmarked.getTags().isDegraded()).isFalse();
         }
     }
 

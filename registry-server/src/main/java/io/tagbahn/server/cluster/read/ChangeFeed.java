@@ -5,6 +5,7 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.tagbahn.server.changes.ChangeLogs;
 import io.tagbahn.server.cluster.ownership.ClusterContext;
 import io.tagbahn.server.cluster.view.ClusterView;
+import io.tagbahn.server.protocol.ReplicaStatus;
 import java.time.Duration;
 import java.util.Set;
 
@@ -61,6 +62,23 @@ public final class ChangeFeed implements AutoCloseable {
      */
     public synchronized boolean isComplete() {
         return state == State.RUNNING && follower.followed().equals(cover()) && follower.unresponsive() == 0;
+    }
+
+    /**
+     * Returns true if this node or a followed one is in a state that can make results degraded. No change announces that.
+     *
+     * @param ontologyVersion the set of ontologies that this node uses
+     */
+    public boolean mayDegrade(String ontologyVersion) {
+        return mayDegrade(context.ownership().status())
+                || follower.anyReports((status, version) ->
+                        mayDegrade(status) || !(version.isEmpty() || version.equals(ontologyVersion)));
+    }
+
+    private static boolean mayDegrade(ReplicaStatus status) {
+        return status.selfPreserving()
+                || !status.bootstrapped()
+                || status.completeRings().isEmpty();
     }
 
     /** Returns the nodes being followed. A result read from another node may change without a notification. */

@@ -19,6 +19,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.Executor;
+import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 
 /** Long-polls one change log on each of a set of nodes. Only one thread at a time may call {@link #follow}. */
@@ -34,6 +35,10 @@ public final class LogFollower {
     }
 
     private static final Duration WAIT = Duration.ofSeconds(20);
+
+    /** The wait for the log that watches follow. Each response has the node's status, whose changes are in no log. */
+    private static final Duration STATUS_WAIT = Duration.ofSeconds(1);
+
     private static final Duration RETRY = Duration.ofMillis(250);
     private static final int CHANGES_MAX = 10_000;
 
@@ -74,6 +79,13 @@ public final class LogFollower {
         return sources.values().stream().filter(source -> !source.responsive).count();
     }
 
+    /** Returns true if the latest response of any followed node meets a condition. */
+    boolean anyReports(BiPredicate<ReplicaStatus, String> condition) {
+        return sources.values().stream()
+                .map(source -> source.report)
+                .anyMatch(report -> report != null && condition.test(report.status(), report.ontologyVersion()));
+    }
+
     /**
      * Reads every log without waiting. When the stage completes, the changes made so far have been passed on.
      *
@@ -102,20 +114,25 @@ public final class LogFollower {
         }
     }
 
+    /** What a node has said about itself. */
+    private record Report(ReplicaStatus status, String ontologyVersion) {}
+
     /** One node's log. It has at most one poll in flight. */
     private final class Source {
         private final String node;
         private volatile ChangeLogs.Log polledLog = log;
         private volatile Optional<LogPosition> position = Optional.empty();
         private volatile boolean responsive;
+        private volatile @Nullable Report report;
 
         Source(String node) {
             this.node = node;
         }
 
         CompletionStage<LoggedChanges> read(Duration wait) {
+            // Every long poll has the longest deadline, so that a slow node does not count as silent.
             long deadlineNanos =
-                    context.deadlineAfter(wait.plus(context.config().peerTimeout()));
+                    context.deadlineAfter(context.config().peerTimeout().plus(wait.isZero() ? wait : WAIT));
             return context.peers()
                     .get(node, context.view())
                     .filter(replica -> !replica.isStalled())
@@ -125,8 +142,9 @@ public final class LogFollower {
 
         void poll() {
             if (sources.get(node) == this) {
+                Duration wait = log == ChangeLogs.Log.TOUCHES ? STATUS_WAIT : WAIT;
                 // After a failure, an immediate response shows that the node is back.
-                read(responsive ? WAIT : Duration.ZERO).whenCompleteAsync((page, error) -> polled(page), delivery);
+                read(responsive ? wait : Duration.ZERO).whenCompleteAsync((page, error) -> polled(page), delivery);
             }
         }
 
@@ -141,6 +159,7 @@ public final class LogFollower {
             } else if (sources.get(node) == this) {
                 boolean first = position.isEmpty();
                 position = Optional.of(page.next());
+                report = new Report(page.node(), page.ontologyVersion());
                 responsive = true;
                 if (first) {
                     listener.missed();
