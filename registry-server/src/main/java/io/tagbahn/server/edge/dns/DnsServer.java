@@ -86,7 +86,7 @@ public final class DnsServer implements AutoCloseable {
                     services.discovery(),
                     services.queries(),
                     CallContext.NONE.withStale(config.stale()),
-                    names::names,
+                    names,
                     random,
                     loop);
             return new ServedDomain(zone, resolver, authority);

@@ -43,6 +43,7 @@ final class NamesFollower {
     private @Nullable Map<Namespace, NamesByCase> partial;
 
     private Optional<String> token = Optional.empty();
+    private boolean following;
     private boolean closed;
     private @Nullable Future<?> next;
 
@@ -62,6 +63,11 @@ final class NamesFollower {
                         .toList());
     }
 
+    /** Returns false while the catalog cannot be read, so that a name which the indexes lack may exist. */
+    boolean isFollowing() {
+        return following;
+    }
+
     void start() {
         loop.execute(this::read);
     }
@@ -78,7 +84,7 @@ final class NamesFollower {
 
     private void read() {
         if (!closed) {
-            watches.catalogOfKeys(token, WAIT).whenCompleteAsync(this::onPage, loop);
+            watches.catalogOfKeys(token, following ? WAIT : Duration.ZERO).whenCompleteAsync(this::onPage, loop);
         }
     }
 
@@ -88,6 +94,7 @@ final class NamesFollower {
             if (!(cause instanceof RegistryException)) {
                 log.error("failed to read the catalog", cause);
             }
+            following = false;
             scheduleRead(RETRY);
             return;
         }
@@ -108,6 +115,7 @@ final class NamesFollower {
             return;
         }
         current = into;
+        following = true;
         counts.names = into.values().stream().mapToInt(NamesByCase::size).sum();
         partial = null;
         scheduleRead(PAUSE);

@@ -22,6 +22,14 @@ record Resolution(DnsResponseCode code, List<RecordData> answers, long ttlSecond
         answers = List.copyOf(answers);
     }
 
+    /**
+     * Returns this result as it may be sent if instances may be missing. Its records must not be cached, and a lack of
+     * records proves nothing.
+     */
+    Resolution incomplete() {
+        return answers.isEmpty() ? FAILED : new Resolution(code, answers, 0);
+    }
+
     /** Returns the name that the queried one is an alias of, if it is one. */
     Optional<DomainName> canonicalName() {
         return answers.isEmpty() ? Optional.empty() : answers.get(0).canonicalName();

@@ -7,6 +7,7 @@ import io.tagbahn.concurrent.Futures;
 import io.tagbahn.model.CallContext;
 import io.tagbahn.model.Host;
 import io.tagbahn.model.Instance;
+import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.InvalidServiceName;
 import io.tagbahn.model.Iri;
@@ -65,7 +66,7 @@ final class Resolver {
     private final DiscoveryService discovery;
     private final QueryService queries;
     private final CallContext defaults;
-    private final Function<Namespace, Optional<List<NamesByCase>>> names;
+    private final NamesFollower names;
     private final RandomGenerator random;
     private final Executor executor;
 
@@ -75,7 +76,7 @@ final class Resolver {
      * @param ttlSeconds TTL of answer records
      * @param self the advertised host of this node
      * @param defaults the context of every lookup, without its namespace
-     * @param names returns the name indexes of a namespace and its fallback, or empty until they are loaded
+     * @param names the name indexes of all namespaces
      * @param executor the thread that the resolver is confined to
      */
     Resolver(
@@ -86,7 +87,7 @@ final class Resolver {
             DiscoveryService discovery,
             QueryService queries,
             CallContext defaults,
-            Function<Namespace, Optional<List<NamesByCase>>> names,
+            NamesFollower names,
             RandomGenerator random,
             Executor executor) {
         this.zone = zone;
@@ -157,24 +158,59 @@ final class Resolver {
 
     // ------------------------------------------------------------ instances
 
+    /** The instances that a lookup has found. */
+    private record Found(Collection<Instance> instances, boolean mayBeIncomplete) {
+
+        Found with(Found other) {
+            Map<InstanceId, Instance> all = new LinkedHashMap<>();
+            instances.forEach(instance -> all.put(instance.id(), instance));
+            other.instances.forEach(instance -> all.put(instance.id(), instance));
+            return new Found(all.values(), true);
+        }
+    }
+
     private CompletionStage<Resolution> instances(Target.Instances target, Question question, int max) {
-        CompletionStage<Collection<Instance>> lookup;
+        CompletionStage<Found> lookup;
         try {
             lookup = of(target, question.type());
         } catch (InvalidArgument | InvalidServiceName e) {
             return CompletableFuture.completedFuture(Resolution.NO_SUCH_NAME);
         }
-        BiFunction<Collection<Instance>, Throwable, Resolution> handler =
-                (found, error) -> error == null ? toResolution(found, target, question, max) : failed(error, target);
+        return then(lookup, (found, error) -> {
+                    if (error != null) {
+                        return CompletableFuture.completedFuture(failed(error, target));
+                    }
+                    return found.mayBeIncomplete()
+                            ? lookAgain(found, target, question, max)
+                            : CompletableFuture.completedFuture(toResolution(found.instances(), target, question, max));
+                })
+                .thenCompose(Function.identity());
+    }
+
+    /** DNS cannot mark a response, so an incomplete result is used only if a second lookup finds no complete one. */
+    private CompletionStage<Resolution> lookAgain(Found first, Target.Instances target, Question question, int max) {
+        return then(of(target, question.type()), (second, error) -> {
+            if (error == null && !second.mayBeIncomplete()) {
+                return toResolution(second.instances(), target, question, max);
+            }
+            if (error != null && Futures.cause(error) instanceof NoPeersAvailable) {
+                return noInstances(target);
+            }
+            Found best = error == null ? first.with(second) : first;
+            return toResolution(best.instances(), target, question, max).incomplete();
+        });
+    }
+
+    private <T> CompletionStage<T> then(CompletionStage<Found> lookup, BiFunction<Found, Throwable, T> handler) {
         // A local lookup is already complete, so there is no need to switch threads.
         return lookup.toCompletableFuture().isDone() ? lookup.handle(handler) : lookup.handleAsync(handler, executor);
     }
 
-    private CompletionStage<Collection<Instance>> of(Target.Instances target, DnsRecordType type) {
+    private CompletionStage<Found> of(Target.Instances target, DnsRecordType type) {
         Target.Source source = target.source();
         CallContext context = defaults.withNamespace(target.namespace());
         if (source instanceof Target.Listed listed) {
-            return listed.lookup().apply(type, target.namespace());
+            return listed.lookup().apply(type, target.namespace()).thenApply(instances -> new Found(instances, false));
         }
         if (source instanceof Target.ShortName name) {
             return ofShortName(name.folded(), context);
@@ -186,15 +222,15 @@ final class Resolver {
                 : ofConcept(((Target.Concept) source).query(), context);
     }
 
-    private static Collection<Instance> instancesIn(DiscoverResult found) {
+    private static Found instancesIn(DiscoverResult found) {
         List<Instance> instances = new ArrayList<>(found.peers().size());
         for (InstanceView peer : found.peers()) {
             instances.add(peer.instance());
         }
-        return instances;
+        return new Found(instances, found.mayBeIncomplete());
     }
 
-    private CompletionStage<Collection<Instance>> ofShortName(String name, CallContext context) {
+    private CompletionStage<Found> ofShortName(String name, CallContext context) {
         return queries.concepts(context).thenCompose(concepts -> {
             List<Iri> found = concepts.candidates(name);
             return found.size() == 1
@@ -206,7 +242,7 @@ final class Resolver {
     /** Returns the case variants to look up. A newly registered name may not be indexed yet. */
     private List<String> spellings(Target.Service service, Namespace namespace) {
         List<String> known = new ArrayList<>(1);
-        for (NamesByCase index : names.apply(namespace).orElse(List.of())) {
+        for (NamesByCase index : names.names(namespace).orElse(List.of())) {
             known.addAll(index.spellings(service.folded()));
         }
         if (!known.isEmpty()) {
@@ -221,17 +257,17 @@ final class Resolver {
         return spellings;
     }
 
-    private CompletionStage<Collection<Instance>> ofConcept(MatchQuery query, CallContext context) {
+    private CompletionStage<Found> ofConcept(MatchQuery query, CallContext context) {
         return queries.matches(query, Selector.NONE, Optional.empty(), context).thenApply(Resolver::distinct);
     }
 
-    private static Collection<Instance> distinct(SemanticDiscoverResult found) {
+    private static Found distinct(SemanticDiscoverResult found) {
         Map<Object, Instance> instances = new LinkedHashMap<>();
         found.found().forEach(match -> addAll(match.peers(), instances));
         if (instances.isEmpty() && found.mayBeIncomplete()) {
             throw new NotReady("no instances found, but the result may be incomplete", Optional.empty());
         }
-        return instances.values();
+        return new Found(instances.values(), found.mayBeIncomplete());
     }
 
     private static void addAll(List<InstanceView> peers, Map<Object, Instance> instances) {
@@ -263,13 +299,13 @@ final class Resolver {
         if (!(target.source() instanceof Target.Service service)) {
             return Resolution.NO_DATA;
         }
-        Optional<List<NamesByCase>> known = names.apply(target.namespace());
+        Optional<List<NamesByCase>> known = names.names(target.namespace());
         if (known.isEmpty()) {
             return Resolution.FAILED;
         }
         return known.get().stream().anyMatch(index -> exists(index, service.folded(), target.form()))
                 ? Resolution.NO_DATA
-                : Resolution.NO_SUCH_NAME;
+                : names.isFollowing() ? Resolution.NO_SUCH_NAME : Resolution.FAILED;
     }
 
     /**
