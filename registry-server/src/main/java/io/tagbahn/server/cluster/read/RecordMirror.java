@@ -57,6 +57,31 @@ public final class RecordMirror implements AutoCloseable {
     private static final Duration RETRY = Duration.ofMillis(250);
     private static final int BATCH_MAX = 500;
 
+    /** What the copy may lack. */
+    private enum State {
+        /** It has not been listed yet, or has been behind for longer than {@link #STALE_MAX}. It must not be read. */
+        INCOMPLETE,
+        /** It has every change that the logs have reported, or is about to read it. */
+        FOLLOWING,
+        /** Changes were missed, and the listing that replaces them has not taken effect yet. */
+        BRIDGING
+    }
+
+    /** The progress of the listing of all records. */
+    private sealed interface Listing {
+
+        record Due(long notBeforeNanos) implements Listing {}
+
+        /** A page is being read. */
+        record Running() implements Listing {}
+
+        /** A page is being read, but something may have been missed since the first one. Another listing must follow. */
+        record Superseded() implements Listing {}
+
+        /** @param upTo the listing takes effect once the changes up to this sequence number have been read */
+        record Done(long upTo) implements Listing {}
+    }
+
     private final ClusterContext context;
     private final Scheduler thread;
     private final Listener listener;
@@ -75,24 +100,14 @@ public final class RecordMirror implements AutoCloseable {
     private final List<CatchUp> catchUps = new ArrayList<>();
     private Map<InstanceId, Long> reading = Map.of();
     private long sequence;
-    private boolean paging;
     private boolean draining;
-
-    private @Nullable Scan scan;
-    private boolean scanWanted;
-    private long scanAtNanos;
+    private Listing listing;
     private long layout;
-
-    /** The sequence number up to which changes must be read before the last listing has taken effect. */
-    private long scannedUpTo = Long.MAX_VALUE;
-
-    /** Whether changes were missed, and the listing that replaces them has not taken effect yet. */
-    private boolean gap;
+    private volatile State state = State.INCOMPLETE;
 
     /** The last {@linkplain CatchUpTracker#epoch epoch} in which the copy caught up. */
     private volatile long epoch;
 
-    private volatile boolean complete;
     private volatile long currentNanos;
     private long settledNanos;
     private volatile boolean closed;
@@ -106,16 +121,12 @@ public final class RecordMirror implements AutoCloseable {
 
         @Override
         public void missed() {
-            gap = true;
-            scanWanted = true;
+            if (state == State.FOLLOWING) {
+                state = State.BRIDGING;
+            }
+            listAgain();
             step();
         }
-    }
-
-    /** A listing in progress. */
-    private static final class Scan {
-        private final Set<InstanceId> seen = new HashSet<>();
-        private ScanCursor cursor = ScanCursor.START;
     }
 
     /**
@@ -154,8 +165,8 @@ public final class RecordMirror implements AutoCloseable {
         this.logs = new LogFollower(ChangeLogs.Log.RECORDS, context, thread, thread, new LogListener());
         this.refresh = new MirrorRefresh(context, this::catchUp);
         this.epoch = context.freshness().epoch();
-        this.scanAtNanos = context.nowNanos();
-        this.settledNanos = scanAtNanos;
+        this.settledNanos = context.nowNanos();
+        this.listing = new Listing.Due(settledNanos);
     }
 
     public void start() {
@@ -166,7 +177,7 @@ public final class RecordMirror implements AutoCloseable {
     /** Returns true if the copy has every record that existed at some time within {@link #STALE_MAX}. */
     public boolean isComplete() {
         // After a pause of the process, a read may come before the next tick.
-        return complete && context.nowNanos() - currentNanos <= STALE_MAX.toNanos();
+        return state != State.INCOMPLETE && context.nowNanos() - currentNanos <= STALE_MAX.toNanos();
     }
 
     /** Returns true if the copy is complete, and has caught up since the process was last paused. */
@@ -264,7 +275,7 @@ public final class RecordMirror implements AutoCloseable {
         logs.follow(view.reachable().keySet());
         if (layout != view.layout()) {
             layout = view.layout();
-            scanWanted = true;
+            listAgain();
         }
         settle();
         changed(List.copyOf(unknown));
@@ -273,7 +284,7 @@ public final class RecordMirror implements AutoCloseable {
                         .map(records::get)
                         .toList(),
                 List.of());
-        if (catchUps.isEmpty() && complete && (!isCurrent() || refresh.isIdle())) {
+        if (catchUps.isEmpty() && state != State.INCOMPLETE && (!isCurrent() || refresh.isIdle())) {
             catchUps.add(new CatchUp(context.nowNanos(), Optional.empty()));
         }
         catchUps.forEach(caller -> caller.repeats = false);
@@ -294,7 +305,7 @@ public final class RecordMirror implements AutoCloseable {
         return logs.unresponsive() < context.view().homesWanted();
     }
 
-    /** Starts the next batch and the next page. A page may wait seconds for a silent node, and must delay no batch. */
+    /** Starts the next batch, and a listing if one is due. A page may wait seconds for a silent node, and must delay no batch. */
     private void step() {
         if (closed) {
             return;
@@ -302,8 +313,9 @@ public final class RecordMirror implements AutoCloseable {
         if (reading.isEmpty() && !dirty.isEmpty()) {
             readBatch();
         }
-        if (!paging && (scan != null || (scanWanted && context.nowNanos() - scanAtNanos >= 0))) {
-            readPage();
+        if (listing instanceof Listing.Due due && context.nowNanos() - due.notBeforeNanos() >= 0) {
+            listing = new Listing.Running();
+            readPage(ScanCursor.START, new HashSet<>());
         }
     }
 
@@ -364,67 +376,74 @@ public final class RecordMirror implements AutoCloseable {
 
     // ------------------------------------------------------------ listing
 
-    private void readPage() {
-        Scan running = scan == null ? new Scan() : scan;
-        scanWanted &= scan != null;
-        scan = running;
-        paging = true;
+    private void listAgain() {
+        if (listing instanceof Listing.Done) {
+            listing = new Listing.Due(context.nowNanos());
+        } else if (listing instanceof Listing.Running) {
+            listing = new Listing.Superseded();
+        }
+    }
+
+    /** @param seen the instances of the earlier pages */
+    private void readPage(ScanCursor cursor, Set<InstanceId> seen) {
         long deadlineNanos = context.deadlineAfter(CATCH_UP_MAX);
         run(
                 new RecordReader(context.ownership(), context.peers())
-                        .page(running.cursor, RecordPage.RECORDS_MAX, deadlineNanos),
+                        .page(cursor, RecordPage.RECORDS_MAX, deadlineNanos),
                 page -> {
-                    paging = false;
                     if (page == null || page.mayBeIncomplete()) {
-                        scan = null;
-                        scanWanted = true;
-                        scanAtNanos = context.deadlineAfter(RETRY);
+                        listing = new Listing.Due(context.deadlineAfter(RETRY));
                     } else {
-                        listed(running, page);
+                        listed(seen, page);
                     }
                 });
     }
 
     /** A listing asks one home, which may lag. So it only names the differences, and all homes decide them. */
-    private void listed(Scan running, RecordList page) {
+    private void listed(Set<InstanceId> seen, RecordList page) {
         for (Change.RecordCopy record : page.records()) {
-            running.seen.add(record.id());
+            seen.add(record.id());
             if (differs(record)) {
                 markDirty(record.id());
             }
         }
-        if (page.next().isPresent()) {
-            running.cursor = page.next().get();
-        } else {
-            records.keySet().stream().filter(id -> !running.seen.contains(id)).forEach(this::markDirty);
+        if (page.next().isEmpty()) {
+            records.keySet().stream().filter(id -> !seen.contains(id)).forEach(this::markDirty);
             reading.keySet().forEach(this::markDirty); // that batch may be older than the listing
-            scan = null;
-            scannedUpTo = sequence;
+            listing = listing instanceof Listing.Superseded
+                    ? new Listing.Due(context.nowNanos())
+                    : new Listing.Done(sequence);
+        } else if (!closed) {
+            readPage(page.next().get(), seen);
         }
     }
 
     // ------------------------------------------------------------ completeness
 
-    /** Updates {@link #complete}, and ends the calls of {@link #catchUp} that need not wait any longer. */
+    /** Updates the {@link State}, and ends the calls of {@link #catchUp} that need not wait any longer. */
     private void settle() {
         long nowNanos = context.nowNanos();
         // After a long pause, the logs count as followed although their changes have not arrived yet.
-        scanWanted |= nowNanos - settledNanos > STALE_MAX.toNanos();
+        if (nowNanos - settledNanos > STALE_MAX.toNanos()) {
+            listAgain();
+        }
         settledNanos = nowNanos;
         long firstUnread = Stream.concat(reading.values().stream(), dirty.values().stream())
                 .mapToLong(Long::longValue)
                 .min()
                 .orElse(Long.MAX_VALUE);
-        if (scan == null && !scanWanted && scannedUpTo < firstUnread && unknown.isEmpty() && followsEveryInstance()) {
+        if (listing instanceof Listing.Done done
+                && done.upTo() < firstUnread
+                && unknown.isEmpty()
+                && followsEveryInstance()) {
             currentNanos = nowNanos;
-            complete = true;
-            gap = false;
+            state = State.FOLLOWING;
         } else if (nowNanos - currentNanos > STALE_MAX.toNanos()) {
-            complete = false;
+            state = State.INCOMPLETE;
         }
         for (CatchUp caller : List.copyOf(catchUps)) {
             Round round = caller.round;
-            if (complete && round != null && round.upTo() < firstUnread) {
+            if (state != State.INCOMPLETE && round != null && round.upTo() < firstUnread) {
                 apply(round);
                 end(caller, round);
             }
@@ -437,7 +456,7 @@ public final class RecordMirror implements AutoCloseable {
 
     /** Takes note of a round whose changes the copy now has. */
     private void apply(Round round) {
-        boolean whole = !gap && unknown.isEmpty();
+        boolean whole = state == State.FOLLOWING && unknown.isEmpty();
         refresh.caughtUp(round.startNanos(), whole && round.coversAll(), round.majority());
         // Once this node has its own share again, it serves what it can reach, as on one side of a partition.
         if (whole && (round.coversAll() || round.bootstrapped())) {
