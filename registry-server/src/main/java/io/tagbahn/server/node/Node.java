@@ -37,6 +37,7 @@ import io.tagbahn.server.node.disk.AuditFile;
 import io.tagbahn.server.node.disk.AuditRouter;
 import io.tagbahn.server.node.disk.DataDirectory;
 import io.tagbahn.server.node.disk.DiskWriter;
+import io.tagbahn.server.node.disk.LeaseEventFile;
 import io.tagbahn.server.node.disk.OntologyFolder;
 import io.tagbahn.server.node.disk.OperatorStatusFile;
 import io.tagbahn.server.node.disk.PersistentLog;
@@ -134,6 +135,7 @@ public final class Node implements AutoCloseable {
             this.access = resources.access();
             OperatorStatusFile statuses = opened.add(new OperatorStatusFile(directory));
             PersistentLog registrations = opened.add(new PersistentLog(directory));
+            LeaseEventFile leaseEvents = opened.add(new LeaseEventFile(directory));
             LocalStore store = opened.add(new LocalStore(
                     config.limits().store(),
                     config.lease(),
@@ -157,6 +159,8 @@ public final class Node implements AutoCloseable {
                     sources.ticker());
             store.onEntries(EntryListener.both(inference.indexer(), changeLogs));
             store.restorePersistent(registrations.load(), registrations);
+            store.leaseEvents()
+                    .restore(leaseEvents.load(), leaseEvents, sources.ticker().getAsLong());
             inference.start();
             store.start();
             this.guard = new RequestGuard(access.access(), data(store), id, sources.ticker());

@@ -10,15 +10,19 @@ import io.tagbahn.model.HostPort;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.LeaseRef;
+import io.tagbahn.model.Namespace;
 import io.tagbahn.model.NotReady;
 import io.tagbahn.model.RegisterMode;
 import io.tagbahn.model.RegisterRequest;
 import io.tagbahn.model.ServiceName;
 import io.tagbahn.server.cluster.SimulatedCluster.SimulatedNode;
 import io.tagbahn.server.cluster.read.LookupResult;
+import io.tagbahn.server.cluster.read.LostInstances;
+import io.tagbahn.server.cluster.replica.LeaseEventLog;
 import io.tagbahn.server.node.NodeConfig;
 import io.tagbahn.server.protocol.RegisterCommand;
 import io.tagbahn.server.sim.Seeds;
+import io.tagbahn.server.store.InstanceSnapshot;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -194,6 +198,27 @@ class LeaseExpirySimulationTest {
         cluster.run(Duration.ofSeconds(15));
         assertThat(lookUp(cluster.node("n1")).degraded()).isFalse();
         assertThat(cluster.running()).allMatch(node -> node.store.instanceCount() == 0);
+    }
+
+    @Test
+    void expiryOnAHomeThatMissedTheDeregistrationLosesNoService() {
+        start(1, 3, 1);
+        InstanceSnapshot record = cluster.node("n0")
+                .store
+                .snapshot(leases.get(0).instanceId(), cluster.now())
+                .orElseThrow();
+        cluster.node("n0").cluster.coordinator().deregister(leases.get(0), cluster.deadline());
+        cluster.run(LEASE);
+        LeaseEventLog missed = cluster.node("n2").cluster.context().local().leaseEvents();
+
+        missed.expired(record, cluster.now().epochMillis());
+
+        CompletableFuture<List<LostInstances.Lost>> lost = cluster.node("n1")
+                .cluster
+                .lost(Namespace.DEFAULT, cluster.deadline())
+                .toCompletableFuture();
+        cluster.run(Duration.ofSeconds(1));
+        assertThat(lost).isCompletedWithValue(List.of());
     }
 
     @Test

@@ -22,6 +22,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -30,7 +31,7 @@ import java.util.stream.Stream;
  *
  * <p>A tombstone holds only an id and is soon discarded, so it cannot say which service has gone. This log keeps the
  * latest expiry of each service and set of tags, the latest deregistration of each service, and the latest denied
- * heartbeat of each instance. It is neither replicated nor stored. When it is full, the largest partition loses its oldest
+ * heartbeat of each instance. It is written to disk in the background. When it is full, the largest partition loses its oldest
  * event, so neither the churn of one namespace nor a flood of denials displaces the events of others.
  */
 public final class LeaseEventLog implements DepartureListener {
@@ -45,6 +46,9 @@ public final class LeaseEventLog implements DepartureListener {
 
     /** The estimated heap size of an event without its texts. It also exceeds the encoded size. */
     private static final int EVENT_BYTES = 256;
+
+    /** The shortest time between two writes in the background. */
+    private static final Duration SAVE_INTERVAL = Duration.ofSeconds(1);
 
     private record PartitionKey(Namespace namespace, boolean holdsDenials) {}
 
@@ -64,8 +68,19 @@ public final class LeaseEventLog implements DepartureListener {
     }
 
     private final Map<PartitionKey, Partition> partitions = new HashMap<>();
+    private LeaseEventStore disk = LeaseEventStore.NONE;
+    private boolean unsaved;
+    private long savedNanos;
     private long lastPosition;
     private long bytes;
+
+    /** Loads the events of an earlier process, and writes all later changes to a disk. */
+    public synchronized void restore(List<LeaseEvent> events, LeaseEventStore store, long nowNanos) {
+        events.stream().sorted(Comparator.comparingLong(LeaseEvent::atMillis)).forEach(this::add);
+        disk = store;
+        unsaved = false;
+        savedNanos = nowNanos;
+    }
 
     @Override
     public void expired(InstanceSnapshot last, long atMillis) {
@@ -78,30 +93,46 @@ public final class LeaseEventLog implements DepartureListener {
                 0,
                 last.statusOverride(),
                 last.origin());
-        add(
-                new Offer(last.instance().serviceName(), entries.hashCode()),
-                new LeaseEvent.Expired(record, atMillis),
-                BatchLimits.bytesOf(record));
+        add(new LeaseEvent.Expired(record, atMillis));
     }
 
     @Override
     public void deregistered(Instance stored, long generation, long atMillis) {
-        ServiceName service = stored.serviceName();
-        add(
-                service,
-                new LeaseEvent.Deregistered(stored.id(), service, generation, atMillis),
-                BatchLimits.bytesOf(stored.id()) + Utf8.length(service.value()));
+        add(new LeaseEvent.Deregistered(stored.id(), stored.serviceName(), generation, atMillis));
+    }
+
+    /** Records the deregistration of a lost instance. Completes once that is on disk, or the write has failed. */
+    public CompletionStage<Boolean> retire(LeaseEvent.Deregistered event) {
+        add(event);
+        return save();
     }
 
     /** Records that a heartbeat was unauthorized. */
     public void denied(InstanceId key, Unauthorized.Reason reason, long atMillis) {
-        add(key, new LeaseEvent.Denied(key, reason, atMillis), BatchLimits.bytesOf(key));
+        add(new LeaseEvent.Denied(key, reason, atMillis));
+    }
+
+    private void add(LeaseEvent event) {
+        if (event instanceof LeaseEvent.Expired expired) {
+            Offer offer =
+                    new Offer(expired.service(), expired.record().entries().hashCode());
+            add(offer, event, BatchLimits.bytesOf(expired.record()));
+        } else if (event instanceof LeaseEvent.Deregistered gone) {
+            add(
+                    gone.service(),
+                    event,
+                    BatchLimits.bytesOf(gone.id()) + Utf8.length(gone.service().value()));
+        } else {
+            add(event.id(), event, BatchLimits.bytesOf(event.id()));
+        }
     }
 
     private synchronized void add(Object subject, LeaseEvent event, long contentBytes) {
         Partition partition = partitions.computeIfAbsent(
                 new PartitionKey(StoreKeys.namespace(event.id()), event instanceof LeaseEvent.Denied),
                 first -> new Partition());
+        // Denials are saved with the next expiry. Callers without a token must not be able to cause writes.
+        unsaved |= !(event instanceof LeaseEvent.Denied);
         remove(partition, subject);
         Logged logged = new Logged(++lastPosition, event, EVENT_BYTES + contentBytes);
         partition.bySubject.put(subject, logged);
@@ -132,9 +163,34 @@ public final class LeaseEventLog implements DepartureListener {
         partitions.values().removeIf(partition -> partition.bySubject.isEmpty());
     }
 
+    synchronized void saveIfDue(long nowNanos) {
+        if (unsaved && nowNanos - savedNanos >= SAVE_INTERVAL.toNanos()) {
+            savedNanos = nowNanos;
+            save();
+        }
+    }
+
+    synchronized void flush() {
+        if (unsaved) {
+            save();
+        }
+    }
+
+    private synchronized CompletionStage<Boolean> save() {
+        unsaved = false;
+        return disk.save(this::all);
+    }
+
+    private synchronized List<LeaseEvent> all() {
+        return partitions.values().stream()
+                .flatMap(partition -> partition.bySubject.values().stream())
+                .map(Logged::event)
+                .toList();
+    }
+
     /** Discards the events of deleted namespaces, so that a new namespace of the same name does not inherit them. */
     public synchronized void retain(Predicate<Namespace> exists) {
-        partitions.keySet().removeIf(key -> !exists.test(key.namespace()));
+        unsaved |= partitions.keySet().removeIf(key -> !exists.test(key.namespace()));
         bytes = partitions.values().stream()
                 .mapToLong(partition -> partition.bytes)
                 .sum();

@@ -320,6 +320,7 @@ public final class LocalStore implements AutoCloseable {
         leases = store.leaseCount();
         hasOverrides = store.overrides().digest() != 0;
         leaseEvents.forget(now.epochMillis());
+        leaseEvents.saveIfDue(now.nanos());
         ticked = now;
         saver.tick(now);
         persistentStore.compactIfDue(store.persistent()::all);
@@ -443,10 +444,11 @@ public final class LocalStore implements AutoCloseable {
         return store.instanceCount();
     }
 
-    /** Executes the queued writes, persists the status overrides, and stops. */
+    /** Executes the queued writes, persists the status overrides and lease events, and stops. */
     @Override
     public void close() {
         writes.close();
         saver.flush(ticked);
+        leaseEvents.flush();
     }
 }

@@ -10,14 +10,41 @@ import io.tagbahn.thrift.peer.LeaseDeregistered;
 import io.tagbahn.thrift.peer.LeaseEvents;
 import io.tagbahn.thrift.peer.LeaseExpired;
 import io.tagbahn.wire.WireErrors;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
+import org.apache.thrift.TDeserializer;
+import org.apache.thrift.TException;
+import org.apache.thrift.TSerializer;
+import org.apache.thrift.protocol.TCompactProtocol;
 
 /** Maps lease events to and from their Thrift types. */
-final class WireLeaseEvents {
+public final class WireLeaseEvents {
 
     private WireLeaseEvents() {}
+
+    /** Encodes events for the data directory. */
+    public static byte[] toBytes(List<LeaseEvent> events) throws IOException {
+        try {
+            return new TSerializer(new TCompactProtocol.Factory())
+                    .serialize(toWire(new LeaseEventPage(events, OptionalLong.empty())));
+        } catch (TException e) {
+            throw new IOException(e);
+        }
+    }
+
+    /** @throws IOException if the bytes are not a result of {@link #toBytes} */
+    public static List<LeaseEvent> fromBytes(byte[] bytes) throws IOException {
+        try {
+            LeaseEvents wire = new LeaseEvents();
+            // No list or string can be longer than the input.
+            new TDeserializer(new TCompactProtocol.Factory(bytes.length, bytes.length)).deserialize(wire, bytes);
+            return fromWire(wire).events();
+        } catch (TException | RuntimeException e) {
+            throw new IOException("it is damaged", e);
+        }
+    }
 
     static LeaseEvents toWire(LeaseEventPage page) {
         LeaseEvents wire = new LeaseEvents(new ArrayList<>(), new ArrayList<>(), new ArrayList<>());

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.service.gateway;
 
+import io.tagbahn.concurrent.Futures;
 import io.tagbahn.model.AdminState;
 import io.tagbahn.model.CallContext;
 import io.tagbahn.model.HeartbeatResult;
@@ -24,6 +25,7 @@ import io.tagbahn.server.namespace.WriteGate;
 import io.tagbahn.server.protocol.Change;
 import io.tagbahn.server.protocol.CheckResult;
 import io.tagbahn.server.protocol.CheckStatus;
+import io.tagbahn.server.protocol.LeaseEvent;
 import io.tagbahn.server.protocol.RegisterCommand;
 import java.util.List;
 import java.util.Map;
@@ -128,12 +130,13 @@ public final class Writes {
         NodeData data = guard.data();
         return data.cluster()
                 .lost(caller.namespace(), guard.preliminaryDeadline(deadlineNanos))
-                .thenAccept(all -> all.stream()
+                .thenCompose(all -> Futures.all(all.stream()
                         .map(LostInstances.Lost::record)
                         .filter(record -> record.id().equals(key) && mayModify(record.plain()))
-                        .forEach(record -> data.store()
-                                .leaseEvents()
-                                .deregistered(record.instance(), record.generation(), data.hybridMillis())));
+                        .map(record -> new LeaseEvent.Deregistered(
+                                key, record.instance().serviceName(), record.generation(), data.hybridMillis()))
+                        .map(event -> data.store().leaseEvents().retire(event))
+                        .toList()));
     }
 
     private boolean mayModify(Change.RecordCopy plain) {
