@@ -11,7 +11,6 @@ import io.tagbahn.model.Namespace;
 import io.tagbahn.model.NotFound;
 import io.tagbahn.model.RegisterMode;
 import io.tagbahn.model.StaleGeneration;
-import io.tagbahn.model.StoreKeys;
 import io.tagbahn.server.protocol.ApplyOutcome;
 import io.tagbahn.server.protocol.Change;
 import io.tagbahn.server.protocol.HealthVerdict;
@@ -45,6 +44,9 @@ public final class RegistrationStore {
 
     /** How far a generation may be ahead of the {@link HybridClock}. */
     public static final Duration GENERATION_AHEAD_MAX = Duration.ofMinutes(5);
+
+    /** Generations from this one on are taken to be times in milliseconds; it is one in 2004. Lower ones are counters. */
+    public static final long TIMESTAMP_MIN = 1L << 40;
 
     /** Most leases that one tick expires, so that a mass expiry does not block other writes. */
     public static final int EXPIRED_PER_TICK_MAX = 1_000;
@@ -89,6 +91,16 @@ public final class RegistrationStore {
         InstanceId id = command.instance().id();
         StoredInstance known = state.find(id);
         state.checkAhead("generation", id, command.generation().orElse(0), now);
+        if (known != null && WriteCommands.isRepeated(command, known)) {
+            int leaseMillis =
+                    command.mode() == RegisterMode.REPLACE || command.lease().isPresent()
+                            ? state.leaseLimits.clampedMillis(command.lease())
+                            : known.leaseMillis();
+            // The first attempt may not have reached the owners of the tags that it removed.
+            List<String> removed =
+                    command.mode() == RegisterMode.REMOVE ? WriteCommands.removable(command, known) : List.of();
+            return grantLease(known, known.generation(), leaseMillis, removed, now);
+        }
         if (command.mode() == RegisterMode.REPLACE) {
             long newest = state.newest(id, now);
             // If only postings are stored, the record of the same generation may have been lost in transit.
@@ -162,8 +174,7 @@ public final class RegistrationStore {
             after = EntrySets.union(before, added);
             state.checkBytes(after);
         } else {
-            List<String> removable = EntrySets.minus(named, List.of(StoreKeys.nameEntry(known.instance())));
-            after = EntrySets.minus(before, removable);
+            after = EntrySets.minus(before, WriteCommands.removable(command, known));
             removed = EntrySets.minus(before, after);
         }
         PostingDiff diff = state.postingDiff(known, state.ownedOf(after));
@@ -473,6 +484,11 @@ public final class RegistrationStore {
         return state.find(id) == null
                 ? state.tombstones.get(id, now.nanos()).filter(tombstone -> !tombstone.ended())
                 : Optional.empty();
+    }
+
+    /** Lets the callers in a namespace that has been created again count their generations from the start. Writer only. */
+    public void forgetCounters(Namespace namespace, Now now) {
+        state.tombstones.forget(namespace, TIMESTAMP_MIN, now.nanos());
     }
 
     /** Returns the tombstones of a bucket's removed instances, sorted by id. Writer only. */

@@ -212,6 +212,17 @@ final class Tombstones {
         return new InstanceId(new String(text, StandardCharsets.UTF_8));
     }
 
+    /** Ends the lifetime of a namespace's tombstones whose generation is below a limit. */
+    void forget(Namespace namespace, long belowGeneration, long nowNanos) {
+        for (int i = 0; i < count; i++) {
+            int position = (oldest + i) % hashes.length;
+            if (generations[position] < belowGeneration
+                    && StoreKeys.namespace(id(position)).equals(namespace)) {
+                expiresAtNanos[position] = nowNanos;
+            }
+        }
+    }
+
     /** Discards expired tombstones. */
     void forget(long nowNanos) {
         while (count > 0 && expiresAtNanos[oldest] - nowNanos <= 0) {

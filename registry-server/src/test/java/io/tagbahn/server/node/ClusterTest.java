@@ -252,14 +252,19 @@ class ClusterTest {
     }
 
     @Test
-    void everyNodeRejectsAReusedGenerationEvenWithTheSameData() {
+    void everyNodeAcceptsAReusedGenerationOnlyWithTheSameData() {
         cluster = SHARED.empty(sharedFolder, 2, "a", "b", "c", "d", "e");
         LeaseGrant grant = register("a", 0);
         var instance = instance("i0", "service0", "10.0.0.1", 80);
 
         for (String node : cluster.ids()) {
+            assertThat(cluster.at(node)
+                            .register(new RegisterQuery(instance, tags(0)).setGeneration(grant.getGeneration()))
+                            .getGeneration())
+                    .isEqualTo(grant.getGeneration());
             assertThatThrownBy(() -> cluster.at(node)
-                            .register(new RegisterQuery(instance, tags(0)).setGeneration(grant.getGeneration())))
+                            .register(
+                                    new RegisterQuery(instance, List.of("other")).setGeneration(grant.getGeneration())))
                     .isInstanceOfSatisfying(
                             StaleGeneration.class,
                             stale -> assertThat(stale.current()).isEqualTo(grant.getGeneration()));

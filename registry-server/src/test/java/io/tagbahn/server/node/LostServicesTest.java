@@ -184,6 +184,15 @@ final class LostServicesTest {
     }
 
     @Test
+    void aNewNamespaceAcceptsTheGenerationsOfItsPredecessor() {
+        String body = "{'service':'cart','host':'127.0.0.1','port':7200,'generation':1}";
+        succeed(in("review").http("PUT", "instances/cart-1", body));
+        succeed(shop.full().http("DELETE", "namespaces/review?force=true", ""));
+
+        succeed(in("review").http("PUT", "instances/cart-1", body));
+    }
+
+    @Test
     void aNewNamespaceInheritsNoLostServices() {
         succeed(shop.full().http("DELETE", "namespaces/preview", ""));
 

@@ -29,6 +29,7 @@ final class StoreModel {
         long generation;
         long leaseMillis;
         long expiresNanos;
+        Set<String> replacedWith = Set.of();
 
         Entry(Instance instance, Set<String> tags) {
             this.instance = instance;
@@ -58,7 +59,8 @@ final class StoreModel {
         long generation = request.generation().orElse(Math.max(newest + 1, now.epochMillis()));
         Set<String> tags = new HashSet<>();
         request.tags().forEach(tag -> tags.add(tag.spelling()));
-        if (generation < lowest) {
+        boolean isRepeated = entry != null && generation == newest && isRepeated(request, tags, entry);
+        if (generation < lowest && !isRepeated) {
             throw new StaleGeneration("", newest);
         }
         if (entry == null) {
@@ -67,8 +69,11 @@ final class StoreModel {
         }
         switch (request.mode()) {
             case REPLACE -> {
-                entry.instance = request.instance();
-                entry.tags = tags;
+                if (!isRepeated) {
+                    entry.instance = request.instance();
+                    entry.tags = tags;
+                    entry.replacedWith = withName(tags, entry);
+                }
             }
             case ADD -> entry.tags.addAll(tags);
             case REMOVE -> entry.tags.removeAll(tags);
@@ -82,6 +87,21 @@ final class StoreModel {
         }
         entry.expiresNanos = now.nanos() + entry.leaseMillis * 1_000_000;
         return generation;
+    }
+
+    private static boolean isRepeated(RegisterRequest request, Set<String> tags, Entry entry) {
+        String name = entry.instance.serviceName().value();
+        return request.mode() == RegisterMode.REPLACE
+                ? entry.instance.equals(request.instance())
+                        && entry.replacedWith.equals(withName(tags, entry))
+                        && entry.tags.containsAll(tags)
+                : tags.stream().filter(tag -> !tag.equals(name)).noneMatch(entry.tags::contains);
+    }
+
+    private static Set<String> withName(Set<String> tags, Entry entry) {
+        Set<String> entries = new HashSet<>(tags);
+        entries.add(entry.instance.serviceName().value());
+        return entries;
     }
 
     long newest(InstanceId id, Now now) {

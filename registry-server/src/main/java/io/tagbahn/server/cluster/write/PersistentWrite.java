@@ -20,6 +20,7 @@ import io.tagbahn.server.protocol.PersistentCopy;
 import io.tagbahn.server.protocol.RegisterCommand;
 import io.tagbahn.server.store.InitialVerdicts;
 import io.tagbahn.server.store.PersistentRegistrations;
+import io.tagbahn.server.store.RegistrationStore;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashSet;
@@ -39,9 +40,6 @@ import org.jspecify.annotations.Nullable;
  * it would treat them as leases.
  */
 final class PersistentWrite {
-
-    /** Generations above this are taken to be times in milliseconds; it is one in 2004. Lower ones are counters. */
-    private static final long TIMESTAMP_MIN = 1L << 40;
 
     private final ClusterContext context;
     private final ClusterView view;
@@ -168,7 +166,14 @@ final class PersistentWrite {
     private synchronized Change.RecordCopy record(RegisterCommand command, long millis) {
         checkMajority();
         long generation = command.generation().orElse(Math.max(millis, known.newest() + 1));
-        if (generation <= known.newest()) {
+        boolean isRepeated = replaced != null
+                && replaced.isPersistent()
+                && replaced.generation() == generation
+                && generation == known.newest()
+                && replaced.origin()
+                        == PersistentRegistrations.record(command.instance(), command.entries(), generation)
+                                .origin();
+        if (generation <= known.newest() && !isRepeated) {
             throw new StaleGeneration(
                     "instance " + id + " is already at generation " + known.newest() + ", got " + generation,
                     known.newest());
@@ -189,7 +194,7 @@ final class PersistentWrite {
         if (lease.generation() == 0) {
             // Also remove the earlier writes that only absent nodes have, unless that would overtake a caller's
             // counter.
-            return known.newest() < TIMESTAMP_MIN ? known.newest() : Math.max(known.newest(), millis);
+            return known.newest() < RegistrationStore.TIMESTAMP_MIN ? known.newest() : Math.max(known.newest(), millis);
         }
         if (known.registered() > Math.max(lease.generation(), known.removed())) {
             throw new StaleGeneration(

@@ -4,6 +4,7 @@ package io.tagbahn.server.namespace.cluster;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.tagbahn.concurrent.Futures;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Namespace;
@@ -63,6 +64,9 @@ public final class NamespaceReplicator {
     /** The deletions that were in progress at the last sweep. Confined to the cluster's timer. */
     private List<NamespaceRow> unfinished = List.of();
 
+    @GuardedBy("this")
+    private Set<Namespace> doomed = Set.of();
+
     /** The members of an earlier release that have been reported. */
     private volatile Set<String> outdated = Set.of();
 
@@ -88,6 +92,7 @@ public final class NamespaceReplicator {
     }
 
     private synchronized void publish() {
+        forgetPredecessors();
         if (!table.local().isEmpty()) {
             namespaces.copiedFrom(table.freshness());
         }
@@ -95,6 +100,24 @@ public final class NamespaceReplicator {
                 .filter(NamespaceRow::exists)
                 .map(NamespaceRow::definition)
                 .toList());
+    }
+
+    /** The tombstones that a deletion has left would refuse the first generations in a new namespace of the same name. */
+    private synchronized void forgetPredecessors() {
+        Set<Namespace> before = doomed;
+        Collection<NamespaceRow> rows = table.local().values();
+        doomed = rows.stream()
+                .filter(NamespaceRow::isDoomed)
+                .map(NamespaceRow::name)
+                .collect(Collectors.toSet());
+        for (NamespaceRow row : rows) {
+            if (!row.isDoomed() && before.contains(row.name())) {
+                cluster.context().local().write(cluster.context().deadlineAfter(SWEEP_INTERVAL), (store, now) -> {
+                    store.forgetCounters(row.name(), now);
+                    return row;
+                });
+            }
+        }
     }
 
     /** Returns true once this node has pulled the definitions from all reachable nodes. */
