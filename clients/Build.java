@@ -14,20 +14,27 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.zip.GZIPOutputStream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
 
 /**
- * Builds the wheel and the npm package from their sources and the generated Thrift code. It needs only a JDK, so that
- * every build of the distribution contains both. The same input gives the same bytes.
+ * Builds the wheel and the npm package with the files that pip and npm would pack. It needs only a JDK, so that every
+ * build of the distribution contains both. The same input gives the same bytes.
  *
  * <p>Usage: {@code java Build.java CHECKOUT VERSION OUTPUT-DIRECTORY}
  */
 public final class Build {
 
-    /** Stands for the version in METADATA and package.json. */
-    private static final String VERSION_PLACEHOLDER = "0.0.0";
+    /** The keys of pyproject.toml, and their names in the wheel's METADATA. */
+    private static final Map<String, String> METADATA_FIELDS = Map.of(
+            "description", "Summary",
+            "license", "License",
+            "classifiers", "Classifier",
+            "requires-python", "Requires-Python",
+            "dependencies", "Requires-Dist");
 
     private static final List<String> LICENCE_FILES = List.of("LICENSE", "NOTICE");
     private static final LocalDateTime FILE_TIME = LocalDateTime.of(2000, 1, 1, 0, 0);
@@ -58,19 +65,15 @@ public final class Build {
     private static Map<String, byte[]> wheelFiles(Path checkout, String version)
             throws IOException, NoSuchAlgorithmException {
         Path sources = checkout.resolve("clients/python");
-        Path generated = checkout.resolve("thrift/target/clients/python");
         String info = "tagbahn-" + version + ".dist-info/";
         Map<String, byte[]> files = new TreeMap<>();
-        add(files, "tagbahn/", generated.resolve("tagbahn"), "{ttypes,constants,Discovery}.py");
-        add(files, "tagbahn/", sources.resolve("tagbahn"), "*.{py,pyi,typed}");
-        // integrations/python/registry.py imports this package.
-        add(files, "tagbahn_registry/", generated.resolve("tagbahn_registry"), "*.py");
-        for (String name : LICENCE_FILES) {
-            add(files, info, checkout, name);
+        for (String name : List.of("tagbahn", "tagbahn_registry")) {
+            add(files, name + "/", sources.resolve(name), "*.{py,pyi,typed}");
         }
-        String metadata = Files.readString(sources.resolve("METADATA")).replace(VERSION_PLACEHOLDER, version);
-        files.put(
-                info + "METADATA", (metadata + "\n" + Files.readString(sources.resolve("README.md"))).getBytes(UTF_8));
+        for (String name : LICENCE_FILES) {
+            add(files, info, sources, name);
+        }
+        files.put(info + "METADATA", metadata(sources, version).getBytes(UTF_8));
         files.put(info + "WHEEL", WHEEL.getBytes(UTF_8));
 
         StringBuilder record = new StringBuilder();
@@ -83,16 +86,35 @@ public final class Build {
         return files;
     }
 
+    /** Translates pyproject.toml to core metadata. It reads only strings, and lists of strings that fit on one line. */
+    private static String metadata(Path sources, String version) throws IOException {
+        String project = Files.readString(sources.resolve("pyproject.toml"));
+        StringBuilder metadata = new StringBuilder("Metadata-Version: 2.1\nName: tagbahn\nVersion: " + version + "\n");
+        for (Map.Entry<String, String> field : new TreeMap<>(METADATA_FIELDS).entrySet()) {
+            Matcher line = Pattern.compile("(?m)^" + field.getKey() + " = (.*\"]?)$").matcher(project);
+            if (!line.find()) {
+                throw new IllegalArgumentException("pyproject.toml must set " + field.getKey() + " on one line");
+            }
+            Pattern.compile("\"([^\"]*)\"")
+                    .matcher(line.group(1))
+                    .results()
+                    .forEach(value -> metadata.append(field.getValue() + ": " + value.group(1) + "\n"));
+        }
+        return metadata + "Description-Content-Type: text/markdown\n\n" + Files.readString(sources.resolve("README.md"));
+    }
+
     private static Map<String, byte[]> npmFiles(Path checkout, String version) throws IOException {
         Path sources = checkout.resolve("clients/node");
         Map<String, byte[]> files = new TreeMap<>();
         add(files, "package/", sources, "{README.md,index.js,api.d.ts}");
-        add(files, "package/lib/", sources.resolve("lib"), "*.js");
-        add(files, "package/generated/", checkout.resolve("thrift/target/clients/node"), "*.js");
-        for (String name : LICENCE_FILES) {
-            add(files, "package/", checkout, name);
+        for (String name : List.of("lib", "generated")) {
+            add(files, "package/" + name + "/", sources.resolve(name), "*.js");
         }
-        String manifest = Files.readString(sources.resolve("package.json")).replace(VERSION_PLACEHOLDER, version);
+        for (String name : LICENCE_FILES) {
+            add(files, "package/", sources, name);
+        }
+        String manifest = Files.readString(sources.resolve("package.json"))
+                .replaceFirst("\"version\": \".*\"", "\"version\": \"" + version + "\"");
         files.put("package/package.json", manifest.getBytes(UTF_8));
         return files;
     }

@@ -57,6 +57,12 @@ export interface RegisterOptions {
   leaseMillis?: number;
 }
 
+/** The parts of a registration that `update` can replace. The others keep their values. */
+export interface Changes extends Pick<RegisterOptions, 'tags' | 'metadata' | 'namedPorts' | 'weight'> {
+  /** Lookups do not return an instance that is draining. */
+  draining?: boolean;
+}
+
 /** The conditions of a lookup. A term is a concept, a statement, a plain tag or a service name. */
 export interface Conditions {
   service?: string;
@@ -106,11 +112,23 @@ export interface Result {
   pick(): Instance;
 }
 
-/** An instance that stays registered until this object or its client is closed. */
+/**
+ * An instance that stays registered until this object or its client is closed. If another process registers the same id,
+ * this registration stands by, and registers again once the id is free.
+ */
 export interface Registration {
   readonly id: string;
-  /** `registering` while the instance has no lease; `superseded` once another process has registered its id. */
+  /** `registering` while the instance has no lease; `superseded` while another process holds its id. */
   readonly state: 'registering' | 'registered' | 'superseded' | 'closed';
+  /**
+   * Replaces the given parts of the registration, and waits for one attempt within the client's timeout.
+   *
+   * If the registry refuses the change, it rejects with InvalidArgument or Unauthorized, and the previous values stay.
+   * After any other failure, and while the registration is superseded, the change is sent as soon as possible.
+   */
+  update(changes: Changes): Promise<void>;
+  /** Takes the instance out of lookups, but keeps its lease. `update({ draining: false })` brings it back. */
+  drain(): Promise<void>;
   /** Deregisters the instance. If the registry cannot be told, that is logged, and the lease expires. */
   close(): Promise<void>;
 }
@@ -134,7 +152,8 @@ export class Client {
   constructor(options?: ClientOptions);
 
   /**
-   * Registers an instance at HOST:PORT, and keeps it registered in the background.
+   * Registers an instance at HOST:PORT, and keeps it registered in the background. Several processes may register one
+   * id: one of them holds it, and the others stand by.
    *
    * Settles after the first attempt. It rejects with InvalidArgument for bad input, and with Unauthorized if the token
    * is missing or does not allow this instance. Any other failure is logged and retried.
@@ -145,7 +164,8 @@ export class Client {
    * Finds the instances of a service, or those that meet the conditions. The result may be empty.
    *
    * During an outage it gives the last result of the same lookup, marked as stale, or rejects with Unavailable if there
-   * is none. It rejects with InvalidArgument for an unknown concept, NotFound for an unknown namespace, and Unauthorized.
+   * is none. Only the call that finds an outage waits for the timeout. It rejects with InvalidArgument for an unknown
+   * concept, NotFound for an unknown namespace, and Unauthorized.
    */
   discover(target: string | Conditions): Promise<Result>;
 

@@ -41,11 +41,12 @@ def eventually(attempt: Callable[[], Value], seconds: float = PATIENCE_SECONDS) 
             time.sleep(0.2)
 
 
-def code_block(page: Path, language: str) -> str:
-    """Returns the first example in that language."""
-    block = re.search(rf"(?ms)^```{language}\n(.*?)^```$", page.read_text())
-    assert block, f"{page} has no {language} block"
-    return block[1]
+def code_block(page: Path, language: str, containing: str = "") -> str:
+    """Returns the first example in that language that contains the text."""
+    blocks: list[str] = re.findall(rf"(?ms)^```{language}\n(.*?)^```$", page.read_text())
+    matching = [block for block in blocks if containing in block]
+    assert matching, f"{page} has no such {language} block"
+    return matching[0]
 
 
 class Workspace:
@@ -68,16 +69,25 @@ class Workspace:
         else:
             shutil.rmtree(self.path)
 
-    def free_address(self) -> str:
-        """Picks a port below the ephemeral range, so that no connection takes it while its server restarts."""
+    def free_address(self, ports: int = 1) -> str:
+        """Picks consecutive ports below the ephemeral range, so that no connection takes one during a restart."""
         while True:
-            port = random.randrange(10_000, 20_000)
-            with contextlib.suppress(OSError), socket.create_server(("127.0.0.1", port)):
-                if port not in self._ports:
-                    self._ports.add(port)
-                    return f"127.0.0.1:{port}"
+            first = random.randrange(10_000, 20_000)
+            wanted = range(first, first + ports)
+            with contextlib.suppress(OSError):
+                for port in wanted:
+                    socket.create_server(("127.0.0.1", port)).close()
+                if self._ports.isdisjoint(wanted):
+                    self._ports.update(wanted)
+                    return f"127.0.0.1:{first}"
 
-    def run(self, command: Command, variables: Mapping[str, str] | None = None, directory: str = ".") -> str:
+    def run(
+        self,
+        command: Command,
+        variables: Mapping[str, str] | None = None,
+        directory: str | Path = ".",
+        seconds: float = PATIENCE_SECONDS,
+    ) -> str:
         done = subprocess.run(
             command,
             cwd=self.path / directory,
@@ -85,7 +95,7 @@ class Workspace:
             stdout=subprocess.PIPE,
             stderr=subprocess.STDOUT,
             text=True,
-            timeout=PATIENCE_SECONDS,
+            timeout=seconds,
         )
         assert done.returncode == 0, f"{command} exited with {done.returncode}:\n{done.stdout}"
         return done.stdout
@@ -142,7 +152,7 @@ class Node:
         http = workspace.free_address()
         self.url = f"https://{http}" if ca else f"http://{http}"
         self._workspace = workspace
-        self._settings = [
+        defaults = [
             f"node.listen={self.address}",
             f"http.listen={http}",
             f"cluster.listen={workspace.free_address()}",
@@ -150,8 +160,8 @@ class Node:
             "access.mode=tokens",
             # The clients share the machine with the nodes, and their load is not what is tested.
             "admission.mode=observe",
-            *settings,
         ]
+        self._settings = list({setting.partition("=")[0]: setting for setting in [*defaults, *settings]}.values())
         tls = urllib.request.HTTPSHandler(context=ssl.create_default_context(cafile=ca))
         self._opener = urllib.request.build_opener(urllib.request.ProxyHandler({}), tls)
 

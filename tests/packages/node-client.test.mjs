@@ -1,8 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
-// Tests the installed npm package. test_packages.py provides the nodes, the variables and the working directory.
+// Tests the installed npm package. test_installation.py provides the nodes, the variables and the working directory.
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
+import dns from 'node:dns';
+import { once } from 'node:events';
 import fs from 'node:fs';
+import net from 'node:net';
 import { afterEach, test } from 'node:test';
 import { setTimeout as delay } from 'node:timers/promises';
 import { isDeepStrictEqual } from 'node:util';
@@ -32,7 +35,7 @@ async function until(condition) {
 
 const invalid = (field) => ({ name: 'InvalidArgument', field });
 const runProgram = (program, variables) => execFileSync(process.execPath, ['-e', program], {
-  encoding: 'utf8', timeout: 60_000, stdio: 'pipe', env: { ...process.env, ...variables },
+  encoding: 'utf8', timeout: 60_000, stdio: 'pipe', cwd: import.meta.dirname, env: { ...process.env, ...variables },
 });
 
 test('bad options are named', () => {
@@ -172,8 +175,98 @@ test('a superseded registration leaves its successor alone', async () => {
   const old = await open().register('twin', ADDRESS, { leaseMillis: 3000 });
   await open().register('twin', ADDRESS, { weight: 7 });
   await until(() => old.state === 'superseded');
+  await old.update({ weight: 8 });
   await old.close();
   assert.equal((await open().discover('twin')).pick().weight, 7);
+});
+
+test('one of several standbys takes over with its latest values', async () => {
+  const reader = open();
+  const standbys = [];
+  while (standbys.length < 4) {
+    standbys.push(await open().register('pool', ADDRESS, { leaseMillis: 3000 }));
+  }
+  const last = standbys.pop();
+  await until(() => standbys.every(({ state }) => state === 'superseded'));
+  await Promise.all(standbys.map((standby, index) => standby.update({ weight: index + 1 })));
+  await last.close();
+  await until(async () => {
+    const holders = standbys.flatMap(({ state }, index) => (state === 'superseded' ? [] : [index + 1]));
+    return holders.length === 1 && isDeepStrictEqual((await reader.discover('pool')).instances.map(({ weight }) => weight), holders);
+  });
+});
+
+test('a registration can be updated and drained', async () => {
+  const options = { concepts: ['shipping'], metadata: { a: '1' }, weight: 5 };
+  const registration = await open({ tokenFile: 'register.token' }).register('moving', ADDRESS, options);
+  const reader = open();
+  await registration.update({ metadata: { b: '2' }, tags: ['eu'] });
+  await assert.rejects(registration.update({ tags: ['<relative>'], weight: 6 }), invalid('serviceTags[0]'));
+  await assert.rejects(registration.update({ draining: 'yes' }), invalid('draining'));
+  await assert.rejects(registration.update({ wieght: 1 }), invalid('wieght'));
+  await registration.drain();
+  assert.deepEqual([(await reader.discover('moving')).instances, registration.state], [[], 'registered']);
+  await registration.update({ draining: false });
+  const found = (await reader.discover({ service: 'moving', allOf: ['shipping', 'eu'] })).pick();
+  assert.deepEqual([found.metadata, found.weight], [{ b: '2' }, 5]);
+  await registration.close();
+  await assert.rejects(registration.drain(), /closed/);
+});
+
+test('names and keys that every object has are ordinary text', async () => {
+  const client = open();
+  for (const name of ['__proto__', 'hasOwnProperty', 'constructor']) {
+    const watch = await client.watch(name);
+    await client.register(name, ADDRESS, { metadata: { [name]: 'kept', other: '1' } });
+    const found = (await client.discover(name)).pick();
+    assert.deepEqual(Object.entries(found.metadata).sort(), [[name, 'kept'], ['other', '1']]);
+    await until(() => isDeepStrictEqual(watch.result.instances, [found]));
+  }
+});
+
+const LONE = { registry: process.env.LONE_NODE, tls: false, namespace: 'default', token: '' };
+
+async function whileFrozen(action) {
+  process.kill(Number(process.env.LONE_NODE_PID), 'SIGSTOP');
+  while (!fs.readFileSync(`/proc/${process.env.LONE_NODE_PID}/stat`, 'utf8').includes(') T ')) {
+    await delay(1);
+  }
+  await action().finally(() => process.kill(Number(process.env.LONE_NODE_PID), 'SIGCONT'));
+}
+
+test('a known outage gives the stale result without a call', async () => {
+  const client = open({ ...LONE, timeoutMillis: 3000 });
+  const { id } = await open(LONE).register('steady', ADDRESS);
+  const isFresh = () => client.discover('steady').then(({ stale }) => !stale, () => false);
+  await until(isFresh);
+  await whileFrozen(async () => {
+    assert.ok((await client.discover('steady')).stale);
+    const result = await Promise.race([client.discover('steady'), new Promise(setImmediate)]);
+    assert.deepEqual([result?.stale, result?.pick().id], [true, id]);
+  });
+  await until(isFresh);
+});
+
+test('a watch notices a node that freezes before its first long poll', async () => {
+  const client = open({ ...LONE, timeoutMillis: 1000 });
+  let watch;
+  await until(async () => !(watch = await client.watch('nobody')).result.stale);
+  await whileFrozen(async () => {
+    const began = performance.now();
+    await until(() => watch.result.stale);
+    assert.ok(performance.now() - began < 30_000, 'it waited for the whole poll');
+  });
+});
+
+test('a frozen address of a host is skipped', async (context) => {
+  const port = LONE.registry.split(':')[1];
+  const frozen = net.createServer((socket) => socket.unref()).listen(port, '127.0.0.2');
+  await once(frozen, 'listening');
+  context.after(() => frozen.close());
+  const addresses = ['127.0.0.2', '127.0.0.1'].map((address) => ({ address, family: 4 }));
+  context.mock.method(dns, 'lookup', (_name, _options, callback) => setImmediate(callback, null, addresses));
+  const client = open({ ...LONE, registry: `localhost:${port}`, timeoutMillis: 10_000 });
+  assert.deepEqual((await client.discover('nobody')).instances, []);
 });
 
 test('an unknown token is logged once and retried until the file changes', async () => {

@@ -1,8 +1,11 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Tests the installed wheel. test_packages.py provides the nodes, the variables and the working directory."""
+"""Tests the installed wheel. test_installation.py provides the nodes, the variables and the working directory."""
 
+import dataclasses
+import json
 import logging
 import os
+import pickle
 import socket
 import ssl
 import subprocess
@@ -158,7 +161,7 @@ class ClientTest(unittest.TestCase):
             next_day = client.discover("cards")
         self.assertEqual((["lost"], True, []), (ids(after_restart), after_restart.stale, ids(next_day)))
 
-    def test_closing_the_client_waits_for_a_deregistration_on_another_thread(self):
+    def test_closing_the_client_completes_a_deregistration_of_another_thread(self):
         client = self.client()
         registration = client.register("leaving", ADDRESS)
         closer = threading.Thread(target=client.close)
@@ -166,6 +169,7 @@ class ClientTest(unittest.TestCase):
         def fail_first_deregistration(connection, data, send=ssl.SSLSocket.sendall):
             if b"deregister" in data and not closer.ident:
                 closer.start()
+                closer.join()
                 raise ConnectionResetError
             send(connection, data)
 
@@ -183,12 +187,50 @@ class ClientTest(unittest.TestCase):
             self.assertEqual([], ids(self.client().discover("nobody")))
 
     def test_a_superseded_registration_leaves_its_successor_alone(self):
-        with self.assertLogs("tagbahn", "WARNING"):
-            old = self.client().register("twin", ADDRESS, lease_seconds=3)
-            self.client().register("twin", ADDRESS, weight=7)
-            until(lambda: old.state == "superseded")
+        old = self.client().register("twin", ADDRESS, lease_seconds=3)
+        self.client().register("twin", ADDRESS, weight=7)
+        until(lambda: old.state == "superseded")
+        old.update(weight=8)
         old.close()
-        self.assertEqual(7, self.client().discover("twin").pick().weight)
+        self.assertEqual(("closed", 7), (old.state, self.client().discover("twin").pick().weight))
+
+    def test_one_of_several_standbys_takes_over_with_its_latest_values(self):
+        reader = self.client()
+        *standbys, last = (self.client().register("pool", ADDRESS, lease_seconds=3) for _ in range(4))
+        until(lambda: [each.state for each in standbys] == ["superseded"] * 3)
+        for weight, standby in enumerate(standbys, 1):
+            standby.update(weight=weight)
+        last.close()
+
+        def is_held_by_one():
+            holders = [weight for weight, each in enumerate(standbys, 1) if each.state != "superseded"]
+            return len(holders) == 1 and [each.weight for each in reader.discover("pool").instances] == holders
+
+        until(is_held_by_one)
+
+    def test_a_registration_can_be_updated_and_drained(self):
+        client = self.client(token_file="register.token")
+        registration = client.register("moving", ADDRESS, concepts=["shipping"], metadata={"a": "1"}, weight=5)
+        reader = self.client()
+        registration.update(metadata={"b": "2"}, tags=["eu"])
+        self.assert_invalid("serviceTags[0]", registration.update, tags=["<relative>"], weight=6)
+        self.assert_invalid("draining", registration.update, draining="yes")
+        self.assertRaisesRegex(TypeError, "wieght", registration.update, wieght=1)
+        registration.drain()
+        self.assertEqual(([], "registered"), (ids(reader.discover("moving")), registration.state))
+        registration.update(draining=False)
+        found = reader.discover("moving", all_of=["shipping", "eu"]).pick()
+        self.assertEqual(({"b": "2"}, 5), (found.metadata, found.weight))
+        registration.close()
+        self.assertRaisesRegex(RegistryError, "closed", registration.drain)
+
+    def test_results_are_plain_data(self):
+        client = self.client()
+        client.register("plain", ADDRESS, metadata={"a": "1"}, named_ports={"admin": 1})
+        result = client.discover("plain")
+        self.assertEqual(result.pick(), pickle.loads(pickle.dumps(result)).pick())
+        (instance,) = json.loads(json.dumps(dataclasses.asdict(result)))["instances"]
+        self.assertEqual(({"a": "1"}, {"admin": 1}), (instance["metadata"], instance["named_ports"]))
 
     def test_an_unknown_token_is_logged_once_and_retried_until_the_file_changes(self):
         file = Path("late-python.token")
@@ -241,7 +283,3 @@ print(client.discover("brief").pick().service)
 """
         output = subprocess.check_output([sys.executable, "-c", program], text=True, timeout=60)
         self.assertRegex(output, "(.*after the fork\n){4}brief\n")
-
-
-if __name__ == "__main__":
-    unittest.main()

@@ -57,6 +57,14 @@ function integer(field, value, least, most) {
   return value;
 }
 
+/** @type {(field: string, value: unknown) => boolean} */
+function boolean(field, value) {
+  if (typeof value !== 'boolean') {
+    throw new InvalidArgument(field, `must be true or false, got ${inspect(value)}`);
+  }
+  return value;
+}
+
 /** @type {(field: string, value: unknown) => number} */
 const port = (field, value) => integer(field, value, 1, 65535);
 
@@ -75,4 +83,4 @@ function address(field, value) {
 /** @type {(address: {host: string, port: number}) => string} */
 const formatAddress = ({ host, port }) => (host.includes(':') ? `[${host}]:${port}` : `${host}:${port}`);
 
-module.exports = { address, formatAddress, integer, mapping, millis, optionalText, options, port, text, texts };
+module.exports = { address, boolean, formatAddress, integer, mapping, millis, optionalText, options, port, text, texts };

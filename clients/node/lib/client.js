@@ -75,22 +75,13 @@ class Client {
     const serviceName = checks.text('service', service);
     const location = checks.address('address', address);
     checks.options('options', options, REGISTER_OPTIONS);
-    const { id = `${serviceName}/${checks.formatAddress(location)}`, weight = 100, leaseMillis = 30_000 } = options;
-    const instance = {
-      id: checks.text('id', id),
-      serviceName,
-      ...location,
-      namedPorts: checks.mapping('namedPorts', options.namedPorts, checks.port),
-      locality: this.#shared.here,
-      weight: checks.integer('weight', weight, 0, 65535),
-      metadata: checks.mapping('metadata', options.metadata, checks.text),
-    };
+    const { id = `${serviceName}/${checks.formatAddress(location)}`, concepts, leaseMillis = 30_000, ...content } = options;
+    const instance = { id: checks.text('id', id), serviceName, ...location, locality: this.#shared.here };
     if ([...this.#shared.open].some((other) => other instanceof Registration && other.id === id)) {
       throw new InvalidArgument('id', `this client has already registered ${id}; close that first`);
     }
-    const tags = checks.texts('tags', options.tags);
-    const concepts = checks.texts('concepts', options.concepts);
-    return this.#start(new Registration(this.#shared, instance, tags, concepts, checks.millis('leaseMillis', leaseMillis)));
+    const checkedConcepts = checks.texts('concepts', concepts);
+    return this.#start(new Registration(this.#shared, instance, content, checkedConcepts, checks.millis('leaseMillis', leaseMillis)));
   }
 
   /**
@@ -102,6 +93,7 @@ class Client {
     if (extra.length > 0) {
       throw new InvalidArgument('target', 'must be the only argument; pass {service, ...conditions}');
     }
+    this.#shared.nodes.checkUsable();
     const target = new Target(conditions);
     const key = JSON.stringify(target.request);
     const lookup = this.#lookups.get(key) ?? new Lookup(target, this.#shared.nodes, this.#shared.here);

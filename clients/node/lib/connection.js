@@ -5,18 +5,23 @@ const net = require('node:net');
 const tls = require('node:tls');
 const checks = require('./checks.js');
 const { Unavailable, fromWire, messageOf } = require('./errors.js');
-const { Discovery, thrift } = require('./wire.js');
+const { MessageWriter, frameDecoder } = require('./protocol.js');
+const { Discovery } = require('./wire.js');
 
-const FRAME_BYTES_MAX = 16_384_000;
+/** @import { Host } from './host.js' */
+
 const PING_MILLIS = 1000;
 const PING_TIMEOUT_MILLIS = 2000;
 
 /**
- * Framed binary Thrift over one socket, which does not keep the process alive. The Thrift library only encodes, because
- * its connections have no deadlines. A timeout or a broken socket closes the connection and fails all of its calls.
+ * Framed binary Thrift over one socket, which does not keep the process alive. A timeout or a broken socket closes the
+ * connection and fails all of its calls.
  */
 class Connection {
   #address;
+  #host;
+  /** @type {string | undefined} */
+  #ipAddress;
   #socket;
   #client;
   /** @type {Set<(error: Error) => void>} */
@@ -29,22 +34,26 @@ class Connection {
 
   /**
    * @param {string} address
+   * @param {Host} host the IP addresses of its name
    * @param {tls.SecureContext | undefined} secureContext
    */
-  constructor(address, secureContext) {
-    const { host, port } = checks.address('address', address);
+  constructor(address, host, secureContext) {
+    const target = { ...checks.address('address', address), lookup: host.lookup };
     this.#address = address;
+    this.#host = host;
     this.#socket = secureContext
-      ? tls.connect({ host, port, secureContext, servername: net.isIP(host) ? undefined : host })
-      : net.connect({ host, port });
+      ? tls.connect({ ...target, secureContext, servername: net.isIP(target.host) ? undefined : target.host })
+      : net.connect(target);
     this.#socket.setNoDelay().unref();
-    const output = new thrift.TFramedTransport(undefined, (/** @type {Buffer} */ frame) => this.#socket.write(frame));
-    this.#client = new Discovery.Client(output, thrift.TBinaryProtocol);
-    const receive = thrift.TFramedTransport.receiver((/** @type {unknown} */ frame) => {
-      const input = new thrift.TBinaryProtocol(frame);
+    this.#socket.on('connect', () => {
+      this.#ipAddress = this.#socket.remoteAddress;
+    });
+    const output = { write: (/** @type {Buffer} */ frame) => this.#socket.write(frame), flush() {} };
+    this.#client = new Discovery.Client(output, MessageWriter);
+    const receive = frameDecoder((input) => {
       const { fname, mtype, rseqid } = input.readMessageBegin();
       this.#client[`recv_${fname}`](input, mtype, rseqid);
-    }, undefined, FRAME_BYTES_MAX);
+    });
     this.#socket.on('data', (data) => {
       try {
         receive(data);
@@ -70,7 +79,7 @@ class Connection {
    */
   identify(deadline) {
     this.#node ??= this.call('status', {}, deadline).then(
-      (status) => ({ id: status.id, startedAt: performance.now() - Number(status.uptimeMillis) }),
+      (status) => ({ id: status.id, startedAt: performance.now() - status.uptimeMillis }),
       (error) => {
         this.close();
         throw error;
@@ -136,6 +145,14 @@ class Connection {
       return await this.call(method, request, deadline);
     } finally {
       clearInterval(pings);
+    }
+  }
+
+  /** Makes the next connection try the host's other IP addresses first, if it has any. */
+  failed() {
+    if (this.#ipAddress && this.#host.hasSeveralAddresses) {
+      this.#host.failed(this.#ipAddress);
+      this.close();
     }
   }
 

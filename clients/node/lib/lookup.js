@@ -48,6 +48,10 @@ class Lookup {
   }
 
   async fetch() {
+    const duringOutage = this.#nodes.isSilent && this.failed();
+    if (duringOutage) {
+      return duringOutage;
+    }
     try {
       const response = await this.#nodes.call(this.#target.method, this.#target.request);
       return await this.accept(rowsOf(response), response);

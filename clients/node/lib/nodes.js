@@ -3,7 +3,8 @@
 
 const { Connection } = require('./connection.js');
 const { RegistryError, Unavailable } = require('./errors.js');
-const { between, pause } = require('./retries.js');
+const { Host } = require('./host.js');
+const { Wakeup, between, pause } = require('./retries.js');
 const { types } = require('./wire.js');
 
 /** @import { SecureContext } from 'node:tls' */
@@ -37,6 +38,8 @@ const shuffled = (items) => items
 class Nodes {
   /** The latest start of a node that this client has called. */
   nodeStartedAt = -Infinity;
+  /** Whether a call has got no response from any node, and none has responded since. */
+  isSilent = false;
   #settings;
   /** The first one is in use. */
   #addresses;
@@ -44,13 +47,20 @@ class Nodes {
   #nodeIds = new Map();
   /** @type {Map<string, Connection>} */
   #connections = new Map();
-  #closed = new AbortController();
+  /** @type {Map<string, Host>} */
+  #hosts = new Map();
+  #responses = 0;
+  #follower = new Wakeup();
   #following = false;
 
   /** @param {Settings} settings */
   constructor(settings) {
     this.#settings = settings;
     this.#addresses = shuffled(settings.seeds);
+  }
+
+  get timeoutMillis() {
+    return this.#settings.timeoutMillis;
   }
 
   /**
@@ -63,6 +73,7 @@ class Nodes {
   async call(method, request, { timeoutMillis = Infinity, namespace } = {}) {
     const deadline = performance.now() + Math.min(timeoutMillis, this.#settings.timeoutMillis);
     const attempts = Math.max(ATTEMPTS_MIN, this.#addresses.length);
+    const responsesBefore = this.#responses;
     for (let attempt = 0; ; attempt++) {
       const isLast = attempt + 1 === attempts;
       // An attempt leaves half of the time to the next ones, in case its node is frozen.
@@ -76,6 +87,10 @@ class Nodes {
         }
         const pauseMillis = between(0, 50) + (error.signal === 'RETRY_AFTER' ? error.retryAfterMillis : 0);
         if (isLast || error.signal === 'STOP' || performance.now() + pauseMillis >= deadline) {
+          if (this.#responses === responsesBefore && !this.isSilent) {
+            this.isSilent = true;
+            this.#follower.wake();
+          }
           throw error;
         }
         await pause(pauseMillis);
@@ -97,13 +112,13 @@ class Nodes {
   }
 
   checkUsable() {
-    if (this.#closed.signal.aborted) {
+    if (this.#follower.isStopped) {
       throw new RegistryError('the client is closed');
     }
   }
 
   close() {
-    this.#closed.abort();
+    this.#follower.stop();
     closeExcept(this.#connections, []);
   }
 
@@ -133,32 +148,56 @@ class Nodes {
   async #attempt(connections, kind, method, request, context) {
     this.checkUsable();
     const deadline = performance.now() + context.deadlineMillis;
+    // No ping reveals a frozen node before a long poll has begun, so the calls before it get the usual time.
+    const readyBy = kind === 'poll' ? performance.now() + this.timeoutMillis / 2 : deadline;
     const [address] = this.#addresses;
     let connection = connections.get(address);
     if (!connection?.isOpen) {
-      connection = new Connection(address, this.#settings.tls());
+      connection = this.#connect(address);
       connections.set(address, connection);
     }
     try {
-      const node = await connection.identify(deadline);
+      const node = await connection.identify(readyBy);
       this.#nodeIds.set(address, node.id);
-      await connection.checkNamespaces(context, deadline);
+      await connection.checkNamespaces(context, readyBy);
       this.nodeStartedAt = Math.max(this.nodeStartedAt, node.startedAt);
       if (!this.#following) {
         this.#following = true;
         this.#followMembers();
       }
-      return await connection[kind](method, request ? { ...request, context } : context, deadline);
+      const response = await connection[kind](method, request ? { ...request, context } : context, deadline);
+      this.#responded();
+      return response;
     } catch (error) {
+      // Only a refusal leaves the connection open.
+      if (connection.isOpen) {
+        this.#responded();
+      }
       // A connection that this client has closed and removed is not the node's fault.
       const isNodesFault = error instanceof Unavailable && error.signal === 'TRY_ELSEWHERE' && connections.has(address);
-      if (isNodesFault && this.#addresses[0] === address) {
-        this.#addresses = [...this.#addresses.slice(1), address];
+      if (isNodesFault) {
+        connection.failed();
+        if (this.#addresses[0] === address) {
+          this.#addresses = [...this.#addresses.slice(1), address];
+        }
       }
       throw error;
     }
   }
 
+  /** @param {string} address */
+  #connect(address) {
+    const host = this.#hosts.get(address) ?? new Host();
+    this.#hosts.set(address, host);
+    return new Connection(address, host, this.#settings.tls());
+  }
+
+  #responded() {
+    this.#responses++;
+    this.isSilent = false;
+  }
+
+  /** Learns the cluster's nodes. During an outage, its calls also find out when a node responds again. */
   async #followMembers() {
     let pauseMillis;
     do {
@@ -167,9 +206,9 @@ class Nodes {
         // A node that has just started may not have met the others yet.
         pauseMillis = Math.min(REFRESH_MILLIS_MAX, Math.max(REFRESH_MILLIS_MIN, performance.now() - this.nodeStartedAt));
       } catch {
-        pauseMillis = 2 * REFRESH_MILLIS_MIN;
+        pauseMillis = this.isSilent ? REFRESH_MILLIS_MIN : 2 * REFRESH_MILLIS_MIN;
       }
-    } while (await pause(between(pauseMillis / 2, pauseMillis), this.#closed.signal));
+    } while (await this.#follower.wait(between(pauseMillis / 2, pauseMillis)));
   }
 
   /** @param {{id: string, address: string, state: number}[]} members */
@@ -184,6 +223,7 @@ class Nodes {
     }
     this.#addresses = [...new Set([...this.#addresses, ...wanted])].filter((address) => wanted.has(address));
     this.#nodeIds = new Map([...this.#nodeIds].filter(([address]) => wanted.has(address)));
+    this.#hosts = new Map([...this.#hosts].filter(([address]) => wanted.has(address)));
     closeExcept(this.#connections, this.#addresses);
   }
 
@@ -198,7 +238,7 @@ class Nodes {
       let connection;
       try {
         this.checkUsable();
-        connection = new Connection(address, this.#settings.tls());
+        connection = this.#connect(address);
         this.#nodeIds.set(address, (await connection.identify(performance.now() + this.#settings.timeoutMillis)).id);
       } catch {
         return false;

@@ -1,54 +1,92 @@
 // SPDX-License-Identifier: Apache-2.0
 'use strict';
 
-const { InvalidArgument, StaleGeneration, Unauthorized, Unavailable, messageOf } = require('./errors.js');
-const { Retries, between, keepingAlive, pause } = require('./retries.js');
+const checks = require('./checks.js');
+const { InvalidArgument, RegistryError, StaleGeneration, Unauthorized, Unavailable, messageOf } = require('./errors.js');
+const { Retries, Wakeup, between, keepingAlive } = require('./retries.js');
+const { types } = require('./wire.js');
 
 /** @import * as api from '../api' */
 /** @import { Shared } from './client.js' */
 
+/** @typedef {Required<api.Changes>} Content The parts of a registration that the application can change. */
+
+/**
+ * A lease, and what was registered with it.
+ *
+ * @typedef {{generation: number, leaseMillis: number, heartbeatMillis: number, content: Content, concepts: string[]}} Grant
+ */
+
+/** @typedef {{changes: api.Changes, deadline: number, settle: (refusal: unknown) => void}} Update */
+
 const GENERATION_RAISES_MAX = 3;
 const RESOLVE_MILLIS_MAX = 5000;
+/** A heartbeat with this generation renews nothing, and is unknown only if the id is free. */
+const PROBE_GENERATION = 0;
+
+/** @type {Content} */
+const DEFAULT_CONTENT = { tags: [], metadata: {}, namedPorts: {}, weight: 100, draining: false };
+
+/** @type {Record<string, (field: string, value: unknown) => unknown>} */
+const CHECKS = {
+  tags: checks.texts,
+  metadata: (field, value) => checks.mapping(field, value, checks.text),
+  namedPorts: (field, value) => checks.mapping(field, value, checks.port),
+  weight: (field, value) => checks.integer(field, value, 0, 65535),
+  draining: checks.boolean,
+};
+
+/** @type {(changes: api.Changes) => api.Changes} */
+function checkedChanges(changes) {
+  checks.options('changes', changes, Object.keys(CHECKS));
+  const given = Object.entries(changes).filter(([, value]) => value !== undefined);
+  return Object.fromEntries(given.map(([field, value]) => [field, CHECKS[field](field, value)]));
+}
 
 /** @param {string} concept */
 const isIri = (concept) => /^(<|urn:)|:\/\//.test(concept);
 
 /**
- * Keeps one instance registered.
+ * Keeps one instance registered. If another process registers the same id, it stands by until the id is free.
  *
  * @implements {api.Registration}
  */
 class Registration {
   #shared;
   #instance;
-  #tags;
+  /** @type {Content} */
+  #content;
+  /** The IRIs of the concepts. */
+  #concepts;
   /** The names of the concepts that are not resolved yet. */
   #pending;
   #leaseMillis;
   #retries;
-  #stop = new AbortController();
-  /** @type {'superseded' | 'closed' | undefined} */
-  #ended;
+  #wakeup = new Wakeup();
+  /** @type {Update[]} */
+  #updates = [];
+  /** @type {'registering' | 'registered' | 'superseded'} */
+  #phase = 'registering';
   /** @type {Promise<void> | undefined} */
   #closing;
   /** The highest one that was sent. */
   #generation = 0;
-  /** @type {{generation: number, leaseMillis: number, heartbeatMillis: number, tagCount: number} | undefined} */
+  /** @type {Grant | undefined} */
   #grant;
-  #known = false;
   #expiresAt = 0;
 
   /**
    * @param {Shared} shared
-   * @param {{id: string}} instance as on the wire
-   * @param {string[]} tags
+   * @param {{id: string}} instance as on the wire, without the content
+   * @param {api.Changes} content
    * @param {string[]} concepts
    * @param {number} leaseMillis
    */
-  constructor(shared, instance, tags, concepts, leaseMillis) {
+  constructor(shared, instance, content, concepts, leaseMillis) {
     this.#shared = shared;
     this.#instance = instance;
-    this.#tags = [...tags, ...concepts.filter(isIri)];
+    this.#content = { ...DEFAULT_CONTENT, ...checkedChanges(content) };
+    this.#concepts = concepts.filter(isIri);
     const names = concepts.filter((concept) => !isIri(concept));
     this.#pending = new Map(names.map((name) => [name, new Retries(`offer the concept ${name}`, shared.logger)]));
     this.#leaseMillis = leaseMillis;
@@ -60,7 +98,33 @@ class Registration {
   }
 
   get state() {
-    return this.#ended ?? (this.#known && performance.now() < this.#expiresAt ? 'registered' : 'registering');
+    if (this.#wakeup.isStopped) {
+      return 'closed';
+    }
+    return this.#phase === 'registered' && performance.now() >= this.#expiresAt ? 'registering' : this.#phase;
+  }
+
+  /** @param {api.Changes} given */
+  async update(given) {
+    const changes = checkedChanges(given);
+    if (this.#wakeup.isStopped) {
+      throw new RegistryError(`the registration of ${this.id} is closed`);
+    }
+    const { timeoutMillis } = this.#shared.nodes;
+    let timer;
+    const refusal = await new Promise((settle) => {
+      timer = setTimeout(settle, timeoutMillis);
+      this.#updates.push({ changes, deadline: performance.now() + timeoutMillis, settle });
+      this.#wakeup.wake();
+    });
+    clearTimeout(timer);
+    if (refusal) {
+      throw refusal;
+    }
+  }
+
+  drain() {
+    return this.update({ draining: true });
   }
 
   close() {
@@ -71,7 +135,7 @@ class Registration {
   async start() {
     this.#run(await this.#step().catch((error) => {
       if (this.#isMistake(error)) {
-        this.#end('closed');
+        this.#wakeup.stop();
         throw error;
       }
       return this.#retries.failed(error);
@@ -92,48 +156,85 @@ class Registration {
 
   /** @param {number} pauseMillis */
   async #run(pauseMillis) {
-    while (await pause(pauseMillis, this.#stop.signal)) {
+    while (await this.#wakeup.wait(this.#updates.length > 0 ? 0 : pauseMillis)) {
+      const update = this.#takeUpdate();
+      let refusal;
       try {
         pauseMillis = await this.#step();
         this.#retries.succeeded();
       } catch (error) {
-        pauseMillis = this.#ended ? 0 : this.#retries.failed(error, this.#interval / 2);
+        refusal = this.#isMistake(error) && error;
+        if (refusal && this.#grant && this.#content !== this.#grant.content) {
+          this.#shared.logger.warn(`the update of ${this.id} was refused, and its previous values stay: ${messageOf(error)}`);
+          this.#content = this.#grant.content;
+          pauseMillis = 0;
+        } else if (!this.#wakeup.isStopped) {
+          pauseMillis = this.#retries.failed(error, this.#interval / 2);
+        }
+      }
+      update?.settle(refusal);
+    }
+    this.#updates.forEach((update) => update.settle(undefined));
+  }
+
+  /** Applies updates up to the first one whose caller still waits, and returns that one. */
+  #takeUpdate() {
+    let update;
+    while ((update = this.#updates.shift())) {
+      this.#content = { ...this.#content, ...update.changes };
+      if (performance.now() < update.deadline) {
+        break;
       }
     }
+    return update;
   }
 
   get #interval() {
     return this.#grant?.heartbeatMillis ?? this.#leaseMillis / 3;
   }
 
-  /** Renews the lease or registers, and returns the pause before the next step. */
+  /** Renews the lease, stands by or registers, and returns the pause before the next step. */
   async #step() {
-    if (this.#known && this.#grant) {
+    if (this.#grant && this.#phase === 'registered') {
       await this.#renew(this.#grant);
-      if (!this.#known) {
+      if (this.state === 'registering') {
         // After a restart of the registry, all clients get here together.
-        return between(0, Math.min(1000, this.#interval));
+        return between(0, Math.min(1000, this.#interval / 10));
+      }
+    } else if (this.#phase === 'superseded' && (await this.#isFree())) {
+      this.#phase = 'registering';
+    }
+    if (this.#phase !== 'superseded') {
+      await this.#resolveConcepts();
+      if (this.#phase === 'registering' || this.#content !== this.#grant?.content || this.#concepts !== this.#grant.concepts) {
+        await this.#register();
       }
     }
-    await this.#resolveConcepts();
-    if (!this.#known || this.#tags.length !== this.#grant?.tagCount) {
-      await this.#register();
-    }
-    return Math.min(this.#interval, this.#pending.size > 0 ? RESOLVE_MILLIS_MAX : Infinity) * between(0.8, 1);
+    // The rest of the interval is the time in which to register again, if the next heartbeat finds the id free.
+    return Math.min(this.#interval, this.#pending.size > 0 ? RESOLVE_MILLIS_MAX : Infinity) * between(0.75, 0.85);
   }
 
-  /** @param {{generation: number, leaseMillis: number}} grant */
+  /** @param {number} generation */
+  #heartbeat(generation) {
+    const request = { leases: [{ instanceId: this.id, generation }] };
+    return this.#shared.nodes.call('heartbeat', request, { timeoutMillis: this.#interval });
+  }
+
+  async #isFree() {
+    return (await this.#heartbeat(PROBE_GENERATION)).unknown.length > 0;
+  }
+
+  /** @param {Grant} grant */
   async #renew({ generation, leaseMillis }) {
     const sentAt = performance.now();
-    const request = { leases: [{ instanceId: this.id, generation }] };
-    const response = await this.#shared.nodes.call('heartbeat', request, { timeoutMillis: this.#interval });
+    const response = await this.#heartbeat(generation);
     const superseded = response.superseded?.length > 0;
     if (superseded && generation === this.#generation) {
-      this.#superseded();
-    } else if ((superseded || response.unknown.length > 0) && !this.#ended) {
+      this.#standBy();
+    } else if ((superseded || response.unknown.length > 0) && !this.#wakeup.isStopped) {
       // A newer generation may be this client's own, from a call whose response was lost.
       this.#shared.logger.warn(`lost the lease of ${this.id}; registering again`);
-      this.#known = false;
+      this.#phase = 'registering';
     } else {
       this.#expiresAt = sentAt + leaseMillis;
     }
@@ -145,10 +246,10 @@ class Registration {
         // A token without the scope read may send only this form of the search.
         const search = { concept, counts: false, limit: 1 };
         const found = await this.#shared.nodes.call('concepts', search, { timeoutMillis: this.#interval });
-        this.#tags.push(...found.concepts.map((/** @type {{iri: string}} */ { iri }) => iri));
+        this.#concepts = [...this.#concepts, ...found.concepts.map((/** @type {{iri: string}} */ { iri }) => iri)];
         this.#pending.delete(concept);
       } catch (error) {
-        if (this.#ended || (error instanceof Unavailable && !this.#known)) {
+        if (this.#wakeup.isStopped || (error instanceof Unavailable && this.#phase === 'registering')) {
           throw error;
         }
         retries.failed(error);
@@ -160,49 +261,62 @@ class Registration {
     // A starting process replaces any registration of its id. Later generations only count up from the first, so that
     // this process cannot displace a successor.
     let floor = this.#grant ? 0 : Date.now();
-    for (let raises = 0; !this.#ended; raises++) {
+    for (let raises = 0; !this.#wakeup.isStopped; raises++) {
       if (raises === GENERATION_RAISES_MAX) {
         throw new Unavailable('another process keeps registering the same id');
       }
-      const generation = (this.#generation = Math.max(this.#generation + 1, floor));
-      const request = { instance: this.#instance, serviceTags: this.#tags, leaseMillis: this.#leaseMillis, generation };
+      this.#generation = Math.max(this.#generation + 1, floor);
       const sentAt = performance.now();
       try {
-        this.#granted(await this.#shared.nodes.call('advertise', request), sentAt);
+        this.#granted(await this.#shared.nodes.call('advertise', this.#request()), sentAt);
         return;
       } catch (error) {
         if (!(error instanceof StaleGeneration)) {
           throw error;
         }
-        if (this.#grant && error.current > generation) {
-          this.#superseded();
+        // The newer generation may belong to a successor that has ended since.
+        if (this.#grant && error.current > this.#generation && !(await this.#isFree())) {
+          this.#standBy();
+          return;
         }
         floor = error.current + 1;
       }
     }
   }
 
+  #request() {
+    const { tags, draining, ...fields } = this.#content;
+    return {
+      instance: { ...this.#instance, ...fields, status: draining ? types.InstanceStatus.DRAINING : undefined },
+      serviceTags: [...tags, ...this.#concepts],
+      leaseMillis: this.#leaseMillis,
+      generation: this.#generation,
+    };
+  }
+
   /**
-   * @param {any} grant
+   * @param {any} lease
    * @param {number} sentAt
    */
-  #granted(grant, sentAt) {
+  #granted({ generation, leaseMillis, heartbeatMillis, warnings }, sentAt) {
+    this.#grant = { generation, leaseMillis, heartbeatMillis, content: this.#content, concepts: this.#concepts };
+    this.#expiresAt = sentAt + leaseMillis;
+    this.#phase = 'registered';
     this.#shared.logger.info(`registered ${this.id}`);
-    for (const { tag, message } of grant.warnings ?? []) {
+    for (const { tag, message } of warnings ?? []) {
       this.#shared.logger.warn(`${this.id}: ${tag}: ${message}`);
     }
-    this.#grant = {
-      generation: Number(grant.generation),
-      leaseMillis: Number(grant.leaseMillis),
-      heartbeatMillis: Number(grant.heartbeatMillis),
-      tagCount: this.#tags.length,
-    };
-    this.#expiresAt = sentAt + this.#grant.leaseMillis;
-    this.#known = true;
+  }
+
+  #standBy() {
+    this.#phase = 'superseded';
+    this.#shared.logger.info(`another process has registered ${this.id}; standing by`);
   }
 
   async #deregister() {
-    if (!this.#end('closed') || this.#generation === 0) {
+    const mayHoldLease = !this.#wakeup.isStopped && this.#generation > 0 && this.#phase !== 'superseded';
+    this.#wakeup.stop();
+    if (!mayHoldLease) {
       return;
     }
     try {
@@ -215,22 +329,6 @@ class Registration {
         this.#shared.logger.warn(`cannot deregister ${this.id}; its lease will expire: ${messageOf(error)}`);
       }
     }
-  }
-
-  #superseded() {
-    this.#known = false;
-    if (this.#end('superseded')) {
-      this.#shared.open.delete(this);
-      this.#shared.logger.warn(`${this.id} was superseded by another process`);
-    }
-  }
-
-  /** @param {'superseded' | 'closed'} state */
-  #end(state) {
-    const isFirst = !this.#ended;
-    this.#ended ??= state;
-    this.#stop.abort();
-    return isFirst;
   }
 }
 

@@ -21,6 +21,33 @@ function pause(millis, signal) {
   return timers.setTimeout(millis, true, { ref: false, signal }).catch(() => false);
 }
 
+/** Lets one background task wait until its time is over, or until it is woken or stopped. */
+class Wakeup {
+  isStopped = false;
+  #woken = new AbortController();
+
+  wake() {
+    this.#woken.abort();
+  }
+
+  stop() {
+    this.isStopped = true;
+    this.wake();
+  }
+
+  /**
+   * Returns false once it is stopped.
+   *
+   * @param {number} millis
+   */
+  async wait(millis) {
+    if (!(await pause(millis, this.#woken.signal)) && !this.isStopped) {
+      this.#woken = new AbortController();
+    }
+    return !this.isStopped;
+  }
+}
+
 /**
  * Keeps the process alive while the application waits for a call. The client's own sockets and timers never do.
  *
@@ -82,4 +109,4 @@ class Retries {
   }
 }
 
-module.exports = { Retries, backoff, between, keepingAlive, pause };
+module.exports = { Retries, Wakeup, backoff, between, keepingAlive, pause };

@@ -1,13 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 'use strict';
 
-// The Thrift library, and the code that the build generates from the IDL. Neither has type declarations.
+// The code that is generated from the IDL. It has no type declarations.
 
-// @ts-expect-error untyped
-const thrift = require('thrift');
-// @ts-expect-error untyped
+/** @type {any} */
 const Discovery = require('../generated/Discovery.js');
-// @ts-expect-error untyped
+/** @type {any} */
 const types = require('../generated/tagbahn_types.js');
 
-module.exports = { thrift, Discovery, types };
+module.exports = { Discovery, types };

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-# The build generates this module from the IDL, and the Thrift compiler writes no annotations.
+# This module is generated from the IDL, and the Thrift compiler writes no annotations.
 from typing import Any
 
 def __getattr__(name: str) -> Any: ...

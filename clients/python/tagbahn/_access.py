@@ -67,8 +67,8 @@ class TokenFile:
 def tls_source(
     tls: bool | None, ca: File | None, cert: File | None, key: File | None
 ) -> Callable[[], ssl.SSLContext | None]:
-    if not isinstance(tls, bool | None):
-        raise InvalidArgument("tls", f"must be True or False, got {tls!r}")
+    if tls is not None:
+        _checks.boolean("tls", tls)
     if (cert is None) != (key is None):
         raise InvalidArgument("tls_cert", "must be given together with tls_key")
     if tls is False:

@@ -61,6 +61,12 @@ def integer(field: str, value: object, least: int, most: int) -> int:
     return value
 
 
+def boolean(field: str, value: object) -> bool:
+    if not isinstance(value, bool):
+        raise InvalidArgument(field, f"must be True or False, got {value!r}")
+    return value
+
+
 def port(field: str, value: object) -> int:
     return integer(field, value, 1, 65535)
 

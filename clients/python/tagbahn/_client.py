@@ -1,23 +1,27 @@
 # SPDX-License-Identifier: Apache-2.0
 """The entry point of the package."""
 
+import contextlib
 import functools
 import inspect
 import re
 import threading
+import time
+from collections import deque
 from collections.abc import Callable, Mapping, Sequence
 from typing import Self, Unpack
 
 from . import _checks, ttypes
 from ._access import File, tls_source, token_source, variable
-from ._errors import InvalidArgument
+from ._errors import InvalidArgument, RegistryError
 from ._lookup import Lookup
 from ._nodes import Nodes
-from ._registration import Registration
+from ._registration import Content, Registration, checked_changes
 from ._result import Locality, Result
 from ._target import Conditions, Target
 from ._watch import Watch
 
+DEREGISTERING_MAX = 8
 LOOKUPS_MAX = 1000
 NAMESPACE = re.compile(r"[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?")
 
@@ -65,8 +69,10 @@ class Client:
             _checks.seconds("timeout_seconds", timeout_seconds),
         )
         self._lookup_of = functools.lru_cache(LOOKUPS_MAX)(lambda target: Lookup(target, self._nodes, self._here))
-        self._lock = threading.Lock()
-        self._open: set[Registration | Watch] = set()
+        # No lock guards these, so that a signal handler can close the client; see `_wakeup`.
+        self._closing = False
+        self._registrations: dict[str, Registration] = {}
+        self._watches: set[Watch] = set()
 
     def register(
         self,
@@ -84,7 +90,7 @@ class Client:
         """Registers an instance at HOST:PORT, and keeps it registered in the background.
 
         Concepts are names or IRIs. A name is added as soon as an ontology defines it. The default id is
-        SERVICE/HOST:PORT.
+        SERVICE/HOST:PORT. Several processes may register one id: one of them holds it, and the others stand by.
 
         Returns after the first attempt. It raises InvalidArgument for bad input, and Unauthorized if the token is
         missing or does not allow this instance. Any other failure is logged and retried.
@@ -96,23 +102,20 @@ class Client:
             id=f"{service}/{location}" if id is None else _checks.text("id", id),
             host=location.host,
             port=location.port,
-            namedPorts=_checks.mapping("named_ports", named_ports, _checks.port),
             locality=ttypes.Locality(self._here.node, self._here.zone, self._here.region),
-            weight=_checks.integer("weight", weight, 0, 65535),
-            metadata=_checks.mapping("metadata", metadata, _checks.text),
         )
         registration = Registration(
             self._nodes,
             instance,
-            _checks.texts("tags", tags),
+            Content(
+                **checked_changes({"tags": tags, "metadata": metadata, "named_ports": named_ports, "weight": weight})
+            ),
             _checks.texts("concepts", concepts),
             _checks.seconds("lease_seconds", lease_seconds),
             self._forget,
         )
-        with self._lock:
-            if any(isinstance(other, Registration) and other.id == registration.id for other in self._open):
-                raise InvalidArgument("id", f"this client has already registered {registration.id}; close that first")
-            self._open.add(registration)
+        if self._registrations.setdefault(registration.id, registration) is not registration:
+            raise InvalidArgument("id", f"this client has already registered {registration.id}; close that first")
         self._start(registration)
         return registration
 
@@ -120,10 +123,10 @@ class Client:
         """Finds the instances of a service, or those that meet the conditions. The result may be empty.
 
         During an outage it returns the last result of the same lookup, marked as stale, or raises Unavailable if there
-        is none. It raises InvalidArgument for an unknown concept, NotFound for an unknown namespace, and Unauthorized.
+        is none. Only the call that finds an outage waits for the timeout. It raises InvalidArgument for an unknown
+        concept, NotFound for an unknown namespace, and Unauthorized.
         """
-        self._nodes.check_usable()
-        return self._lookup_of(Target.of(service, conditions)).fetch()
+        return self._lookup(service, conditions).fetch()
 
     def watch(
         self,
@@ -142,23 +145,22 @@ class Client:
         self._nodes.check_usable()
         if on_change is not None:
             check_listener(on_change)
-        watch = Watch(Target.of(service, conditions), self._nodes, self._here, on_change, self._forget)
-        with self._lock:
-            self._open.add(watch)
+        watch = Watch(Target.of(service, conditions), self._nodes, self._here, on_change, self._watches.discard)
+        self._watches.add(watch)
         self._start(watch)
         return watch
 
     def close(self) -> None:
-        """Deregisters this client's instances, ends its watches and closes its connections."""
-        # Another thread may add a task while the others are closing.
-        while True:
-            with self._lock:
-                tasks = list(self._open)
-                if not tasks:
-                    self._nodes.close()
-                    return
-            for task in tasks:
-                task.close()
+        """Deregisters this client's instances, ends its watches and closes its connections.
+
+        It returns within `timeout_seconds`, and may be called from a signal handler.
+        """
+        deadline = time.monotonic() + self._nodes.timeout_seconds
+        self._closing = True
+        for watch in self._watches.copy():
+            watch.close()
+        close_all(deque(self._registrations.copy().values()), deadline)
+        self._nodes.close()
 
     def __enter__(self) -> Self:
         return self
@@ -166,17 +168,45 @@ class Client:
     def __exit__(self, *_: object) -> None:
         self.close()
 
+    def _lookup(self, service: str | None, conditions: Conditions) -> Lookup:
+        self._nodes.check_usable()
+        return self._lookup_of(Target.of(service, conditions))
+
     def _start(self, task: Registration | Watch) -> None:
         try:
+            self._check_open()  # `close` may have run without seeing this task.
             task._start()
-            self._nodes.check_usable()  # Another thread may have closed the client without seeing this task.
+            self._check_open()
         except BaseException:
             task.close()
             raise
 
-    def _forget(self, task: Registration | Watch) -> None:
-        with self._lock:
-            self._open.discard(task)
+    def _check_open(self) -> None:
+        if self._closing:
+            raise RegistryError("the client is closed")
+
+    def _forget(self, registration: Registration) -> None:
+        if self._registrations.get(registration.id) is registration:
+            self._registrations.pop(registration.id, None)
+
+
+def close_all(registrations: deque[Registration], deadline: float) -> None:
+    """Closes the registrations on this thread and on as many helpers as can be started."""
+
+    def close_some() -> None:
+        with contextlib.suppress(IndexError):
+            while True:
+                registrations.popleft()._close(deadline)
+
+    helpers = []
+    with contextlib.suppress(RuntimeError):  # The interpreter starts no thread once it is exiting.
+        for _ in range(min(len(registrations), DEREGISTERING_MAX) - 1):
+            helper = threading.Thread(target=close_some, name="tagbahn-close", daemon=True)
+            helper.start()
+            helpers.append(helper)
+    close_some()
+    for helper in helpers:
+        helper.join(max(0, deadline - time.monotonic()))
 
 
 def check_listener(on_change: object) -> None:
@@ -186,7 +216,7 @@ def check_listener(on_change: object) -> None:
         if is_deferred(on_change) or is_deferred(type(on_change).__call__):
             raise InvalidArgument(
                 "on_change",
-                "must not be async or a generator; pass a plain function, which may call loop.call_soon_threadsafe",
+                "must not be async or a generator; pass a plain function, or use AsyncClient",
             )
 
 

@@ -1,11 +1,9 @@
 # SPDX-License-Identifier: Apache-2.0
 """Framed binary Thrift over one socket. The Thrift library only encodes, because its transports have no deadlines."""
 
-import contextlib
 import socket
 import ssl
 import struct
-import threading
 import time
 from typing import Any
 
@@ -14,13 +12,17 @@ from thrift.Thrift import TApplicationException, TMessageType
 from thrift.transport.TTransport import TMemoryBuffer
 
 from . import Discovery, ttypes
-from ._checks import Address
 from ._errors import from_wire
+from ._host import Host, seconds_until
+from ._wakeup import Wakeup
 
-NEXT_ADDRESS_SECONDS_MAX = 2.0
 FRAME_BYTES_MAX = 16_384_000
 PING_SECONDS = 1.0
 SILENCE_SECONDS_MAX = 3.0
+
+
+class CannotRun(ConnectionError):
+    """The node responded, but does not know the method or failed in it."""
 
 
 class Connection:
@@ -29,11 +31,9 @@ class Connection:
     A method raises RegistryError if the node refused the call. After an OSError, the connection must be closed.
     """
 
-    def __init__(self, address: Address, tls: ssl.SSLContext | None, deadline: float) -> None:
-        try:
-            self._socket = connect(address, deadline)
-        except UnicodeError as error:
-            raise ConnectionError("the host name is invalid") from error
+    def __init__(self, host: Host, tls: ssl.SSLContext | None, deadline: float) -> None:
+        self._host = host
+        self._socket, self._endpoint = host.connect(deadline)
         self._received = bytearray()
         self._sequence = 0
         self._heard_at = 0.0
@@ -41,10 +41,11 @@ class Connection:
             self._socket.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
             if tls:
                 self._socket.settimeout(seconds_until(deadline))
-                self._socket = tls.wrap_socket(self._socket, server_hostname=address.host)
+                self._socket = tls.wrap_socket(self._socket, server_hostname=host.address.host)
             status = self.call("status", ttypes.CallContext(), deadline)
         except BaseException as error:
             self.close()
+            self.failed()
             if not tls and isinstance(error, ConnectionError):
                 raise ConnectionError(f"{error} (if it uses TLS, set tls_ca or TAGBAHN_TLS_CA)") from error
             raise
@@ -55,7 +56,7 @@ class Connection:
     def call(self, method: str, request: Any, deadline: float) -> Any:
         return self._receive(method, self._send(method, request, deadline), deadline)
 
-    def poll(self, method: str, request: Any, deadline: float, stop: threading.Event) -> Any:
+    def poll(self, method: str, request: Any, deadline: float, stop: Wakeup) -> Any:
         """Makes a long poll. A frozen node looks like one with nothing to report, so the node is pinged meanwhile."""
         sequence = self._send(method, request, deadline)
         self._heard_at = time.monotonic()
@@ -63,9 +64,13 @@ class Connection:
             try:
                 return self._receive(method, sequence, min(deadline, time.monotonic() + PING_SECONDS))
             except TimeoutError:
-                if stop.is_set() or time.monotonic() - self._heard_at >= SILENCE_SECONDS_MAX:
+                if stop.is_stopped or time.monotonic() - self._heard_at >= SILENCE_SECONDS_MAX:
                     raise
                 self._send("status", ttypes.CallContext(), deadline)
+
+    def failed(self) -> None:
+        """Makes the next connection try the host's other IP addresses first."""
+        self._host.failed(self._endpoint)
 
     def close(self) -> None:
         self._socket.close()
@@ -86,7 +91,7 @@ class Connection:
         while result is None:
             result = decode(self._read_frame(deadline), method, sequence)
         if isinstance(result, TApplicationException):
-            raise ConnectionError(f"the node cannot run {method}: {result.message}")
+            raise CannotRun(f"the node cannot run {method}: {result.message}")
         for field, value in vars(result).items():
             if field != "success" and value is not None:
                 raise from_wire(value)
@@ -114,28 +119,6 @@ class Connection:
             self._heard_at = time.monotonic()
 
 
-def connect(address: Address, deadline: float) -> socket.socket:
-    """Tries each IP address of the host. They share the time, because some may be silent."""
-    *others, last = socket.getaddrinfo(address.host, address.port, type=socket.SOCK_STREAM)
-    for tried, candidate in enumerate(others):
-        share = seconds_until(deadline) / (len(others) + 1 - tried)
-        with contextlib.suppress(OSError):
-            return open_socket(candidate, min(share, NEXT_ADDRESS_SECONDS_MAX))
-    return open_socket(last, seconds_until(deadline))
-
-
-def open_socket(address_info: tuple[Any, ...], seconds: float) -> socket.socket:
-    family, kind, protocol, _, address = address_info
-    opened = socket.socket(family, kind, protocol)
-    try:
-        opened.settimeout(seconds)
-        opened.connect(address)
-    except BaseException:
-        opened.close()
-        raise
-    return opened
-
-
 def decode(frame: bytes, method: str, sequence: int) -> Any:
     """Returns the result of the call with this sequence number, or None if the frame answers a ping."""
     protocol = TBinaryProtocolAccelerated(
@@ -150,10 +133,3 @@ def decode(frame: bytes, method: str, sequence: int) -> Any:
     except Exception as error:  # The library's errors have no common type.
         raise ConnectionError(f"the response is malformed: {error!r}") from error
     return result
-
-
-def seconds_until(deadline: float) -> float:
-    seconds = deadline - time.monotonic()
-    if seconds <= 0:
-        raise TimeoutError("timed out")
-    return seconds

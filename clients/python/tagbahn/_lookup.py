@@ -46,7 +46,13 @@ class Lookup:
         self._here = here
         self._memory: Memory | None = None
 
+    def during_outage(self) -> Result | None:
+        """Returns the last result, marked as stale, if the registry is known not to respond. It makes no call."""
+        return self.failed() if self._nodes.is_silent else None
+
     def fetch(self) -> Result:
+        if stale := self.during_outage():
+            return stale
         try:
             response = self._nodes.call(*self._target.as_lookup())
             return self.accept(rows_of(response), response)

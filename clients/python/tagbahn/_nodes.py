@@ -9,13 +9,16 @@ import random
 import ssl
 import threading
 import time
+from collections import deque
 from collections.abc import Callable, Sequence
 from typing import Any
 
 from . import _checks, ttypes
 from ._checks import Address
-from ._connection import Connection
+from ._connection import CannotRun, Connection
 from ._errors import InvalidArgument, RegistryError, Unavailable, log
+from ._host import Host
+from ._wakeup import Wakeup
 
 ATTEMPTS_MIN = 3
 IDLE_CONNECTIONS_MAX = 4
@@ -26,7 +29,10 @@ LEASE_METHODS = ("advertise", "heartbeat", "deregister")
 
 
 class Nodes:
-    """Sends all calls to one node, and moves on only if it fails, because another node may lag behind. Thread-safe."""
+    """Sends all calls to one node, and moves on only if it fails, because another node may lag behind.
+
+    It is thread-safe without locks; see `_wakeup`. A race on the order of the addresses costs at most one attempt.
+    """
 
     def __init__(
         self,
@@ -40,24 +46,30 @@ class Nodes:
         self.timeout_seconds = timeout_seconds
         self.node_started_at = -math.inf
         """The latest start of a node that this client has called."""
+        self.is_silent = False
+        """Whether a call has got no response from any node, and none has responded since."""
+        self._responses = 0
         self._seeds = random.sample(seeds, len(seeds))
         self._token = token
         self._tls = tls
         self._namespace = namespace
         self._caller = caller
         self._process = os.getpid()
-        self._closed = threading.Event()
-        self._lock = threading.Lock()
+        self._follower = Wakeup()
+        self._follower_started = threading.Lock()  # The first thread that acquires it keeps it; none waits for it.
         self._addresses = list(self._seeds)  # The first one is in use.
         self._node_ids: dict[Address, str] = {}
-        self._idle: dict[Address, list[Connection]] = {}
-        self._following = False
+        self._hosts: dict[Address, Host] = {}
+        self._idle: dict[Address, deque[Connection]] = {}
 
     def call(self, method: str, request: Any, timeout_seconds: float = math.inf, namespace: str | None = None) -> Any:
         """Calls a method, and retries within one deadline while another attempt can help."""
         deadline = time.monotonic() + min(timeout_seconds, self.timeout_seconds)
+        if timeout_seconds <= 0:
+            raise Unavailable("the deadline has passed")
         attempts = max(ATTEMPTS_MIN, len(self._addresses))
         attempt = 0
+        responses_before = self._responses
         while True:
             is_last = attempt + 1 == attempts
             # An attempt leaves half of the time to the next ones, in case its node is frozen.
@@ -69,11 +81,14 @@ class Nodes:
                 if error.signal == "RETRY_AFTER":
                     pause += error.retry_after_seconds
                 if is_last or error.signal == "STOP" or time.monotonic() + pause >= deadline:
+                    if self._responses == responses_before and not self.is_silent:
+                        self.is_silent = True
+                        self._follower.wake()
                     raise
-                self._closed.wait(pause)
+                time.sleep(pause)
             attempt += 1
 
-    def poll(self, request: Any, stop: threading.Event) -> Any:
+    def poll(self, request: Any, stop: Wakeup) -> Any:
         """Makes one attempt at a watch's long poll."""
         seconds = request.waitMillis / 1000 + self.timeout_seconds
         return self._attempt("watch", request, self._context("watch", seconds, 0, None), stop)
@@ -87,11 +102,11 @@ class Nodes:
 
     def check_usable(self) -> None:
         self.check_process()
-        if self._closed.is_set():
+        if self._follower.is_stopped:
             raise RegistryError("the client is closed")
 
     def close(self) -> None:
-        self._closed.set()
+        self._follower.stop()
         for address in list(self._idle):
             self._close_idle(address)
 
@@ -105,10 +120,12 @@ class Nodes:
             ns=namespace or self._namespace,
         )
 
-    def _attempt(self, method: str, request: Any, context: Any, stop: threading.Event | None = None) -> Any:
+    def _attempt(self, method: str, request: Any, context: Any, stop: Wakeup | None = None) -> Any:
         """Sends a request with its context. Without a request, the context is the method's argument."""
         self.check_usable()
         deadline = time.monotonic() + context.deadlineMillis / 1000
+        # No ping reveals a frozen node before a long poll has begun, so the calls before it get the usual time.
+        ready_by = time.monotonic() + self.timeout_seconds / 2 if stop else deadline
         argument = context
         if request is not None:
             argument = copy.copy(request)
@@ -116,8 +133,8 @@ class Nodes:
         address = self._addresses[0]
         connection = None
         try:
-            connection = self._take(address) or self._connect(address, deadline)
-            check_namespaces(connection, context, deadline)
+            connection = self._take(address) or self._connect(address, ready_by)
+            check_namespaces(connection, context, ready_by)
             self._connected(connection)
             if stop:
                 response = connection.poll(method, argument, deadline, stop)
@@ -125,8 +142,11 @@ class Nodes:
                 response = connection.call(method, argument, deadline)
         except RegistryError as error:
             if connection:
+                self._responded()
                 self._release(address, connection)
             if isinstance(error, Unavailable) and error.signal == "TRY_ELSEWHERE":
+                if self._host(address).has_several_endpoints:
+                    self._disconnect(address, connection)
                 self._move_on_from(address)
             raise
         except BaseException as error:
@@ -134,59 +154,70 @@ class Nodes:
                 connection.close()
             if not isinstance(error, OSError):
                 raise
-            if not (stop and stop.is_set()):
-                self._close_idle(address)
+            if isinstance(error, CannotRun):
+                self._responded()
+            if not (stop and stop.is_stopped):
+                self._disconnect(address, connection)
                 self._move_on_from(address)
             raise Unavailable(f"{address}: {error}") from None
+        self._responded()
         self._release(address, connection)
         return response
 
+    def _responded(self) -> None:
+        self._responses += 1
+        self.is_silent = False
+
+    def _host(self, address: Address) -> Host:
+        return self._hosts.get(address) or self._hosts.setdefault(address, Host(address))
+
     def _connect(self, address: Address, deadline: float) -> Connection:
-        connection = Connection(address, self._tls(), deadline)
+        connection = Connection(self._host(address), self._tls(), deadline)
         self._node_ids[address] = connection.node_id
         return connection
 
     def _take(self, address: Address) -> Connection | None:
-        with self._lock:
-            idle = self._idle.get(address)
-            return idle.pop() if idle else None
+        try:
+            return self._idle[address].pop()
+        except LookupError:
+            return None
 
     def _release(self, address: Address, connection: Connection) -> None:
-        with self._lock:
-            idle = self._idle.setdefault(address, [])
-            if len(idle) < IDLE_CONNECTIONS_MAX and not self._closed.is_set():
-                idle.append(connection)
-                return
-        connection.close()
+        self._idle.setdefault(address, deque()).append(connection)
+        self._close_idle(address, 0 if self._follower.is_stopped else IDLE_CONNECTIONS_MAX)
 
-    def _close_idle(self, address: Address) -> None:
-        with self._lock:
-            idle = self._idle.pop(address, [])
-        for connection in idle:
+    def _close_idle(self, address: Address, kept: int = 0) -> None:
+        while len(self._idle.get(address, ())) > kept and (connection := self._take(address)):
             connection.close()
 
+    def _disconnect(self, address: Address, failed: Connection | None) -> None:
+        if failed:
+            failed.failed()
+        self._close_idle(address)
+
     def _move_on_from(self, address: Address) -> None:
-        with self._lock:
-            if self._addresses[0] == address:
-                self._addresses = [*self._addresses[1:], address]
+        first, *others = self._addresses
+        if first == address:
+            self._addresses = [*others, first]
 
     def _connected(self, connection: Connection) -> None:
-        with self._lock:
-            self.node_started_at = max(self.node_started_at, connection.node_started_at)
-            following, self._following = self._following, True
-        if not following:
-            threading.Thread(target=self._follow_members, name="tagbahn-members", daemon=True).start()
+        self.node_started_at = max(self.node_started_at, connection.node_started_at)
+        if self._follower_started.acquire(blocking=False):
+            # The interpreter starts no thread once it is exiting, but a deregistration must still go out.
+            with contextlib.suppress(RuntimeError):
+                threading.Thread(target=self._follow_members, name="tagbahn-members", daemon=True).start()
 
     def _follow_members(self) -> None:
-        while not self._closed.is_set():
+        """Learns the cluster's nodes. During an outage, its calls also find out when a node responds again."""
+        pause = 0.0
+        while self._follower.wait(random.uniform(pause / 2, pause)):
             try:
                 self._learn(self.call("members", None))
                 # A node that has just started may not have met the others yet.
                 pause = min(REFRESH_SECONDS_MAX, max(REFRESH_SECONDS_MIN, time.monotonic() - self.node_started_at))
             except RegistryError as error:
                 log.debug("cannot list the registry's nodes: %s", error)
-                pause = 2 * REFRESH_SECONDS_MIN
-            self._closed.wait(random.uniform(pause / 2, pause))
+                pause = REFRESH_SECONDS_MIN if self.is_silent else 2 * REFRESH_SECONDS_MIN
 
     def _learn(self, members: list[Any]) -> None:
         wanted = list(self._seeds)
@@ -197,11 +228,11 @@ class Nodes:
                     address = _checks.address("address", member.address)
                     if len(wanted) < NODES_MAX and address not in wanted and self._leads_to(address, member.id):
                         wanted.append(address)
-        with self._lock:
-            kept = [address for address in self._addresses if address in wanted]
-            self._addresses = kept + [address for address in wanted if address not in kept]
-        for address in self._node_ids.copy().keys() - wanted:
-            del self._node_ids[address]
+        kept = [address for address in self._addresses if address in wanted]
+        self._addresses = kept + [address for address in wanted if address not in kept]
+        for address in self._hosts.copy().keys() - wanted:
+            self._node_ids.pop(address, None)
+            self._hosts.pop(address, None)
             self._close_idle(address)
 
     def _leads_to(self, address: Address, node_id: str) -> bool:

@@ -1,49 +1,115 @@
 # SPDX-License-Identifier: Apache-2.0
 """Keeps one instance registered."""
 
+import contextlib
+import copy
+import queue
 import random
 import threading
 import time
-from collections.abc import Callable, Sequence
-from typing import Any, Literal, Self
+from collections import deque
+from collections.abc import Callable, Mapping, Sequence
+from dataclasses import dataclass, field, replace
+from typing import Any, Literal, Self, TypedDict, Unpack
 
-from . import ttypes
+from . import _checks, ttypes
 from ._errors import InvalidArgument, RegistryError, Retries, StaleGeneration, Unauthorized, Unavailable, log
 from ._nodes import Nodes
+from ._wakeup import Wakeup
 
 State = Literal["registering", "registered", "superseded", "closed"]
 
 GENERATION_RAISES_MAX = 3
 RESOLVE_SECONDS_MAX = 5.0
+PROBE_GENERATION = 0
+"""A heartbeat with this generation renews nothing, and is unknown only if the id is free."""
+
+
+class Changes(TypedDict, total=False):
+    """The parts of a registration that `update` can replace. The others keep their values."""
+
+    tags: Sequence[str]
+    metadata: Mapping[str, str] | None
+    named_ports: Mapping[str, int] | None
+    weight: int
+    draining: bool
+    """Lookups do not return an instance that is draining."""
+
+
+CHECKS: dict[str, Callable[[str, Any], object]] = {
+    "tags": _checks.texts,
+    "metadata": lambda name, value: _checks.mapping(name, value, _checks.text),
+    "named_ports": lambda name, value: _checks.mapping(name, value, _checks.port),
+    "weight": lambda name, value: _checks.integer(name, value, 0, 65535),
+    "draining": _checks.boolean,
+}
+
+
+def checked_changes(changes: Changes) -> dict[str, Any]:
+    for name in changes.keys() - CHECKS.keys():
+        raise TypeError(f"unknown option {name!r}; the options are {', '.join(CHECKS)}")
+    return {name: CHECKS[name](name, value) for name, value in changes.items()}
+
+
+@dataclass(frozen=True)
+class Content:
+    """The parts of a registration that the application can change."""
+
+    tags: tuple[str, ...]
+    metadata: dict[str, str]
+    named_ports: dict[str, int]
+    weight: int
+    draining: bool = False
+
+
+@dataclass(frozen=True)
+class Grant:
+    """A lease, and what was registered with it."""
+
+    generation: int
+    lease_seconds: float
+    heartbeat_seconds: float
+    content: Content
+    concepts: tuple[str, ...]
+
+
+@dataclass(frozen=True)
+class Update:
+    changes: dict[str, Any]
+    deadline: float
+    refusal: queue.SimpleQueue[RegistryError | None] = field(default_factory=queue.SimpleQueue)
 
 
 class Registration:
-    """An instance that stays registered until this object or its client is closed. `Client.register` creates it."""
+    """An instance that stays registered until this object or its client is closed. `Client.register` creates it.
+
+    If another process registers the same id, this registration stands by, and registers again once the id is free.
+    """
 
     def __init__(
         self,
         nodes: Nodes,
         instance: Any,
-        tags: Sequence[str],
+        content: Content,
         concepts: Sequence[str],
         lease_seconds: float,
         on_end: Callable[["Registration"], object],
     ) -> None:
         self._nodes = nodes
         self._instance = instance
-        self._tags = [*tags, *filter(is_iri, concepts)]
-        self._pending = {name: Retries(f"offer the concept {name}") for name in concepts if not is_iri(name)}
         self._lease_millis = round(lease_seconds * 1000)
         self._on_end = on_end
+        self._wakeup = Wakeup()
+        self._updates: deque[Update] = deque()
+        self._released = False  # Whether a deregistration has got its response, or has given up.
+        # After the first step, only the registration's own thread changes the fields below.
+        self._content = content
+        self._concepts = tuple(filter(is_iri, concepts))
+        self._pending = {name: Retries(f"offer the concept {name}") for name in concepts if not is_iri(name)}
         self._retries = Retries(f"keep {self.id} registered")
-        self._stop = threading.Event()
-        self._lock = threading.Lock()  # Orders the end of the registration with the next generation.
-        self._closing = threading.RLock()  # Reentrant, because a signal handler may close the client.
-        self._ended: State | None = None
+        self._phase: State = "registering"
         self._generation = 0  # The highest one that was sent.
-        self._grant: Any = None
-        self._granted_tags: list[str] = []
-        self._known = False
+        self._grant: Grant | None = None
         self._expires_at = 0.0
 
     @property
@@ -52,27 +118,35 @@ class Registration:
 
     @property
     def state(self) -> State:
-        """`registering` while the instance has no lease; `superseded` once another process has registered its id."""
+        """`registering` while the instance has no lease; `superseded` while another process holds its id."""
         self._nodes.check_process()
-        return self._ended or ("registered" if self._known and time.monotonic() < self._expires_at else "registering")
+        if self._wakeup.is_stopped:
+            return "closed"
+        return "registering" if self._phase == "registered" and time.monotonic() >= self._expires_at else self._phase
+
+    def update(self, **changes: Unpack[Changes]) -> None:
+        """Replaces the given parts of the registration, and waits for one attempt within the client's timeout.
+
+        If the registry refuses the change, this raises InvalidArgument or Unauthorized, and the previous values stay.
+        After any other failure, and while the registration is superseded, the change is sent as soon as possible.
+        """
+        self._nodes.check_usable()
+        update = Update(checked_changes(changes), time.monotonic() + self._nodes.timeout_seconds)
+        if self._wakeup.is_stopped:
+            raise RegistryError(f"the registration of {self.id} is closed")
+        self._updates.append(update)
+        self._wakeup.wake()
+        with contextlib.suppress(queue.Empty):
+            if refusal := update.refusal.get(timeout=self._nodes.timeout_seconds):
+                raise refusal
+
+    def drain(self) -> None:
+        """Takes the instance out of lookups, but keeps its lease. `update(draining=False)` brings it back."""
+        self.update(draining=True)
 
     def close(self) -> None:
         """Deregisters the instance. If the registry cannot be told, that is logged, and the lease expires."""
-        if not self._nodes.is_forked():
-            # The client's close waits here for a deregistration that another thread has begun.
-            with self._closing:
-                self._deregister()
-        self._on_end(self)
-
-    def _deregister(self) -> None:
-        if self._end("closed") and self._generation:
-            try:
-                # With the highest generation, a registration that is still in flight cannot revive the instance.
-                self._nodes.call("deregister", ttypes.DeregisterQuery(ttypes.LeaseRef(self.id, self._generation)))
-            except StaleGeneration:
-                log.info("%s now belongs to another process, and stays registered", self.id)
-            except RegistryError as error:
-                log.warning("cannot deregister %s; its lease will expire: %s", self.id, error)
+        self._close(time.monotonic() + self._nodes.timeout_seconds)
 
     def __enter__(self) -> Self:
         return self
@@ -80,12 +154,28 @@ class Registration:
     def __exit__(self, *_: object) -> None:
         self.close()
 
+    def _close(self, deadline: float) -> None:
+        """Does not wait for another call that is closing, because a signal handler may have interrupted that call."""
+        self._wakeup.stop()
+        if self._generation and self._phase != "superseded" and not self._released and not self._nodes.is_forked():
+            # With the highest generation, a registration that is still in flight cannot revive the instance.
+            request = ttypes.DeregisterQuery(ttypes.LeaseRef(self.id, self._generation))
+            try:
+                self._nodes.call("deregister", request, deadline - time.monotonic())
+            except StaleGeneration:
+                log.info("%s now belongs to another process, and stays registered", self.id)
+            except RegistryError as error:
+                if not self._released:
+                    log.warning("cannot deregister %s; its lease will expire: %s", self.id, error)
+            self._released = True
+        self._on_end(self)
+
     def _start(self) -> None:
         try:
             pause = self._step()
         except RegistryError as error:
             if self._is_mistake(error):
-                self._end("closed")
+                self._released = True
                 raise
             pause = self._retries.failed(error)
         threading.Thread(target=self._run, args=(pause,), name="tagbahn-lease", daemon=True).start()
@@ -97,42 +187,74 @@ class Registration:
         return isinstance(error, InvalidArgument)
 
     def _run(self, pause: float) -> None:
-        while not self._stop.wait(pause):
+        while self._wakeup.wait(0 if self._updates else pause):
+            update = self._take_update()
+            refusal = None
             try:
                 pause = self._step()
                 self._retries.succeeded()
             except RegistryError as error:
-                if not self._stop.is_set():
+                refusal = error if self._is_mistake(error) else None
+                if refusal and self._grant and self._content != self._grant.content:
+                    log.warning("the update of %s was refused, and its previous values stay: %s", self.id, error)
+                    self._content = self._grant.content
+                    pause = 0
+                elif not self._wakeup.is_stopped:
                     pause = self._retries.failed(error, self._interval() / 2)
+            if update:
+                update.refusal.put(refusal)
+        for update in self._updates.copy():
+            update.refusal.put(None)
+
+    def _take_update(self) -> Update | None:
+        """Applies updates up to the first one whose caller still waits, and returns that one."""
+        while self._updates:
+            update = self._updates.popleft()
+            self._content = replace(self._content, **update.changes)
+            if time.monotonic() < update.deadline:
+                return update
+        return None
 
     def _interval(self) -> float:
-        return float(self._grant.heartbeatMillis if self._grant else self._lease_millis / 3) / 1000
+        return self._grant.heartbeat_seconds if self._grant else self._lease_millis / 3000
 
     def _step(self) -> float:
-        """Renews the lease or registers, and returns the pause before the next step."""
-        if self._known:
-            self._renew()
-            if not self._known:
+        """Renews the lease, stands by or registers, and returns the pause before the next step."""
+        if self._grant and self._phase == "registered":
+            self._renew(self._grant)
+            if self.state == "registering":
                 # After a restart of the registry, all clients get here together.
-                return random.uniform(0, min(1.0, self._interval()))
-        self._resolve_concepts()
-        if not self._known or self._tags != self._granted_tags:
-            self._register()
+                return random.uniform(0, min(1.0, self._interval() / 10))
+        elif self._phase == "superseded" and self._is_free():
+            self._phase = "registering"
+        if self._phase != "superseded":
+            self._resolve_concepts()
+            granted = self._grant and (self._grant.content, self._grant.concepts)
+            if self._phase == "registering" or granted != (self._content, self._concepts):
+                self._register()
         pause = min(self._interval(), RESOLVE_SECONDS_MAX) if self._pending else self._interval()
-        return pause * random.uniform(0.8, 1.0)
+        # The rest of the interval is the time in which to register again, if the next heartbeat finds the id free.
+        return pause * random.uniform(0.75, 0.85)
 
-    def _renew(self) -> None:
+    def _heartbeat(self, generation: int) -> Any:
+        request = ttypes.HeartbeatQuery([ttypes.LeaseRef(self.id, generation)])
+        return self._nodes.call("heartbeat", request, self._interval())
+
+    def _is_free(self) -> bool:
+        return bool(self._heartbeat(PROBE_GENERATION).unknown)
+
+    def _renew(self, grant: Grant) -> None:
         sent_at = time.monotonic()
-        lease = ttypes.LeaseRef(self.id, self._grant.generation)
-        response = self._nodes.call("heartbeat", ttypes.HeartbeatQuery([lease]), self._interval())
-        if response.superseded and lease.generation == self._generation:
-            self._superseded()
+        response = self._heartbeat(grant.generation)
+        if response.superseded and grant.generation == self._generation:
+            self._stand_by()
         elif response.unknown or response.superseded:
             # A newer generation may be this client's own, from a call whose response was lost.
-            log.warning("lost the lease of %s; registering again", self.id)
-            self._known = False
+            if not self._wakeup.is_stopped:
+                log.warning("lost the lease of %s; registering again", self.id)
+            self._phase = "registering"
         else:
-            self._expires_at = sent_at + self._grant.leaseMillis / 1000
+            self._expires_at = sent_at + grant.lease_seconds
 
     def _resolve_concepts(self) -> None:
         for name, retries in list(self._pending.items()):
@@ -141,11 +263,11 @@ class Registration:
             try:
                 found = self._nodes.call("concepts", search, self._interval())
             except RegistryError as error:
-                if isinstance(error, Unavailable) and not self._known:
+                if isinstance(error, Unavailable) and self._phase == "registering":
                     raise
                 retries.failed(error)
             else:
-                self._tags += [concept.iri for concept in found.concepts]
+                self._concepts += tuple(concept.iri for concept in found.concepts)
                 del self._pending[name]
 
     def _register(self) -> None:
@@ -153,44 +275,44 @@ class Registration:
         # that this process cannot displace a successor.
         floor = 0 if self._grant else int(time.time() * 1000)
         for _ in range(GENERATION_RAISES_MAX):
-            with self._lock:
-                if self._ended:
-                    return
-                self._generation = max(self._generation + 1, floor)
-            request = ttypes.RegisterQuery(self._instance, self._tags, self._lease_millis, generation=self._generation)
+            # `_close` stops before it reads the generation, so it either sees this one or keeps it from being sent.
+            self._generation = max(self._generation + 1, floor)
+            if self._wakeup.is_stopped:
+                return
             sent_at = time.monotonic()
             try:
-                self._granted(self._nodes.call("advertise", request), sent_at)
+                self._granted(self._nodes.call("advertise", self._request()), sent_at)
                 return
             except StaleGeneration as stale:
-                if self._grant and stale.current > self._generation:
-                    self._superseded()
+                # The newer generation may belong to a successor that has ended since.
+                if self._grant and stale.current > self._generation and not self._is_free():
+                    self._stand_by()
                     return
                 floor = stale.current + 1
         raise Unavailable("another process keeps registering the same id")
 
-    def _granted(self, grant: Any, sent_at: float) -> None:
+    def _request(self) -> Any:
+        instance = copy.copy(self._instance)
+        instance.metadata = self._content.metadata
+        instance.namedPorts = self._content.named_ports
+        instance.weight = self._content.weight
+        instance.status = ttypes.InstanceStatus.DRAINING if self._content.draining else None
+        tags = [*self._content.tags, *self._concepts]
+        return ttypes.RegisterQuery(instance, tags, self._lease_millis, generation=self._generation)
+
+    def _granted(self, lease: Any, sent_at: float) -> None:
+        self._grant = Grant(
+            lease.generation, lease.leaseMillis / 1000, lease.heartbeatMillis / 1000, self._content, self._concepts
+        )
+        self._expires_at = sent_at + self._grant.lease_seconds
+        self._phase = "registered"
         log.info("registered %s", self.id)
-        for warning in grant.warnings or ():
+        for warning in lease.warnings or ():
             log.warning("%s: %s: %s", self.id, warning.tag, warning.message)
-        self._grant = grant
-        self._granted_tags = list(self._tags)
-        self._expires_at = sent_at + grant.leaseMillis / 1000
-        self._known = True
 
-    def _superseded(self) -> None:
-        self._known = False
-        if self._end("superseded"):
-            self._on_end(self)
-            log.warning("%s was superseded by another process", self.id)
-
-    def _end(self, state: State) -> bool:
-        with self._lock:
-            if self._ended:
-                return False
-            self._ended = state
-        self._stop.set()
-        return True
+    def _stand_by(self) -> None:
+        log.info("another process has registered %s; standing by", self.id)
+        self._phase = "superseded"
 
 
 def is_iri(concept: str) -> bool:

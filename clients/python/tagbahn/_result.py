@@ -1,12 +1,11 @@
 # SPDX-License-Identifier: Apache-2.0
-"""The immutable results of lookups and watches."""
+"""The results of lookups and watches. They are plain data, which can be pickled, copied and turned into JSON."""
 
 import itertools
 import random
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 from functools import cached_property
-from types import MappingProxyType
 from typing import Any
 
 from ._checks import Address
@@ -66,8 +65,8 @@ def instance_from_wire(peer: Any, preferred: int = 0) -> Instance:
         port=wire.port,
         weight=100 if wire.weight is None else wire.weight,
         locality=Locality(place.node, place.zone, place.region) if place else Locality(),
-        named_ports=MappingProxyType(wire.namedPorts or {}),
-        metadata=MappingProxyType(wire.metadata or {}),
+        named_ports=wire.namedPorts or {},
+        metadata=wire.metadata or {},
         preferred=preferred,
     )
 

@@ -14,6 +14,7 @@ from ._lookup import Lookup
 from ._nodes import Nodes
 from ._result import Instance, Locality, Result
 from ._target import Target, rows_of
+from ._wakeup import Wakeup
 
 WAIT_MILLIS = 30_000
 RECHECK_MILLIS = 1000
@@ -40,9 +41,9 @@ class Watch:
         self._on_change = on_change
         self._on_close = on_close
         self._retries = Retries(f"watch {target}")
-        self._stop = threading.Event()
+        self._stop = Wakeup()
         self._result = Result(stale=True)
-        self._wake_listener = threading.Event()
+        self._listener = Wakeup()
         self._healthy = False
         self._failed_polls = 0
         self._wants_delta = True
@@ -54,7 +55,7 @@ class Watch:
     def result(self) -> Result:
         """The current result. Until the registry has given one, it is empty and stale, and its diagnostics say why."""
         self._nodes.check_process()
-        return replace(self._result, stale=True) if self._stop.is_set() else self._result
+        return replace(self._result, stale=True) if self._stop.is_stopped else self._result
 
     def pick(self) -> Instance:
         """Chooses an instance of the current result, without a call to the registry. See `Result.pick`."""
@@ -63,8 +64,8 @@ class Watch:
 
     def close(self) -> None:
         """Ends the watch. Its last result stays available, marked as stale."""
-        self._stop.set()
-        self._wake_listener.set()
+        self._stop.stop()
+        self._listener.stop()
         self._on_close(self)
 
     def __enter__(self) -> Self:
@@ -85,11 +86,11 @@ class Watch:
             threading.Thread(target=self._deliver, args=(self._on_change,), name="tagbahn-notify", daemon=True).start()
 
     def _run(self, pause: float) -> None:
-        while not self._stop.wait(pause):
+        while self._stop.wait(pause):
             try:
                 pause = self._poll()
             except RegistryError as error:
-                if not self._stop.is_set():
+                if not self._stop.is_stopped:
                     pause = self._failed(error)
 
     def _poll(self) -> float:
@@ -109,7 +110,7 @@ class Watch:
         self._token = update.token
         self._wants_delta = True
         self._result = self._lookup.accept(self._rows, self._response)
-        self._wake_listener.set()
+        self._listener.wake()
         self._healthy = True
         self._retries.succeeded()
         return PAUSE_SECONDS
@@ -133,16 +134,13 @@ class Watch:
             return backoff(error, self._failed_polls)
         self._result = stale or Result(stale=True, diagnostics=(str(error),))
         if stale:
-            self._wake_listener.set()
+            self._listener.wake()
         return self._retries.failed(error)
 
     def _deliver(self, on_change: Callable[[Result], object]) -> None:
         """Calls the listener with one result at a time. A slow listener skips to the latest result."""
         delivered = None
-        while self._wake_listener.wait():
-            self._wake_listener.clear()
-            if self._stop.is_set():
-                return
+        while self._listener.wait():
             if (result := self._result) != delivered:
                 delivered = result
                 try:

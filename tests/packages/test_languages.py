@@ -1,0 +1,29 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Generates code from the IDL for languages that have no package, and looks up a concept with it."""
+
+import shutil
+import unittest
+
+from programs import ROOT, Node, Workspace, code_block, eventually
+from runtimes import TESTS
+
+IDL = "thrift/src/main/thrift/tagbahn.thrift"
+
+
+class LanguagesTest(unittest.TestCase):
+    @classmethod
+    def setUpClass(cls):
+        work = cls.work = cls.enterClassContext(Workspace())
+        shutil.copytree(TESTS / "languages", work.path, dirs_exist_ok=True)
+        shutil.copytree((ROOT / IDL).parent, (work.path / IDL).parent)
+        node = Node(work, "node", ["access.mode=open"])
+        node.start()
+        node.await_ready()
+        eventually(node.load_shop)
+        cards = {"service": "cards", "host": "127.0.0.1", "port": 9001, "leaseMillis": 3_600_000}
+        node.request("PUT", "/v1/instances/cards", body=cards)
+        cls.port = node.address.split(":")[1]
+
+    def test_cpp_20_by_the_manuals_commands(self):
+        self.work.run(["bash", "-ec", code_block(ROOT / "docs/reference/thrift.md", "sh", "c++20")], seconds=600)
+        self.assertEqual("cards\n", self.work.run(["./lookup", self.port]))
