@@ -111,6 +111,35 @@ class Scenario:
         self.token_id = node.create_token(self.operator, self.token_file, ["default", "prod"])
         self.expect_recovery("the token was rotated", node)
 
+    def supersede(self, lease_seconds: int) -> dict[str, int]:
+        """Takes every client's id, checks that none takes it back, and returns the successors' generations."""
+        node = self.nodes[1]
+        successor = {"host": "127.0.0.1", "port": 9003, "leaseMillis": 1000 * lease_seconds}
+        paths = {service.name: f"/v1/instances/{service.name}?ns=prod" for service in self.services}
+        expires_at = time.monotonic() + lease_seconds
+        grants = {
+            name: eventually(partial(node.request, "PUT", path, self.operator, {"service": name, **successor}))
+            for name, path in paths.items()
+        }
+        time.sleep(2 * REFUSAL_SECONDS)
+        for name, path in paths.items():
+            held = eventually(partial(node.request, "GET", path, self.operator, absent_ok=True))
+            is_kept = held and held["generation"] == grants[name]["generation"]
+            assert is_kept or time.monotonic() > expires_at, f"{name} has displaced a live successor"
+        return {name: grant["generation"] for name, grant in grants.items()}
+
+    def stop_successors(self) -> None:
+        node = self.nodes[1]
+        for name, generation in self.supersede(600).items():
+            path = f"/v1/instances/{name}?ns=prod&generation={generation}"
+            eventually(partial(node.request, "DELETE", path, self.operator, absent_ok=True))
+        self.expect_recovery("a successor deregistered", node)
+
+    def lose_successors(self) -> None:
+        self.supersede(LEASE_SECONDS)
+        time.sleep(LEASE_SECONDS - 2 * REFUSAL_SECONDS)
+        self.expect_recovery("a successor's lease expired", self.nodes[1])
+
     def recreate_namespace(self) -> None:
         eventually(lambda: self.nodes[0].request("DELETE", "/v1/namespaces/prod?force=true", self.operator, None, True))
         time.sleep(REFUSAL_SECONDS)
@@ -184,6 +213,8 @@ def main() -> None:
         scenario.load_concept_late()
         scenario.freeze_node()
         scenario.rotate_token()
+        scenario.stop_successors()
+        scenario.lose_successors()
         scenario.recreate_namespace()
         scenario.kill_nodes()
         scenario.restart_all()

@@ -29,7 +29,9 @@ public final class Service {
                 .withRegistries(System.getenv("TAGBAHN_REGISTRY"))
                 .withNamespace(System.getenv("TAGBAHN_NAMESPACE"))
                 .withToken(TokenSource.file(Path.of(System.getenv("TAGBAHN_TOKEN_FILE"))))
-                .withLease(LeaseConfig.defaults().withDuration(Duration.ofSeconds(Long.parseLong(args[1]))));
+                .withLease(LeaseConfig.defaults()
+                        .withDuration(Duration.ofSeconds(Long.parseLong(args[1])))
+                        .withStandby(true));
         Instance instance = Instance.of(new ServiceName(args[0]), HostPort.parse("127.0.0.1:9001"))
                 .withId(new InstanceId(args[0]));
         try (RegistryClient registry = RegistryClient.connect(config);
