@@ -22,6 +22,7 @@ import io.tagbahn.server.cluster.replica.LeaseEventLog;
 import io.tagbahn.server.node.NodeConfig;
 import io.tagbahn.server.protocol.RegisterCommand;
 import io.tagbahn.server.sim.Seeds;
+import io.tagbahn.server.sim.SwimCluster;
 import io.tagbahn.server.store.InstanceSnapshot;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -173,6 +174,22 @@ class LeaseExpirySimulationTest {
             assertThat(lookUp(node).peers().get(0)).hasSize(1);
             assertThat(lookUp(node).degraded()).isFalse();
         }
+    }
+
+    /** The fourth node relays gossip, so the home is never declared dead. */
+    @Test
+    void leaseOutlastsAStalledLinkToTheOnlyHomeThatGetsItsHeartbeats() {
+        start(1, 4, 1);
+        List<SimulatedNode> homes = homes(leases.get(0));
+        SimulatedNode renewed = homes.get(0);
+        repeat(Duration.ofSeconds(1), () -> renewed.store.heartbeat(leases, cluster.now()));
+        for (SimulatedNode other : homes.subList(1, 3)) {
+            cluster.members.network().cut(SwimCluster.address(renewed.number), SwimCluster.address(other.number));
+        }
+
+        cluster.run(LEASE.multipliedBy(3));
+
+        assertThat(expired()).isZero();
     }
 
     @Test
