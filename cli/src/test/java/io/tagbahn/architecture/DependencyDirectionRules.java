@@ -61,6 +61,7 @@ import static io.tagbahn.architecture.Packages.YAML;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.lang.CompositeArchRule;
+import io.tagbahn.model.Backoff;
 import io.tagbahn.server.cluster.ClusterConfig;
 import io.tagbahn.server.health.probe.Prober;
 import io.tagbahn.server.node.InvalidConfig;
@@ -165,12 +166,12 @@ final class DependencyDirectionRules {
             .resideInAnyPackage(SERVER, BENCH, CLI);
 
     @ArchTest
-    static final ArchRule resilienceDependsOnTheJdkOnly = classes()
+    static final ArchRule resilienceDependsOnTheJdkAndBackoffOnly = classes()
             .that()
             .resideInAPackage(RESILIENCE)
             .should()
-            .onlyDependOnClassesThat()
-            .resideInAnyPackage(RESILIENCE, ANNOTATION, "java..", "org.jspecify..");
+            .onlyDependOnClassesThat(resideInAnyPackage(RESILIENCE, ANNOTATION, "java..", "org.jspecify..")
+                    .or(type(Backoff.class)));
 
     // client.calls uses the client like any application does.
     @ArchTest

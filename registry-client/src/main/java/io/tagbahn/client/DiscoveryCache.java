@@ -2,6 +2,7 @@
 package io.tagbahn.client;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.tagbahn.model.Backoff;
 import io.tagbahn.model.DegradedReason;
 import io.tagbahn.model.Freshness;
 import io.tagbahn.model.Namespace;
@@ -286,9 +287,9 @@ final class DiscoveryCache {
                     .orElse(Duration.ZERO);
             return retryAfter.compareTo(config.refreshEvery()) > 0 ? retryAfter : jitteredInterval(0.8);
         }
-        long interval = config.refreshEvery().toNanos();
-        long cap = Math.min(interval, (interval / 4) << Math.min(failures - 1, 10));
-        return Duration.ofNanos((long) (cap * (0.8 + 0.2 * polling.random().nextDouble())));
+        Duration interval = config.refreshEvery();
+        Duration first = Duration.ofNanos(Math.max(1, interval.toNanos() / 4));
+        return new Backoff(first, interval).pauseAtLeastHalf(failures - 1, polling.random());
     }
 
     /** Returns a random fraction of the refresh interval, between {@code from} and 1. */

@@ -2,8 +2,8 @@
 package io.tagbahn.client;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import io.tagbahn.client.resilience.Backoff;
 import io.tagbahn.client.resilience.PeakEwma;
+import io.tagbahn.model.Backoff;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;

@@ -3,6 +3,7 @@ package io.tagbahn.client;
 
 import io.tagbahn.concurrent.Futures;
 import io.tagbahn.concurrent.Scheduler;
+import io.tagbahn.model.Backoff;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InvalidArgument;
@@ -417,8 +418,8 @@ final class LeaseKeeper {
             return;
         }
         Duration max = lease.grant.map(LeaseGrant::heartbeat).orElse(RETRY_MAX);
-        long boundNanos = Math.min(max.toNanos(), RETRY_MIN.toNanos() << Math.min(lease.failures, 20));
-        Duration delay = retryAfter(error).plusNanos(random.nextLong(boundNanos + 1));
+        Backoff backoff = new Backoff(RETRY_MIN, max.compareTo(RETRY_MIN) > 0 ? max : RETRY_MIN);
+        Duration delay = retryAfter(error).plus(backoff.pause(lease.failures, random));
         if (lease.failures++ == 0) {
             log.warn("cannot register {}; retrying: {}", sent.instance().id().value(), error.getMessage());
         }

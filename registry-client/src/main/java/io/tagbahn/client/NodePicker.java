@@ -3,7 +3,7 @@ package io.tagbahn.client;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.tagbahn.client.KnownNode.Health;
-import io.tagbahn.client.resilience.Backoff;
+import io.tagbahn.model.Backoff;
 import io.tagbahn.model.HostPort;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client;
 
+import io.tagbahn.model.Backoff;
 import io.tagbahn.model.Iri;
 import io.tagbahn.model.Tag;
 import io.tagbahn.text.Causes;
@@ -20,8 +21,7 @@ import org.slf4j.LoggerFactory;
 final class PendingConcepts {
 
     private static final Logger log = LoggerFactory.getLogger(PendingConcepts.class);
-    private static final Duration RETRY_MIN = Duration.ofMillis(500);
-    private static final Duration RETRY_MAX = Duration.ofSeconds(30);
+    private static final Backoff BACKOFF = new Backoff(Duration.ofMillis(500), Duration.ofSeconds(30));
 
     private final RegistryOntologies ontologies;
     private final ClientRuntime runtime;
@@ -43,10 +43,10 @@ final class PendingConcepts {
     /** Waits for the first grant, which shows that the registry is reachable. */
     void start() {
         pending.forEach(concept -> reasons.put(concept, "waiting for the registry"));
-        registration.registered().thenRun(() -> attempt(RETRY_MIN));
+        registration.registered().thenRun(() -> attempt(0));
     }
 
-    private void attempt(Duration retry) {
+    private void attempt(int failures) {
         if (registration.state().isFinal() || runtime.isClosed()) {
             return;
         }
@@ -71,8 +71,7 @@ final class PendingConcepts {
                 resolved.keySet().forEach(concept -> report(concept, error));
             }
             if (!pending.isEmpty()) {
-                Duration doubled = retry.multipliedBy(2);
-                runtime.timer().after(retry, () -> attempt(doubled.compareTo(RETRY_MAX) < 0 ? doubled : RETRY_MAX));
+                runtime.timer().after(BACKOFF.bound(failures), () -> attempt(failures + 1));
             }
         });
     }

@@ -2,6 +2,7 @@
 package io.tagbahn.client;
 
 import io.tagbahn.concurrent.Scheduler;
+import io.tagbahn.model.Backoff;
 import java.time.Duration;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.BooleanSupplier;
@@ -19,8 +20,7 @@ record PollingContext(
     /** Minimum interval between polls. Changes within it arrive together in the next response. */
     static final Duration PAUSE = Duration.ofMillis(50);
 
-    private static final Duration BACKOFF_MIN = Duration.ofMillis(100);
-    private static final Duration BACKOFF_MAX = Duration.ofSeconds(5);
+    private static final Backoff BACKOFF = new Backoff(Duration.ofMillis(100), Duration.ofSeconds(5));
 
     /** Returns the delay before the next poll, given the time of the last response. */
     Duration pauseSince(long respondedNanos) {
@@ -30,8 +30,7 @@ record PollingContext(
 
     /** Returns a jittered exponential backoff, given the number of earlier consecutive failures. */
     Duration pauseAfter(int failures) {
-        long capNanos = Math.min(BACKOFF_MAX.toNanos(), BACKOFF_MIN.toNanos() << Math.min(failures, 16));
-        return Duration.ofNanos(capNanos / 2 + random.nextLong(capNanos / 2 + 1));
+        return BACKOFF.pauseAtLeastHalf(failures, random);
     }
 
     /** Schedules the next poll. Returns false if the client is closed. */

@@ -2,10 +2,10 @@
 package io.tagbahn.client;
 
 import io.tagbahn.client.resilience.AdaptiveThrottle;
-import io.tagbahn.client.resilience.Backoff;
 import io.tagbahn.client.resilience.RetryBudget;
 import io.tagbahn.concurrent.Futures;
 import io.tagbahn.concurrent.Scheduler;
+import io.tagbahn.model.Backoff;
 import io.tagbahn.model.CallContext;
 import io.tagbahn.model.Criticality;
 import io.tagbahn.model.NotReady;

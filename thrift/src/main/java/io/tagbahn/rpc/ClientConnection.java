@@ -59,7 +59,6 @@ final class ClientConnection {
     private static final int BATCH_BYTES = 1 << 16;
     private static final int BATCH_BYTES_FIRST = 512;
     private static final int HTTP_MAGIC = 0x48545450; // "HTTP" in ASCII
-    private static final int BACKOFF_DOUBLINGS_MAX = 20;
 
     private final RpcClient client;
     private final EventLoop loop;
@@ -413,7 +412,7 @@ final class ClientConnection {
                     backingOff = false;
                     pump();
                 },
-                reconnectDelayNanos(),
+                client.reconnectDelay(failedAttempts - 1).toNanos(),
                 TimeUnit.NANOSECONDS);
     }
 
@@ -427,13 +426,6 @@ final class ClientConnection {
         }
         String why = cause instanceof SSLException failure ? Handshakes.describe(failure) : Causes.reason(cause);
         return new Unreachable(what + ": " + why, cause);
-    }
-
-    /** Exponential backoff with full jitter. */
-    private long reconnectDelayNanos() {
-        RpcClientConfig config = client.config();
-        long bound = config.reconnectDelayMin().toNanos() << Math.min(failedAttempts - 1, BACKOFF_DOUBLINGS_MAX);
-        return client.randomBelow(Math.min(bound, config.reconnectDelayMax().toNanos()) + 1);
     }
 
     private void failWaiting(Unreachable failure) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.rpc;
 
+import io.tagbahn.model.Backoff;
 import io.tagbahn.model.Overloaded;
 import io.tagbahn.model.Signal;
 import io.tagbahn.model.Unreachable;
@@ -212,9 +213,10 @@ public final class RpcClient implements AutoCloseable {
         return nanoTicker;
     }
 
-    long randomBelow(long bound) {
+    Duration reconnectDelay(int earlierDelays) {
+        Backoff backoff = new Backoff(config.reconnectDelayMin(), config.reconnectDelayMax());
         synchronized (random) {
-            return random.nextLong(bound);
+            return backoff.pause(earlierDelays, random);
         }
     }
 

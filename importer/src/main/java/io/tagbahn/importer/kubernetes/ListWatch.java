@@ -5,6 +5,7 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.KubernetesResourceList;
 import io.tagbahn.importer.Source;
+import io.tagbahn.model.Backoff;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.RegistryException;
 import java.io.BufferedInputStream;
@@ -13,7 +14,6 @@ import java.io.InputStream;
 import java.net.ProtocolException;
 import java.net.SocketTimeoutException;
 import java.time.Duration;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -48,7 +48,7 @@ final class ListWatch<R extends HasMetadata, T> {
     private static final int WATCH_DURATION_FACTOR = 3;
 
     private static final Duration PAUSE_MIN = Duration.ofMillis(250);
-    private static final Duration PAUSE_MAX = Duration.ofSeconds(4);
+    private static final Backoff BACKOFF = new Backoff(PAUSE_MIN, Duration.ofSeconds(4));
 
     /**
      * @param group the path of the API group
@@ -112,12 +112,12 @@ final class ListWatch<R extends HasMetadata, T> {
 
     /** Runs until the thread is interrupted. */
     void follow(Runnable onCurrent, Consumer<RegistryException> onFailure) throws InterruptedException {
-        Duration pause = PAUSE_MIN;
+        int pauses = 0;
         while (true) {
             try {
                 relist();
                 for (int count = 0; count < WATCHES_PER_LIST && watch(onCurrent); count++) {
-                    pause = PAUSE_MIN;
+                    pauses = 0;
                 }
             } catch (RuntimeException e) {
                 current = false;
@@ -128,8 +128,7 @@ final class ListWatch<R extends HasMetadata, T> {
                                         "an object is malformed", "check that the URL leads to an API server"));
             }
             current = false;
-            TimeUnit.MILLISECONDS.sleep(pause.toMillis());
-            pause = Collections.min(List.of(pause.multipliedBy(2), PAUSE_MAX));
+            TimeUnit.MILLISECONDS.sleep(BACKOFF.bound(pauses++).toMillis());
         }
     }
 

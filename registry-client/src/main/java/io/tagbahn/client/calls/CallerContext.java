@@ -2,9 +2,9 @@
 package io.tagbahn.client.calls;
 
 import io.tagbahn.client.resilience.AdaptiveThrottle;
-import io.tagbahn.client.resilience.Backoff;
 import io.tagbahn.client.resilience.RetryBudget;
 import io.tagbahn.concurrent.Scheduler;
+import io.tagbahn.model.Backoff;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.Executor;

@@ -6,40 +6,23 @@ import java.time.Duration;
 import java.util.random.RandomGenerator;
 
 /**
- * Exponential backoff with full jitter. Each delay is uniformly distributed between zero and a bound that doubles, so
- * that callers that failed together do not retry together.
+ * The released name of {@link io.tagbahn.model.Backoff}, which nodes use too.
  *
- * @param min the first bound; positive
- * @param max cap on the bound; at least {@code min}
- * @see <a href="https://aws.amazon.com/blogs/architecture/exponential-backoff-and-jitter/">Exponential Backoff And
- *     Jitter</a>
  * @hidden
  */
 @Internal
 @SuppressWarnings("InvalidBlockTag") // Error Prone does not know the tag @hidden
 public record Backoff(Duration min, Duration max) {
 
-    private static final int DOUBLINGS_MAX = 30;
-
     public Backoff {
-        if (min.isNegative() || min.isZero()) {
-            throw new IllegalArgumentException("min must be positive, got " + min);
-        }
-        if (max.compareTo(min) < 0) {
-            throw new IllegalArgumentException("max must be at least min (" + min + "), got " + max);
-        }
+        var unused = new io.tagbahn.model.Backoff(min, max); // validates
     }
 
-    /** Returns the upper bound of the next delay, given the number of earlier delays. */
     public Duration bound(int pausesBefore) {
-        long minNanos = min.toNanos();
-        long maxNanos = max.toNanos();
-        int doublings = Math.min(Math.max(pausesBefore, 0), DOUBLINGS_MAX);
-        return Duration.ofNanos(minNanos > maxNanos >> doublings ? maxNanos : minNanos << doublings);
+        return new io.tagbahn.model.Backoff(min, max).bound(pausesBefore);
     }
 
-    /** Returns a random delay, given the number of earlier delays. */
     public Duration pause(int pausesBefore, RandomGenerator random) {
-        return Duration.ofNanos(random.nextLong(bound(pausesBefore).toNanos() + 1));
+        return new io.tagbahn.model.Backoff(min, max).pause(pausesBefore, random);
     }
 }

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Backoff, retry budget, throttling and latency averages, shared by calls to the registry and calls to services. These
+ * Retry budget, throttling and latency averages, shared by calls to the registry and calls to services. These
  * classes do no I/O, start no threads and take the time as input.
  *
  * <p>Internal: public only because {@code io.tagbahn.client} and {@code io.tagbahn.client.calls} both use it. It

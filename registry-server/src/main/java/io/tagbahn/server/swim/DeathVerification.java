@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.swim;
 
+import io.tagbahn.model.Backoff;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -26,6 +27,8 @@ final class DeathVerification {
 
     /** Minimum interval between two queries to one member. */
     private static final Duration QUERY_INTERVAL = Duration.ofMillis(250);
+
+    private static final Backoff BACKOFF = new Backoff(QUERY_INTERVAL, Duration.ofSeconds(16));
 
     private final LocalMember self;
     private final MemberTable table;
@@ -136,7 +139,7 @@ final class DeathVerification {
                 query.stream = 0;
                 query.failures = Math.min(FAILURES_MAX, query.failures + 1);
                 query.due |= query.failures < FAILURES_MAX;
-                query.atNanos = nowNanos + (QUERY_INTERVAL.toNanos() << query.failures);
+                query.atNanos = nowNanos + BACKOFF.bound(query.failures).toNanos();
                 return true;
             }
         }

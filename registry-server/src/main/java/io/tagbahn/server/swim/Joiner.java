@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.swim;
 
+import io.tagbahn.model.Backoff;
 import io.tagbahn.model.HostPort;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -39,7 +40,7 @@ final class Joiner {
     private long amongJoinersAtNanos = Long.MAX_VALUE;
     private long aloneAtNanos = Long.MAX_VALUE;
     private long nextNanos = Long.MAX_VALUE;
-    private long backoffNanos;
+    private int attempts;
 
     Joiner(
             JoinConfig config,
@@ -55,7 +56,6 @@ final class Joiner {
         this.outbox = outbox;
         this.pending = pending;
         this.random = random;
-        this.backoffNanos = config.retryMin().toNanos();
     }
 
     void begin(long nowNanos) {
@@ -153,8 +153,8 @@ final class Joiner {
             outbox.add(new Effect.ResolveSeeds(seeds));
         }
         // Jitter keeps nodes that start together from retrying together.
-        nextNanos = nowNanos + backoffNanos / 2 + random.nextLong(backoffNanos / 2 + 1);
-        backoffNanos = Math.min(2 * backoffNanos, config.retryMax().toNanos());
+        Backoff backoff = new Backoff(config.retryMin(), config.retryMax());
+        nextNanos = nowNanos + backoff.pauseAtLeastHalf(attempts++, random).toNanos();
     }
 
     private void startAlone() {

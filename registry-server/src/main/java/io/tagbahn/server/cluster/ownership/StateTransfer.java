@@ -3,6 +3,7 @@ package io.tagbahn.server.cluster.ownership;
 
 import io.tagbahn.concurrent.Futures;
 import io.tagbahn.concurrent.Scheduler;
+import io.tagbahn.model.Backoff;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.NotReady;
 import io.tagbahn.server.cluster.replica.LocalStore;
@@ -62,15 +63,13 @@ public final class StateTransfer {
     private static final Duration BEGIN_AFTER_EACH = Duration.ofMillis(8);
 
     private static final Duration PAGE_DEADLINE = Duration.ofSeconds(5);
-    private static final Duration RETRY_MIN = Duration.ofMillis(100);
-    private static final Duration RETRY_MAX = Duration.ofSeconds(1);
+    private static final Backoff BACKOFF = new Backoff(Duration.ofMillis(100), Duration.ofSeconds(1));
     /**
      * Once the retry delay is this long, gossip has probably missed a node that still sees other rings. It must catch up
      * within half the settle period, or it stops writing to owners that the others still read from.
      */
     private static final Duration SYNCHRONIZE_FROM = Duration.ofMillis(800);
 
-    private static final int DOUBLINGS_MAX = 4;
     private static final Duration WALK_DEADLINE = Duration.ofMinutes(1);
     /** Most instances that one request asks about. */
     private static final int IDS_MAX = 500;
@@ -123,8 +122,8 @@ public final class StateTransfer {
                 others.isEmpty() ? Duration.ZERO : BEGIN_AFTER.plus(BEGIN_AFTER_EACH.multipliedBy(others.size())),
                 () -> timeToBegin.complete(null));
         begun.thenCompose(done -> run.markUnconfirmed())
-                .thenCompose(done -> forEach(
-                        others, (other, agreed) -> run.awaitSameRings(other, RETRY_MIN, ticker.getAsLong(), agreed)))
+                .thenCompose(done ->
+                        forEach(others, (other, agreed) -> run.awaitSameRings(other, 0, ticker.getAsLong(), agreed)))
                 .thenCompose(done -> {
                     listener.accept(new OwnershipEvent.RingsAgreed(order.id()));
                     return run.copyAndVerify(others.stream()
@@ -169,8 +168,7 @@ public final class StateTransfer {
 
     /** Returns a jittered delay, so that nodes waiting for the same source do not retry in step. */
     private Duration backoff(int failures) {
-        long mostNanos = Math.min(RETRY_MAX.toNanos(), RETRY_MIN.toNanos() << Math.min(DOUBLINGS_MAX, failures));
-        return Duration.ofNanos(mostNanos / 2 + random.nextLong(mostNanos / 2));
+        return BACKOFF.pauseAtLeastHalf(failures, random);
     }
 
     /** One transfer for one view. Once it is cancelled, its steps stop and never report back. */
@@ -219,7 +217,7 @@ public final class StateTransfer {
         }
 
         /** @param respondedNanos time of the node's last response, or of the first request */
-        private void awaitSameRings(String other, Duration delay, long respondedNanos, Runnable agreed) {
+        private void awaitSameRings(String other, int retries, long respondedNanos, Runnable agreed) {
             peer(other)
                     .ifPresent(peer -> peer.hello(deadlineNanos()).whenComplete((node, error) -> {
                         long nowNanos = ticker.getAsLong();
@@ -237,13 +235,12 @@ public final class StateTransfer {
                                     other);
                             agreed.run();
                         } else {
+                            Duration delay = BACKOFF.bound(retries);
                             if (error == null && delay.compareTo(SYNCHRONIZE_FROM) >= 0) {
                                 membership.synchronize(other);
                             }
-                            Duration twice = delay.multipliedBy(2);
-                            Duration next = twice.compareTo(RETRY_MAX) < 0 ? twice : RETRY_MAX;
                             long responded = error == null ? nowNanos : respondedNanos;
-                            timer.after(delay, () -> awaitSameRings(other, next, responded, agreed));
+                            timer.after(delay, () -> awaitSameRings(other, retries + 1, responded, agreed));
                         }
                     }));
         }

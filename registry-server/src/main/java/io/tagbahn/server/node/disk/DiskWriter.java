@@ -2,6 +2,7 @@
 package io.tagbahn.server.node.disk;
 
 import io.tagbahn.concurrent.ThreadScheduler;
+import io.tagbahn.model.Backoff;
 import io.tagbahn.text.Causes;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -25,8 +26,7 @@ public final class DiskWriter implements AutoCloseable {
 
     private static final Logger log = LoggerFactory.getLogger(DiskWriter.class);
 
-    private static final Duration RETRY_MIN = Duration.ofMillis(250);
-    private static final Duration RETRY_MAX = Duration.ofSeconds(5);
+    private static final Backoff BACKOFF = new Backoff(Duration.ofMillis(250), Duration.ofSeconds(5));
 
     /** What a file holds. The names are metric labels. */
     public enum Content {
@@ -90,7 +90,7 @@ public final class DiskWriter implements AutoCloseable {
                 backlog.unsaved.put(file, write);
                 if (!backlog.retrying) {
                     backlog.retrying = true;
-                    scheduleRetry(content, RETRY_MIN);
+                    scheduleRetry(content, 0);
                 }
                 return false;
             }
@@ -107,22 +107,21 @@ public final class DiskWriter implements AutoCloseable {
         }
     }
 
-    private void scheduleRetry(Content content, Duration delay) {
+    private void scheduleRetry(Content content, int retries) {
         try {
-            timer.after(delay, () -> retryWithBackoff(content, delay));
+            timer.after(BACKOFF.bound(retries), () -> retryWithBackoff(content, retries));
         } catch (RejectedExecutionException e) {
             log.debug("not retrying, because the node is stopping", e);
         }
     }
 
-    private void retryWithBackoff(Content content, Duration waited) {
+    private void retryWithBackoff(Content content, int retries) {
         Backlog backlog = backlog(content);
         synchronized (backlog) {
             retry(content);
             backlog.retrying = !backlog.unsaved.isEmpty();
             if (backlog.retrying) {
-                Duration twice = waited.multipliedBy(2);
-                scheduleRetry(content, twice.compareTo(RETRY_MAX) < 0 ? twice : RETRY_MAX);
+                scheduleRetry(content, retries + 1);
             }
         }
     }

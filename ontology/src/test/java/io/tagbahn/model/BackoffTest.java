@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.tagbahn.client.resilience;
+package io.tagbahn.model;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.SplittableRandom;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class BackoffTest {
@@ -38,6 +39,16 @@ class BackoffTest {
             tenths[(int) Math.min(9, millis / 40)]++;
         }
         assertThat(Arrays.stream(tenths).boxed()).allMatch(count -> count > 850 && count < 1_150);
+    }
+
+    @Test
+    void equalJitterStaysInTheUpperHalf() {
+        SplittableRandom random = new SplittableRandom(3);
+        assertThat(Stream.generate(() -> backoff.pauseAtLeastHalf(3, random).toMillis())
+                        .limit(1_000))
+                .allMatch(millis -> millis >= 200 && millis <= 400)
+                .anyMatch(millis -> millis < 210)
+                .anyMatch(millis -> millis > 390);
     }
 
     @Test
