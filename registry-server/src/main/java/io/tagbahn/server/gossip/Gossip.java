@@ -5,6 +5,7 @@ import io.netty.channel.EventLoop;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.util.concurrent.DefaultThreadFactory;
+import io.tagbahn.concurrent.Progress;
 import io.tagbahn.concurrent.Threads;
 import io.tagbahn.model.HostPort;
 import io.tagbahn.model.NotReady;
@@ -29,6 +30,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -57,6 +61,8 @@ public final class Gossip implements Membership {
     private final MultiThreadIoEventLoopGroup group;
     private final EventLoop loop;
     private final ScheduledThreadPoolExecutor notifier;
+    private final ExecutorService disk = Executors.newSingleThreadExecutor(Threads.daemon("gossip-disk"));
+    private final ExecutorService lookups = Executors.newSingleThreadExecutor(Threads.daemon("gossip-lookup"));
     private final MachineDriver driver;
     private final String id;
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
@@ -100,7 +106,8 @@ public final class Gossip implements Membership {
                     seeds,
                     new DriverListener(evicted, holdsData),
                     loop,
-                    notifier,
+                    task -> submit(disk, task),
+                    task -> submit(lookups, task),
                     ticker,
                     random);
         } catch (RuntimeException e) {
@@ -178,16 +185,20 @@ public final class Gossip implements Membership {
     }
 
     private void later(Runnable task) {
+        submit(notifier, task);
+    }
+
+    private static void submit(Executor thread, Runnable task) {
         try {
-            notifier.execute(() -> {
+            thread.execute(() -> {
                 try {
                     task.run();
                 } catch (RuntimeException e) {
-                    log.error("membership listener failed", e);
+                    log.error("a membership task failed", e);
                 }
             });
         } catch (RejectedExecutionException e) {
-            log.debug("gossip has stopped; not notifying listeners");
+            log.debug("gossip has stopped; dropping a task");
         }
     }
 
@@ -245,6 +256,11 @@ public final class Gossip implements Membership {
     /** Returns the persistent cluster id; empty until the cluster has held data and agreed on one. */
     public Optional<ClusterId> clusterId() {
         return driver.clusterId();
+    }
+
+    /** Returns the progress of the threads that keep the list of members current. */
+    public List<Progress> progress() {
+        return List.of(Progress.ofExecutor("gossip", loop), Progress.ofExecutor("gossip-news", notifier));
     }
 
     /** Returns a snapshot of the machine's counters. */
@@ -340,10 +356,16 @@ public final class Gossip implements Membership {
 
     private void endThreads() {
         notifier.shutdownNow();
+        lookups.shutdownNow();
         try {
             group.shutdownGracefully(0, MembershipConfig.STOP_MAX.toMillis() / 2, TimeUnit.MILLISECONDS)
                     .await(MembershipConfig.STOP_MAX.toMillis(), TimeUnit.MILLISECONDS);
+            disk.shutdown();
+            if (!disk.awaitTermination(MembershipConfig.STOP_MAX.toMillis(), TimeUnit.MILLISECONDS)) {
+                log.warn("the latest state of the membership may not be on disk");
+            }
         } catch (InterruptedException e) {
+            disk.shutdown();
             Thread.currentThread().interrupt();
         }
     }

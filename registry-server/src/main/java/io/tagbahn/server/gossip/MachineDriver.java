@@ -56,7 +56,10 @@ final class MachineDriver {
     private final SeedLookup seeds;
     private final Listener listener;
     private final EventLoop loop;
-    private final Executor background;
+
+    /** Writes the files in order. A slow disk must not delay the answers to probes. */
+    private final Executor disk;
+
     private final LongSupplier ticker;
     private final DatagramPort port;
     private final PacketCipher cipher;
@@ -86,7 +89,8 @@ final class MachineDriver {
             SeedLookup seeds,
             Listener listener,
             EventLoop loop,
-            Executor background,
+            Executor disk,
+            Executor lookups,
             LongSupplier ticker,
             RandomGenerator random) {
         this.cipher = cipher;
@@ -97,9 +101,9 @@ final class MachineDriver {
         this.seeds = seeds;
         this.listener = listener;
         this.loop = loop;
-        this.background = background;
+        this.disk = disk;
         this.ticker = ticker;
-        this.addresses = new HostAddresses(background, loop);
+        this.addresses = new HostAddresses(lookups, loop);
         this.clusterId = store.clusterId();
         this.machine = new SwimMachine(
                 config.swim(),
@@ -239,7 +243,7 @@ final class MachineDriver {
                 // The machine persists peers only periodically. A node that exits before then must also be able to
                 // rejoin.
                 peersPersisted = true;
-                background.execute(() -> store.savePeers(others));
+                disk.execute(() -> store.savePeers(others));
             }
         }
         listener.changed(members);
@@ -262,10 +266,12 @@ final class MachineDriver {
         } else if (effect instanceof Effect.PersistIncarnation persist) {
             persistIncarnation(persist.incarnation());
         } else if (effect instanceof Effect.PersistClusterId persist) {
-            store.saveClusterId(persist.id());
-            clusterId = Optional.of(persist.id());
+            disk.execute(() -> {
+                store.saveClusterId(persist.id());
+                clusterId = Optional.of(persist.id());
+            });
         } else if (effect instanceof Effect.PersistPeers persist) {
-            background.execute(() -> store.savePeers(persist.peers()));
+            disk.execute(() -> store.savePeers(persist.peers()));
         } else if (effect instanceof Effect.Joined alone) {
             joined(alone.alone());
             return true;
@@ -300,8 +306,9 @@ final class MachineDriver {
 
     private void persistIncarnation(long incarnation) {
         if (incarnation > persistedIncarnation) {
-            persistedIncarnation = incarnation + INCARNATIONS_AHEAD;
-            store.saveIncarnation(persistedIncarnation);
+            long reserved = incarnation + INCARNATIONS_AHEAD;
+            persistedIncarnation = reserved;
+            disk.execute(() -> store.saveIncarnation(reserved));
         }
     }
 

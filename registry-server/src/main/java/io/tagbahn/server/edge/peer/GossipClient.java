@@ -205,7 +205,7 @@ public final class GossipClient implements Streams, SeedLookup {
         RpcClient client = RpcClient.create(
                 loops, InetSocketAddress.createUnresolved(to.host().toString(), to.port()), config, security, random);
         return client.call(method, arguments, newResult, timeout)
-                .whenComplete((result, error) -> client.close())
+                .whenComplete((result, error) -> client.closeLater())
                 .thenApply(result -> {
                     Optional<RegistryException> refusal = WireErrors.error(result);
                     if (refusal.isPresent()) {

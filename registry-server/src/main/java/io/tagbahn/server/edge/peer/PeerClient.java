@@ -490,8 +490,9 @@ public final class PeerClient implements RemoteReplica {
         return client.lateReplies();
     }
 
+    /** Does not wait, because the cluster's timer calls it when a member leaves. */
     @Override
     public void close() {
-        client.close();
+        client.closeLater();
     }
 }
