@@ -6,6 +6,7 @@ import io.tagbahn.cli.console.ExitCode;
 import io.tagbahn.cli.console.Output;
 import io.tagbahn.cli.console.ProcessSignals;
 import io.tagbahn.cli.console.StopSignal;
+import io.tagbahn.concurrent.NonBlockingOutput;
 import io.tagbahn.text.Causes;
 import io.tagbahn.text.DurableFiles;
 import java.io.FileDescriptor;
@@ -17,6 +18,7 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -31,23 +33,33 @@ public final class Main {
      */
     private static final long STOP_SECONDS_MAX = 300;
 
+    /** How long a daemon waits for the reader of a standard stream, for example before it exits. */
+    private static final Duration OUTPUT_PATIENCE = Duration.ofSeconds(2);
+
     private Main() {}
 
     public static void main(String[] args) {
         configureLogging();
-        PrintStream err = new PrintStream(new FileOutputStream(FileDescriptor.err), true, StandardCharsets.UTF_8);
-        Output out = new Output(
-                new FileOutputStream(FileDescriptor.out),
-                () -> holds("test -t 1"),
-                () -> holds("test -t 0 && test -t 1 && test -t 2"));
+        NonBlockingOutput stderr = new NonBlockingOutput("stderr", new FileOutputStream(FileDescriptor.err));
+        NonBlockingOutput stdout = new NonBlockingOutput("stdout", new FileOutputStream(FileDescriptor.out));
+        PrintStream err = new PrintStream(stderr, true, StandardCharsets.UTF_8);
+        System.setErr(err); // for libraries and uncaught exceptions
+        Runnable stopBlocking = () -> {
+            stderr.start(Duration.ZERO);
+            stdout.start(OUTPUT_PATIENCE);
+        };
+        Output out = new Output(stdout, () -> holds("test -t 1"), () -> holds("test -t 0 && test -t 1 && test -t 2"));
         StopSignal stop = new StopSignal(ProcessSignals::handle);
         CountDownLatch ended = new CountDownLatch(1);
         AtomicInteger exitCode = new AtomicInteger(ExitCode.UNAVAILABLE);
         Thread stopper = new Thread(() -> stopGracefully(stop, ended, exitCode), "tagbahn-stop");
         Runtime.getRuntime().addShutdownHook(stopper);
-        int result =
-                new Tagbahn(new Environment(System.in, out, err, System.getenv(), System::nanoTime, stop)).run(args);
+        int result = new Tagbahn(
+                        new Environment(System.in, out, err, System.getenv(), System::nanoTime, stop, stopBlocking))
+                .run(args);
+        stdout.drain(OUTPUT_PATIENCE);
         exitCode.set(result == ExitCode.DONE ? syncOutput(err) : result);
+        stderr.drain(OUTPUT_PATIENCE);
         ended.countDown();
         // After a signal this blocks, and the shutdown hook halts with the command's exit code.
         System.exit(exitCode.get());

@@ -107,7 +107,7 @@ public final class ClusterCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         check();
-        environment.stop().enableGracefulStop();
+        environment.runAsDaemon();
         Path named = directory;
         Path data = named == null ? Folders.temporary() : named;
         boolean graceful = false;

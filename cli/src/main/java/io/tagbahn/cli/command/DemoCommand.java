@@ -173,6 +173,7 @@ public final class DemoCommand implements Callable<Integer> {
 
     private void keepRunning(Node first, List<HostPort> addresses) {
         environment.out().flush();
+        environment.runAsDaemon();
         first.httpAddress()
                 .ifPresent(
                         http -> environment.printStatus("the console is at http://127.0.0.1:" + http.getPort() + "/"));

@@ -356,7 +356,7 @@ public final class RegisterCommand implements Callable<Integer> {
     }
 
     private int keepRegistered(RegistryClient client, Instance instance, List<Tag> given) {
-        environment.stop().enableGracefulStop();
+        environment.runAsDaemon();
         RegistryWait.await(client, waitWhileRunning(), environment);
         if (environment.stop().isRaised()) {
             return ExitCode.DONE;

@@ -14,7 +14,7 @@ import io.tagbahn.router.RateLimit;
 import io.tagbahn.router.RotatedFile;
 import io.tagbahn.router.RouterConfig;
 import io.tagbahn.text.Causes;
-import java.io.BufferedOutputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.URI;
@@ -172,10 +172,12 @@ public final class RouterOptions {
             return null;
         }
         if (accessLog.toString().equals("-")) {
-            return new BufferedOutputStream(environment.err()) {
+            // Passes on whole lines only, so that no line of the log lands inside one.
+            return new ByteArrayOutputStream() {
                 @Override
-                public void close() throws IOException {
-                    flush(); // standard error stays open
+                public void flush() throws IOException {
+                    writeTo(environment.err());
+                    reset();
                 }
             };
         }

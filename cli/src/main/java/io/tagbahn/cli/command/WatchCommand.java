@@ -127,6 +127,7 @@ public final class WatchCommand implements Callable<Integer> {
     private int run(
             BiFunction<RegistryClient, BlockingQueue<Event>, List<Watch>> start, TermExpander terms, long left) {
         environment.stop().enableGracefulStop();
+        environment.stop().surviveHangUp();
         BlockingQueue<Event> events = new LinkedBlockingQueue<>(WAITING_MAX);
         try (RegistryClient client = scope.connect(registry, environment)) {
             client.status(); // fail fast if no node is reachable

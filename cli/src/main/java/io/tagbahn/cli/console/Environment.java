@@ -22,6 +22,7 @@ import java.util.function.LongSupplier;
  * @param variables environment variables
  * @param nanos a monotonic clock
  * @param stop raised when the command should stop
+ * @param stopBlocking makes both outputs drop lines instead of waiting for their readers
  */
 public record Environment(
         InputStream in,
@@ -29,7 +30,29 @@ public record Environment(
         PrintStream err,
         Map<String, String> variables,
         LongSupplier nanos,
-        StopSignal stop) {
+        StopSignal stop,
+        Runnable stopBlocking) {
+
+    /** Creates an environment whose outputs never drop lines. */
+    public Environment(
+            InputStream in,
+            Output out,
+            PrintStream err,
+            Map<String, String> variables,
+            LongSupplier nanos,
+            StopSignal stop) {
+        this(in, out, err, variables, nanos, stop, () -> {});
+    }
+
+    /**
+     * Declares that the command runs until it is stopped, and that its output only reports on its work. It then shuts down
+     * gracefully, survives SIGHUP, and never waits for a reader.
+     */
+    public void runAsDaemon() {
+        stop.enableGracefulStop();
+        stop.surviveHangUp();
+        stopBlocking.run();
+    }
 
     /** Returns an environment variable, or empty if it is unset or blank. Strips the CR that an env file may leave. */
     public Optional<String> variable(String name) {

@@ -5,6 +5,8 @@ import io.tagbahn.text.Causes;
 import java.io.IOException;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -38,6 +40,16 @@ public final class ProcessSignals {
                                     ProcessSignals.class.getClassLoader(), new Class<?>[] {handlerType}, calls));
         } catch (ReflectiveOperationException e) {
             log.warn("cannot handle SIG{} on this JVM: {}", name, Causes.describe(e));
+        }
+    }
+
+    /** Returns true if this process has a controlling terminal. It loses it when the terminal is closed. */
+    static boolean hasTerminal() {
+        try {
+            Files.newInputStream(Path.of("/dev/tty")).close();
+            return true;
+        } catch (IOException e) {
+            return false;
         }
     }
 

@@ -11,12 +11,17 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** A request to stop the command (SIGINT or SIGTERM). Once raised, it stays raised. Thread-safe. */
 public final class StopSignal {
 
+    private static final Logger log = LoggerFactory.getLogger(StopSignal.class);
+
     private final CompletableFuture<Void> raised = new CompletableFuture<>();
     private volatile boolean graceful;
+    private volatile Runnable reload = () -> {};
 
     private final BiConsumer<String, Runnable> signals;
 
@@ -35,6 +40,24 @@ public final class StopSignal {
         enableGracefulStop();
         raised.minimalCompletionStage().thenRun(() -> listener.accept("TERM"));
         names.forEach(name -> signals.accept(name, () -> listener.accept(name)));
+    }
+
+    /** Makes SIGHUP {@linkplain #onReload reload} the command's files, unless the signal means that its terminal was closed. */
+    public void surviveHangUp() {
+        boolean hadTerminal = ProcessSignals.hasTerminal();
+        signals.accept("HUP", () -> {
+            if (hadTerminal && !ProcessSignals.hasTerminal()) {
+                raise();
+            } else if (!isRaised()) {
+                log.info("received SIGHUP; reloading files");
+                reload.run();
+            }
+        });
+    }
+
+    /** Sets what SIGHUP does after {@link #surviveHangUp}. The task runs on a thread of its own, and may block. */
+    public void onReload(Runnable task) {
+        reload = task;
     }
 
     /** Declares that the command shuts down gracefully on a signal. Otherwise a signal ends the process immediately. */

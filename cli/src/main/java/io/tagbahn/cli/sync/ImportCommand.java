@@ -76,7 +76,7 @@ public final class ImportCommand implements Callable<Integer> {
         options.check();
         Optional<Namespace> target = target();
         if (options.follow) {
-            environment.stop().enableGracefulStop();
+            environment.runAsDaemon();
         }
         try (RegistryClient client = registry.asTarget(environment).connect(environment, target)) {
             return options.product.isPolled()
