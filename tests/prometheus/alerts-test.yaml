@@ -90,6 +90,22 @@ tests:
         exp_samples: [{labels: '{instance="n2"}', value: 1}]
   - interval: 1m
     input_series:
+      - {series: 'tagbahn_threads_stalled{job="tagbahn",instance="n1"}', values: 0x39 1}
+      - {series: 'tagbahn_threads_stalled{job="tagbahn",instance="n2"}', values: 1x40}
+    promql_expr_test:
+      - expr: count by (instance) (ALERTS{alertname="TagbahnThreadStalled", alertstate="firing"})
+        eval_time: 40m
+        exp_samples: [{labels: '{instance="n2"}', value: 1}]
+  - interval: 1m
+    input_series:
+      - {series: 'tagbahn_log_lines_dropped_total{job="tagbahn",instance="n1"}', values: 7x40}
+      - {series: 'tagbahn_log_lines_dropped_total{job="tagbahn",instance="n2"}', values: 0+1x40}
+    promql_expr_test:
+      - expr: count by (instance) (ALERTS{alertname="TagbahnLogLinesDropped", alertstate="firing"})
+        eval_time: 40m
+        exp_samples: [{labels: '{instance="n2"}', value: 1}]
+  - interval: 1m
+    input_series:
       - {series: 'tagbahn_certificate_expiry_timestamp_seconds{job="tagbahn",instance="n1",port="members"}', values: 1300000x40}
       - {series: 'tagbahn_certificate_expiry_timestamp_seconds{job="tagbahn",instance="n2",port="members"}', values: 1200000x40}
     promql_expr_test:

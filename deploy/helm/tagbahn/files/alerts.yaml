@@ -64,6 +64,17 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.instance }} cannot join or copy its data."
+      - alert: TagbahnThreadStalled
+        expr: tagbahn_threads_stalled > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "A thread of {{ $labels.instance }} has stalled. Its log has the stack; restart the process."
+      - alert: TagbahnLogLinesDropped
+        expr: increase(tagbahn_log_lines_dropped_total[10m]) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} is dropping log lines, because its output is not being read."
       - alert: TagbahnCertificateExpiring
         expr: tagbahn_certificate_expiry_timestamp_seconds - time() < 14 * 86400
         labels: {severity: warning}

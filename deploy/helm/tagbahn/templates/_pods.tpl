@@ -167,7 +167,7 @@ startupProbe:
   timeoutSeconds: 5
   failureThreshold: 60
 livenessProbe:
-  httpGet: {path: /metrics, port: admin}
+  httpGet: {path: /health/live, port: admin}
   periodSeconds: 10
   timeoutSeconds: 5
   failureThreshold: 6

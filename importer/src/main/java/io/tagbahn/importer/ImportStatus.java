@@ -2,9 +2,13 @@
 package io.tagbahn.importer;
 
 import io.micrometer.core.instrument.Counter;
+import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
+import io.tagbahn.concurrent.NonBlockingOutput;
+import io.tagbahn.concurrent.Progress;
+import io.tagbahn.concurrent.Watchdog;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.function.LongSupplier;
@@ -15,6 +19,7 @@ import java.util.stream.Stream;
 public final class ImportStatus {
 
     private final PrometheusMeterRegistry meters = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
+    private final Progress progress = Progress.ofLoop("import");
     private final LongSupplier nanos;
     private final Duration staleAfter;
     private volatile long currentNanos;
@@ -22,7 +27,7 @@ public final class ImportStatus {
     private volatile int copies;
     private volatile int skipped;
 
-    public ImportStatus(LongSupplier nanos, Duration staleAfter) {
+    public ImportStatus(LongSupplier nanos, Duration staleAfter, Watchdog watchdog) {
         this.nanos = nanos;
         this.staleAfter = staleAfter;
         this.currentNanos = nanos.getAsLong();
@@ -30,10 +35,19 @@ public final class ImportStatus {
                 "age.seconds",
                 "Time since the copies were last confirmed, or since the start",
                 () -> age().toMillis() / 1000.0);
-        gauge("ready", "1 if the copies are complete and not stale", () -> state().equals("ready") ? 1 : 0);
+        gauge(
+                "ready",
+                "1 if the copies are complete and not stale",
+                () -> state().equals("ready") && watchdog.stalledCount() == 0 ? 1 : 0);
         gauge("copies", "Instances that are copied", () -> copies);
         gauge("skipped", "Entries of the source that could not be copied", () -> skipped);
         meters.counter("tagbahn.import.failures");
+        Gauge.builder("tagbahn.threads.stalled", watchdog, Watchdog::stalledCount)
+                .description(Watchdog.STALLED_HELP)
+                .register(meters);
+        FunctionCounter.builder("tagbahn.log.lines.dropped", this, unused -> NonBlockingOutput.droppedLines())
+                .description(NonBlockingOutput.DROPPED_HELP)
+                .register(meters);
         Stream.of(Change.values()).filter(Change::isWrite).forEach(this::writes);
     }
 
@@ -53,7 +67,14 @@ public final class ImportStatus {
         copied = true;
     }
 
+    /** Returns the progress of the thread that runs the import. Only that thread may advance it. */
+    public Progress progress() {
+        return progress;
+    }
+
+    /** Counts a change. Call it on the thread that runs the import. */
     public void changed(Change change) {
+        progress.advance();
         if (change.isWrite()) {
             writes(change).increment();
         }

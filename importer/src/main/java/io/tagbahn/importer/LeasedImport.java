@@ -165,6 +165,7 @@ public final class LeasedImport {
         Timer blocked = new Timer(BLOCKED_INTERVAL);
         Timer audit = new Timer(AUDIT_INTERVAL);
         while (!isStopped.getAsBoolean() && (!ready || mode == Mode.FOLLOW)) {
+            status.progress().advance();
             feed.await(TICK);
             Feed.Update update = feed.take();
             accept(update, source);
@@ -224,6 +225,7 @@ public final class LeasedImport {
     }
 
     private void advance(Target target, long contactNanos, Set<String> unreadable) {
+        status.progress().advance();
         if (nanos.getAsLong() - target.resumeNanos < 0) {
             return;
         }

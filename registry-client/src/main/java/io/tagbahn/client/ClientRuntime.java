@@ -7,6 +7,7 @@ import io.tagbahn.model.Namespace;
 import io.tagbahn.model.Unreachable;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
@@ -106,6 +107,10 @@ final class ClientRuntime implements AutoCloseable {
 
     LongSupplier nanos() {
         return shared.nanos;
+    }
+
+    Map<String, Executor> threads() {
+        return shared.threads();
     }
 
     Callbacks callbacks() {

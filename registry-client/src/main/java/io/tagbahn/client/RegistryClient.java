@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client;
 
+import io.tagbahn.annotation.Internal;
 import io.tagbahn.model.Criticality;
 import io.tagbahn.model.HeartbeatResult;
 import io.tagbahn.model.HostPort;
@@ -26,6 +27,7 @@ import io.tagbahn.rpc.Libraries;
 import io.tagbahn.semantics.MatchQuery;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -553,6 +555,17 @@ public final class RegistryClient implements AutoCloseable {
     /** Returns the client's monotonic clock, in nanoseconds from an arbitrary origin. */
     public LongSupplier nanos() {
         return runtime.nanos();
+    }
+
+    /**
+     * Returns the threads on which this client's results depend, by name, for a watchdog.
+     *
+     * @hidden
+     */
+    @Internal
+    @SuppressWarnings("InvalidBlockTag") // Error Prone does not know the tag @hidden
+    public Map<String, Executor> threads() {
+        return runtime.threads();
     }
 
     /** Runs a task on a callback thread after a delay. The task does not run once the client is closed. */

@@ -16,6 +16,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -106,6 +107,10 @@ final class SharedResources implements AutoCloseable {
     static boolean isOwnThread() {
         String thread = Thread.currentThread().getName();
         return thread.startsWith(NAME) && !thread.endsWith("-callbacks");
+    }
+
+    Map<String, Executor> threads() {
+        return Map.of(NAME + "-io", loops.group(), NAME + "-timer", timer);
     }
 
     DiscoveryCache newCache() {

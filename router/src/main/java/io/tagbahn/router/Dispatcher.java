@@ -1,13 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.router;
 
+import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.tagbahn.client.RegistryClient;
 import io.tagbahn.client.calls.CallTarget;
+import io.tagbahn.concurrent.NonBlockingOutput;
 import io.tagbahn.concurrent.ThreadScheduler;
+import io.tagbahn.concurrent.Watchdog;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Map;
@@ -25,6 +28,7 @@ public final class Dispatcher {
     private final RouterConfig config;
     private final PrometheusMeterRegistry meters = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
     private final ThreadScheduler timer = new ThreadScheduler("router-timer", ThreadScheduler.OnClose.DISCARD);
+    private final Watchdog watchdog;
     private final TargetCache targets;
     private final RateLimiter rateLimiter;
     private final @Nullable AccessLog accessLog;
@@ -53,6 +57,15 @@ public final class Dispatcher {
                 .register(meters);
         Gauge.builder("tagbahn.router.targets", targets, TargetCache::size)
                 .description("Targets that are being watched")
+                .register(meters);
+        this.watchdog = new Watchdog(Watchdog.LIMIT_DEFAULT, registry.nanos());
+        watchdog.watch(timer.progress());
+        registry.threads().forEach(watchdog::watch);
+        Gauge.builder("tagbahn.threads.stalled", watchdog, Watchdog::stalledCount)
+                .description(Watchdog.STALLED_HELP)
+                .register(meters);
+        FunctionCounter.builder("tagbahn.log.lines.dropped", this, unused -> NonBlockingOutput.droppedLines())
+                .description(NonBlockingOutput.DROPPED_HELP)
                 .register(meters);
         sweepLater();
     }
@@ -106,6 +119,11 @@ public final class Dispatcher {
     /** Returns the router's rate limiter. */
     public RateLimiter rateLimiter() {
         return rateLimiter;
+    }
+
+    /** Returns the watchdog, to which each listener adds its threads. */
+    public Watchdog watchdog() {
+        return watchdog;
     }
 
     public State state() {

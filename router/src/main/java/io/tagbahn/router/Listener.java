@@ -22,6 +22,9 @@ public interface Listener extends AutoCloseable {
     /** Returns the bound address. */
     InetSocketAddress address();
 
+    /** Starts to read the listener's files again. */
+    default void reload() {}
+
     /** Stops accepting calls. The stage completes when the calls in flight have ended, or the limit has passed. */
     CompletionStage<?> drain(Duration limit);
 

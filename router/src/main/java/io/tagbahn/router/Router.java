@@ -49,6 +49,7 @@ public final class Router implements AutoCloseable {
             router.close();
             throw e;
         }
+        router.dispatcher.watchdog().start();
         return router;
     }
 
@@ -99,6 +100,11 @@ public final class Router implements AutoCloseable {
         }
     }
 
+    /** Reads the routes and the TLS files again, even if they seem unchanged. Invalid files are logged and not used. */
+    public void reload() {
+        listeners.forEach(Listener::reload);
+    }
+
     public List<Listener> listeners() {
         return List.copyOf(listeners);
     }
@@ -129,6 +135,7 @@ public final class Router implements AutoCloseable {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
+        dispatcher.watchdog().close();
         for (int i = listeners.size() - 1; i >= 0; i--) {
             listeners.get(i).close();
         }

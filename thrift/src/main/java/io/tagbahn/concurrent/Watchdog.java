@@ -5,6 +5,7 @@ import io.tagbahn.concurrent.StallDetector.State;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeoutException;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
@@ -15,6 +16,13 @@ import org.slf4j.LoggerFactory;
  * thread of its own. Thread-safe.
  */
 public final class Watchdog implements AutoCloseable {
+
+    /** The description of the metric for {@link #stalledCount}. */
+    public static final String STALLED_HELP =
+            "Threads that have stopped making progress. While any has, the process is not ready.";
+
+    /** The limit of a process that has no deadline of its own to meet. */
+    public static final Duration LIMIT_DEFAULT = Duration.ofSeconds(2);
 
     private static final Logger log = LoggerFactory.getLogger(Watchdog.class);
 
@@ -52,6 +60,11 @@ public final class Watchdog implements AutoCloseable {
     /** Watches a thread that must not block. */
     public void watch(Progress thread) {
         watch(thread, limit);
+    }
+
+    /** Watches the only thread of an executor, which must not block. */
+    public void watch(String name, Executor thread) {
+        watch(Progress.ofExecutor(name, thread));
     }
 
     /** Watches a thread that may be blocked for as long as its own limit. */

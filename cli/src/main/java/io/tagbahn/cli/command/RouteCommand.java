@@ -62,12 +62,14 @@ public final class RouteCommand implements Callable<Integer> {
         Optional<Listener.Factory> hyperbahn = tchannel.listener();
         List<Listener.Factory> listeners = new ArrayList<>(http.listeners(hyperbahn.isPresent()));
         hyperbahn.ifPresent(listeners::add);
+        environment.runAsDaemon();
         // Log rotation sends this signal to proxies. The access log notices by itself that its file has moved.
         environment.stop().intercept(List.of("USR1"), signal -> {});
         try (OutputStream accessLog = options.openAccessLog(environment);
                 RegistryClient client = registry.connect(environment, namespace.value(environment));
                 Router router =
                         Router.start(client, accessLog == null ? config : config.withAccessLog(accessLog), listeners)) {
+            environment.stop().onReload(router::reload);
             if (awaitReady(router)) {
                 environment.out().line("ready " + addresses(router));
                 environment.out().flush();

@@ -10,15 +10,19 @@ import io.tagbahn.server.node.Node;
 import io.tagbahn.server.node.NodeConfig;
 import io.tagbahn.server.node.config.ClusterSettings;
 import io.tagbahn.server.node.config.NodeSettings;
+import io.tagbahn.text.FileState;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -29,6 +33,7 @@ import picocli.CommandLine.Option;
             "Run a registry node.",
             "",
             "Prints 'ready HOST:PORT' when it serves requests. SIGTERM or SIGINT shuts it down gracefully."
+                    + " SIGHUP reloads its certificates and keys."
         },
         footer = {
             "",
@@ -43,6 +48,8 @@ import picocli.CommandLine.Option;
 public final class ServeCommand implements Callable<Integer> {
 
     private static final Duration READY_POLL = Duration.ofMillis(20);
+
+    private static final Logger log = LoggerFactory.getLogger(ServeCommand.class);
 
     private final Environment environment;
 
@@ -113,8 +120,10 @@ public final class ServeCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         NodeConfig config = NodeConfigLoader.read(file, settings, options(), environment);
-        environment.stop().enableGracefulStop();
+        environment.runAsDaemon();
+        Optional<FileState> loaded = Optional.ofNullable(file).map(FileState::of);
         try (Node node = Node.start(config)) {
+            environment.stop().onReload(() -> reload(node, loaded));
             // This does not wait for a majority, because a script may start the next node only after this line.
             while (!node.hasJoined()) {
                 if (environment.stop().await(READY_POLL)) {
@@ -126,6 +135,13 @@ public final class ServeCommand implements Callable<Integer> {
             returnMemoryUntilStopped(node);
         }
         return ExitCode.DONE;
+    }
+
+    private void reload(Node node, Optional<FileState> loaded) {
+        node.reload();
+        if (!Optional.ofNullable(file).map(FileState::of).equals(loaded)) {
+            log.warn("{} has changed; restart the node to apply its settings", file);
+        }
     }
 
     /** Closed connections are garbage in the old generation, which G1 would keep until the heap is nearly full. */

@@ -2,9 +2,12 @@
 package io.tagbahn.cli.sync;
 
 import io.tagbahn.cli.console.Environment;
+import io.tagbahn.client.RegistryClient;
+import io.tagbahn.concurrent.Watchdog;
 import io.tagbahn.importer.Change;
 import io.tagbahn.importer.ImportStatus;
 import io.tagbahn.router.http.AdminListener;
+import java.time.Duration;
 import java.util.EnumMap;
 import java.util.Locale;
 import java.util.Map;
@@ -14,7 +17,11 @@ import java.util.Set;
 /** Prints the progress of an import, and serves its health and metrics. */
 final class ImportOutput implements AutoCloseable {
 
+    /** The import's own thread waits for the source and the registry. This is longer than their timeouts. */
+    private static final Duration WAIT_MAX = Duration.ofMinutes(2);
+
     private final Environment environment;
+    private final Watchdog watchdog;
     private final boolean dryRun;
     private final ImportStatus status;
     private final Optional<AdminListener> admin;
@@ -23,16 +30,22 @@ final class ImportOutput implements AutoCloseable {
     /** The previous warnings, which are not repeated. */
     private Set<String> warned = Set.of();
 
-    ImportOutput(Environment environment, ImportOptions options) {
+    ImportOutput(Environment environment, ImportOptions options, RegistryClient registry) {
         this.environment = environment;
         this.dryRun = options.dryRun;
-        ImportStatus created = new ImportStatus(environment.nanos(), options.maxStale());
+        this.watchdog = new Watchdog(Watchdog.LIMIT_DEFAULT, environment.nanos());
+        ImportStatus created = new ImportStatus(environment.nanos(), options.maxStale(), watchdog);
         this.status = created;
         this.admin = options.admin()
-                .map(address ->
-                        new AdminListener(address, Set.of(), created::state, created::scrape, environment.nanos()));
+                .map(address -> new AdminListener(
+                        address, Set.of(), created::state, watchdog, created::scrape, environment.nanos()));
         admin.ifPresent(listener -> environment.printStatus(
                 "serving /health and /metrics on port " + listener.address().getPort()));
+        registry.threads().forEach(watchdog::watch);
+        watchdog.watch(created.progress(), WAIT_MAX.plus(options.interval()));
+        if (options.follow) {
+            watchdog.start();
+        }
     }
 
     ImportStatus status() {
@@ -86,6 +99,7 @@ final class ImportOutput implements AutoCloseable {
 
     @Override
     public void close() {
+        watchdog.close();
         admin.ifPresent(AdminListener::close);
     }
 }

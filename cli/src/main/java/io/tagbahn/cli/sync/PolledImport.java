@@ -27,21 +27,16 @@ final class PolledImport {
     private final Environment environment;
     private final ImportOptions options;
     private final ImportOutput output;
-    private final SourceClient client;
+    private volatile SourceClient client;
     private final PersistentCopies copies;
     private final Origin origin;
     private long deleteFromNanos;
 
-    private PolledImport(
-            Environment environment,
-            ImportOptions options,
-            ImportOutput output,
-            SourceClient client,
-            RegistryClient registry) {
+    private PolledImport(Environment environment, ImportOptions options, ImportOutput output, RegistryClient registry) {
         this.environment = environment;
         this.options = options;
         this.output = output;
-        this.client = client;
+        this.client = connect();
         this.copies = new PersistentCopies(registry);
         this.origin = new Origin(options.name().orElse(client.base()), Set.of());
         this.deleteFromNanos = environment.nanos().getAsLong();
@@ -49,20 +44,34 @@ final class PolledImport {
 
     /** Returns the exit code. */
     static int run(Environment environment, ImportOptions options, RegistryClient registry) {
-        SourceClient client = new SourceClient(
+        try (ImportOutput output = new ImportOutput(environment, options, registry)) {
+            PolledImport polled = new PolledImport(environment, options, output, registry);
+            if (!options.follow) {
+                return polled.importOnce(true) ? ExitCode.DONE : ExitCode.USAGE;
+            }
+            environment.stop().onReload(polled::reload);
+            polled.follow();
+            return ExitCode.DONE;
+        }
+    }
+
+    private SourceClient connect() {
+        return new SourceClient(
                 options.product,
                 options.address(),
                 options.credentials(environment),
                 options.authorities(),
                 environment.stop(),
+                output.status().progress(),
                 environment::printWarning);
-        try (ImportOutput output = new ImportOutput(environment, options)) {
-            PolledImport polled = new PolledImport(environment, options, output, client, registry);
-            if (!options.follow) {
-                return polled.importOnce(true) ? ExitCode.DONE : ExitCode.USAGE;
-            }
-            polled.follow();
-            return ExitCode.DONE;
+    }
+
+    /** Reads the source's credentials and CA again, for the next round. */
+    private void reload() {
+        try {
+            client = connect();
+        } catch (RegistryException | UsageError e) {
+            environment.printWarning("keeping the source's current credentials and CA: " + e.getMessage());
         }
     }
 

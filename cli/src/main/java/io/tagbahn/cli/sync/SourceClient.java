@@ -4,6 +4,7 @@ package io.tagbahn.cli.sync;
 import io.tagbahn.cli.console.StopSignal;
 import io.tagbahn.cli.console.UsageError;
 import io.tagbahn.cli.sync.ImportCommand.Product;
+import io.tagbahn.concurrent.Progress;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.NotReady;
 import io.tagbahn.net.BadPem;
@@ -55,6 +56,7 @@ final class SourceClient {
     private final HttpRequest.Builder requests = HttpRequest.newBuilder().header("Accept", "application/json");
     private final HttpClient http;
     private final StopSignal stop;
+    private final Progress progress;
     private final Consumer<String> warnings;
 
     /** @param credentials Consul's token, or Eureka's {@code USER:PASSWORD} */
@@ -64,9 +66,11 @@ final class SourceClient {
             Optional<String> credentials,
             Optional<Path> authorities,
             StopSignal stop,
+            Progress progress,
             Consumer<String> warnings) {
         this.kind = kind;
         this.stop = stop;
+        this.progress = progress;
         this.warnings = warnings;
         URI uri = parse(url);
         String path = uri.getRawPath().replaceFirst(kind == Product.CONSUL ? "(/v1)?/*$" : "(/apps)?/*$", "");
@@ -133,6 +137,7 @@ final class SourceClient {
      * @throws InvalidArgument if the response is not JSON
      */
     Response get(String path) {
+        progress.advance();
         ByteArrayOutputStream body = new ByteArrayOutputStream();
         HttpResponse<Void> response =
                 fetch(requests.copy().uri(URI.create(base + path)).build(), body);

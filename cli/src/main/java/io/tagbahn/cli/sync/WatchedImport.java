@@ -44,7 +44,7 @@ final class WatchedImport implements LeasedImport.Listener {
     /** Returns the exit code. */
     static int run(Environment environment, ImportOptions options, Optional<Namespace> into, RegistryClient registry)
             throws InterruptedException {
-        try (ImportOutput output = new ImportOutput(environment, options)) {
+        try (ImportOutput output = new ImportOutput(environment, options, registry)) {
             WatchedImport watched = new WatchedImport(environment, options, into, output);
             if (options.product == Product.KUBERNETES) {
                 watched.importKubernetes(registry);

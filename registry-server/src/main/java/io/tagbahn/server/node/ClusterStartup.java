@@ -3,6 +3,7 @@ package io.tagbahn.server.node;
 
 import io.tagbahn.concurrent.Scheduler;
 import io.tagbahn.concurrent.ThreadScheduler;
+import io.tagbahn.concurrent.Watchdog;
 import io.tagbahn.model.HostPort;
 import io.tagbahn.model.MemberState;
 import io.tagbahn.net.EventLoops;
@@ -109,8 +110,7 @@ record ClusterStartup(
         Node.Sources sources = resources.sources();
         VoterFile voters = opened.add(new VoterFile(resources.directory()));
         Membership membership = membership(joining, () -> holdsData(store, engine));
-        ThreadScheduler timer =
-                opened.add(new ThreadScheduler("cluster-timer", ThreadScheduler.OnClose.DISCARD, Span::carried));
+        Scheduler timer = watchedThread("cluster-timer");
         RpcClientConfig links = links();
         PeerConnections<PeerClient> connections = new PeerConnections<>(member -> connect(member, membership, links));
         Cluster cluster = opened.add(new Cluster(
@@ -125,6 +125,7 @@ record ClusterStartup(
                 sources.ticker(),
                 sources.clock(),
                 sources.random()));
+        reportStalls(cluster.ownership(), store);
         startWithFeatures(cluster, connections, store, engine);
         // If this takes longer, the node starts anyway, and reports that it is not ready.
         cluster.ownership()
@@ -132,6 +133,31 @@ record ClusterStartup(
                 .runAfterBoth(engine.repository().whenLoaded(), () -> {})
                 .completeOnTimeout(null, START_SECONDS_MAX, TimeUnit.SECONDS)
                 .join();
+    }
+
+    private Scheduler watchedThread(String name) {
+        ThreadScheduler thread = opened.add(new ThreadScheduler(name, ThreadScheduler.OnClose.DISCARD, Span::carried));
+        resources.watchdog().watch(thread.progress());
+        return thread;
+    }
+
+    /** Makes the node distrust its data while any watched thread has stalled. */
+    private void reportStalls(Ownership ownership, LocalStore store) {
+        Watchdog watchdog = resources.watchdog();
+        watchdog.watch(store.progress());
+        loops.progress().forEach(watchdog::watch);
+        joined.presentMemberPort().ifPresent(port -> port.gossip().progress().forEach(watchdog::watch));
+        watchdog.addListener(new Watchdog.Listener() {
+            @Override
+            public void stalled(String thread) {
+                ownership.stalled(thread);
+            }
+
+            @Override
+            public void recovered(String thread) {
+                ownership.recovered(thread);
+            }
+        });
     }
 
     /** Builds the features on the cluster, publishes all parts at once, and starts them. */
@@ -158,7 +184,8 @@ record ClusterStartup(
         Quotas quotas =
                 new Quotas(config.quotas(), cluster.context(), connections.roleUnlessStalled(PeerClient::features));
         HealthChecker health = healthChecker(cluster, connections.roleUnlessStalled(PeerClient::features));
-        WatchHub watches = opened.add(new WatchHub(cluster, inference, ontologies, config.watches(), ticker));
+        WatchHub watches = opened.add(
+                new WatchHub(cluster, inference, ontologies, config.watches(), ticker, watchedThread("watches")));
         PeerLookup<WatchPeer> watchPeers = connections.roleUnlessStalled(PeerClient::features);
 
         NamespaceReplicator definitions = new NamespaceReplicator(cluster, tables, namespaces);
@@ -195,7 +222,9 @@ record ClusterStartup(
         if (config.health().on()) {
             // The other half of the connections is for the probes that other nodes request.
             limits = limits.withInFlightMax(probesMax / 2);
-            prober = opened.add(new NettyProber(config.health().targets(advertised.host()), probesMax));
+            NettyProber started = opened.add(new NettyProber(config.health().targets(advertised.host()), probesMax));
+            resources.watchdog().watch(started.progress());
+            prober = started;
         }
         HealthChecks checks = new HealthChecks(limits, resources.sources().random(), ticker.getAsLong());
         return opened.add(new HealthChecker(checks, prober, cluster.context(), peers, cluster.coordinator()));

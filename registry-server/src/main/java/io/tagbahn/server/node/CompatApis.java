@@ -3,6 +3,7 @@ package io.tagbahn.server.node;
 
 import io.tagbahn.concurrent.Scheduler;
 import io.tagbahn.concurrent.ThreadScheduler;
+import io.tagbahn.concurrent.Watchdog;
 import io.tagbahn.model.HostPort;
 import io.tagbahn.server.edge.ConsulDirectory;
 import io.tagbahn.server.edge.consul.ConsulApi;
@@ -26,6 +27,7 @@ final class CompatApis {
     private static final List<String> CONSUL_HOSTS = List.of("consul", "consul.service.consul");
 
     private final CloseStack opened;
+    private final Watchdog watchdog;
     private final Optional<RegistryMirror> mirror;
     private final Optional<ConsulApi> consul;
     private final Optional<EurekaApi> eureka;
@@ -36,10 +38,12 @@ final class CompatApis {
             Services services,
             Supplier<HostPort> advertised,
             DataDirectory directory,
+            Watchdog watchdog,
             Node.Sources sources,
             CloseStack opened) {
 
         this.opened = opened;
+        this.watchdog = watchdog;
         CompatConfig compat = config.compat();
         this.mirror = compat.consul() || compat.eureka()
                 ? Optional.of(new RegistryMirror(services.guard(), thread("mirror")))
@@ -75,7 +79,9 @@ final class CompatApis {
     }
 
     private Scheduler thread(String name) {
-        return opened.add(new ThreadScheduler(name, ThreadScheduler.OnClose.DISCARD));
+        ThreadScheduler thread = opened.add(new ThreadScheduler(name, ThreadScheduler.OnClose.DISCARD));
+        watchdog.watch(thread.progress());
+        return thread;
     }
 
     /** Call once the node has joined. At shutdown, waiting requests are then answered before the ports drain. */

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.node;
 
+import io.tagbahn.concurrent.Watchdog;
 import io.tagbahn.net.Addresses;
 import io.tagbahn.net.EventLoops;
 import io.tagbahn.net.TlsProvider;
@@ -61,13 +62,14 @@ final class HttpPort implements AutoCloseable {
             CallMeters meters,
             Optional<? extends TlsProvider> tls,
             Optional<Tracing> tracing,
+            Watchdog watchdog,
             Node.Sources sources) {
         HttpConfig http = config.http();
         if (http.listen().isEmpty()) {
             return Optional.empty();
         }
         ListenAddress listen = http.listen().get();
-        Router router = new Router(routes(services, compat), resources, route -> {
+        Router router = new Router(routes(services, compat, watchdog), resources, route -> {
             Route held = heldAfterPauses(route, services.guard());
             return tracing.map(tracer -> TracedRoutes.of(held, tracer)).orElse(held);
         });
@@ -87,6 +89,7 @@ final class HttpPort implements AutoCloseable {
                             limits,
                             sources.clock(),
                             tls.map(TlsProvider.class::cast)));
+            loops.progress().forEach(watchdog::watch);
             log.info("serving HTTP on {}", Addresses.format(server.address()));
             return Optional.of(new HttpPort(loops, server, config.drain()));
         } catch (UncheckedIOException e) {
@@ -110,9 +113,9 @@ final class HttpPort implements AutoCloseable {
     }
 
     /** The routes of all HTTP APIs, one line per API. */
-    private static List<Route> routes(Services services, CompatApis compat) {
+    private static List<Route> routes(Services services, CompatApis compat, Watchdog watchdog) {
         List<Route> routes = new ArrayList<>();
-        routes.addAll(RestApi.routes(services));
+        routes.addAll(RestApi.routes(services, watchdog::isLive));
         routes.addAll(compat.routes());
         return routes;
     }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.node;
 
+import io.tagbahn.concurrent.Watchdog;
 import io.tagbahn.model.HostPort;
 import io.tagbahn.model.NodeStatus;
 import io.tagbahn.net.Addresses;
@@ -109,6 +110,7 @@ public final class Node implements AutoCloseable {
     }
 
     private final CloseStack opened = new CloseStack();
+    private final NodeResources resources;
     private final String id;
     private final Optional<ClusterKeys> keys;
     private final NodeAccess access;
@@ -128,8 +130,9 @@ public final class Node implements AutoCloseable {
     private Node(NodeConfig config, Sources sources, Optional<Joining> joining) {
         try {
             long startedNanos = sources.ticker().getAsLong();
-            NodeResources resources = NodeResources.open(config, sources, opened);
+            this.resources = NodeResources.open(config, sources, opened);
             DataDirectory directory = resources.directory();
+            Watchdog watchdog = resources.watchdog();
             this.id = resources.id();
             this.keys = resources.keys();
             this.access = resources.access();
@@ -185,9 +188,9 @@ public final class Node implements AutoCloseable {
                     () -> forked(sources.random()));
             this.tracing = config.tracing().map(settings -> opened.add(new Tracing(settings, id, version())));
             EventLoops loops = opened.add(config.rpc().startLoops(sources.ticker()));
-            this.compat = new CompatApis(config, services, this::advertised, directory, sources, opened);
+            this.compat = new CompatApis(config, services, this::advertised, directory, watchdog, sources, opened);
             CallMeters meters = new CallMeters();
-            this.metrics = new NodeMetrics(parts(store, inference, meters, directory.writer()));
+            this.metrics = new NodeMetrics(parts(store, inference, meters, directory.writer()), watchdog);
             CredentialMetrics.register(metrics.metrics(), access, keys, sources.clock());
             ThriftAdmission thriftAdmission = new ThriftAdmission(admission);
 
@@ -216,6 +219,7 @@ public final class Node implements AutoCloseable {
                     meters,
                     access.tls(),
                     tracing,
+                    watchdog,
                     sources);
             http.ifPresent(opened::add);
             server.adviseHttpClients(http.map(port -> "The HTTP API and the console are on port "
@@ -237,6 +241,8 @@ public final class Node implements AutoCloseable {
             this.dns = config.dns()
                     .map(settings -> opened.add(dns(settings.withConnectionsMax(connections.dns()), sources)));
             access.start(id, audit);
+            dns.ifPresent(started -> started.progress().forEach(watchdog::watch));
+            opened.add(watchdog).start();
             guard.phase(Phase.READY);
             log.info(
                     "node {} is ready, listening on {}, advertised as {}",
@@ -468,6 +474,14 @@ public final class Node implements AutoCloseable {
         return guard.isReady() && guard.data().isReady();
     }
 
+    /**
+     * Reads the TLS certificate and the cluster keys again. The node also does so by itself when their files change.
+     * Invalid files are logged and not used.
+     */
+    public void reload() {
+        resources.reload();
+    }
+
     public NodeStatus status() {
         return services.registry().status();
     }
@@ -499,7 +513,10 @@ public final class Node implements AutoCloseable {
             closed = true;
             log.info("node {} is stopping", id);
             logCounters();
-            cluster().leave();
+            // The handover needs the node's threads. Without it, the other nodes see a crash.
+            if (resources.watchdog().isLive()) {
+                cluster().leave();
+            }
             guard.phase(Phase.STOPPING);
             opened.close();
             log.info("node {} has stopped", id);

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.node;
 
+import io.tagbahn.concurrent.NonBlockingOutput;
+import io.tagbahn.concurrent.Watchdog;
 import io.tagbahn.model.Criticality;
 import io.tagbahn.model.Member;
 import io.tagbahn.model.MemberState;
@@ -82,9 +84,11 @@ final class NodeMetrics {
     private volatile Map<SwimCounter, Long> gossip = Map.of();
     private volatile WatchStats watches = WatchStats.NONE;
 
-    NodeMetrics(Parts parts) {
+    NodeMetrics(Parts parts, Watchdog watchdog) {
         this.parts = parts;
         addNode();
+        metrics.gauge("tagbahn_threads_stalled", Watchdog.STALLED_HELP, watchdog::stalledCount);
+        metrics.counter("tagbahn_log_lines_dropped", NonBlockingOutput.DROPPED_HELP, NonBlockingOutput::droppedLines);
         addData();
         addNamespaces();
         addDisk();

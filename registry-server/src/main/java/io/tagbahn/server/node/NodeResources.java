@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.node;
 
+import io.tagbahn.concurrent.Watchdog;
 import io.tagbahn.server.access.AccessMode;
 import io.tagbahn.server.node.config.ClusterSettings;
 import io.tagbahn.server.node.config.HttpSettings;
@@ -8,7 +9,9 @@ import io.tagbahn.server.node.config.NodeSettings;
 import io.tagbahn.server.node.disk.DataDirectory;
 import io.tagbahn.server.security.BadKeys;
 import io.tagbahn.server.security.ClusterKeys;
+import io.tagbahn.server.security.ReloadingTls;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Optional;
 
 /**
@@ -17,6 +20,7 @@ import java.util.Optional;
  * @param id the node's id, which is persisted in the data directory
  * @param keys authenticate and encrypt traffic between nodes; empty if that traffic is plaintext
  * @param access the tokens and the TLS certificate for clients
+ * @param watchdog watches every thread that must not block; it is started last
  */
 record NodeResources(
         NodeConfig config,
@@ -24,7 +28,13 @@ record NodeResources(
         DataDirectory directory,
         String id,
         Optional<ClusterKeys> keys,
-        NodeAccess access) {
+        NodeAccess access,
+        Watchdog watchdog) {
+
+    /** On a busy machine, a thread may wait this long for the CPU. */
+    private static final long STALL_MILLIS_MIN = 700;
+
+    private static final long STALL_MILLIS_MAX = 5_000;
 
     /** @throws InvalidConfig if the settings do not fit this machine or the data directory */
     static NodeResources open(NodeConfig config, Node.Sources sources, CloseStack opened) {
@@ -34,7 +44,20 @@ record NodeResources(
         Optional<ClusterKeys> keys = keys(config, sources, id);
         keys.ifPresent(opened::add);
         NodeAccess access = opened.add(NodeAccess.open(mode, config, directory, sources));
-        return new NodeResources(config, sources, directory, id, keys, access);
+        return new NodeResources(config, sources, directory, id, keys, access, watchdog(config, sources));
+    }
+
+    /** A stall must be noticed within the peer timeout, after which the other nodes acknowledge writes without this one. */
+    private static Watchdog watchdog(NodeConfig config, Node.Sources sources) {
+        long millis = config.cluster().peerTimeout().toMillis() * 7 / 10;
+        return new Watchdog(
+                Duration.ofMillis(Math.max(STALL_MILLIS_MIN, Math.min(STALL_MILLIS_MAX, millis))), sources.ticker());
+    }
+
+    /** Reads the certificates and keys again. */
+    void reload() {
+        access.tls().ifPresent(ReloadingTls::reload);
+        keys.ifPresent(ClusterKeys::reload);
     }
 
     /** If either client port requires tokens, both do. */

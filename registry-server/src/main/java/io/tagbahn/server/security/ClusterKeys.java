@@ -89,6 +89,12 @@ public final class ClusterKeys implements AutoCloseable {
         warnOfExpiry();
     }
 
+    /** Reloads the keys even if their files seem unchanged. */
+    public synchronized void reload() {
+        state = "";
+        refresh();
+    }
+
     private void warnOfExpiry() {
         Instant ends = keys.certificate().getNotAfter().toInstant();
         Instant now = clock.instant();

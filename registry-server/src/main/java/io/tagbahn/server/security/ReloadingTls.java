@@ -112,6 +112,12 @@ public final class ReloadingTls implements TlsProvider {
         warnOfExpiry();
     }
 
+    /** Reloads the files even if they seem unchanged. */
+    public synchronized void reload() {
+        stamps = "";
+        refresh();
+    }
+
     private void warnOfExpiry() {
         Instant ends = loaded.certificate().getNotAfter().toInstant();
         Instant now = clock.instant();

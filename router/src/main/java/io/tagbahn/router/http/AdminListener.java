@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.router.http;
 
+import io.tagbahn.concurrent.Watchdog;
 import io.tagbahn.router.Listener;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpServer;
@@ -16,13 +17,15 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
-/** Serves {@code /health} and {@code /metrics} on a port of their own, so that every path can be routed. */
+/** Serves {@code /health}, {@code /health/live} and {@code /metrics} on a port of their own, so that every path can be routed. */
 public final class AdminListener implements Listener {
 
     private static final String NAME = "admin";
+    private static final String STALLED = "stalled";
     private static final int CONNECTIONS_MAX = 256;
 
     private final Supplier<String> state;
+    private final Watchdog watchdog;
     private final Supplier<String> metrics;
     private final HostGuard hostGuard;
     private final HttpRuntime runtime;
@@ -32,16 +35,19 @@ public final class AdminListener implements Listener {
      * Starts listening.
      *
      * @param state the body of {@code /health}, whose status is 200 only for {@code ready}
+     * @param watchdog decides {@code /health/live}, and overrides the state during a stall
      * @param metrics in Prometheus's text format
      */
     public AdminListener(
             InetSocketAddress bind,
             Set<String> allowedHosts,
             Supplier<String> state,
+            Watchdog watchdog,
             Supplier<String> metrics,
             LongSupplier nanos) {
         ClientLimits usual = ClientLimits.DEFAULTS;
         this.state = state;
+        this.watchdog = watchdog;
         this.metrics = metrics;
         this.hostGuard = new HostGuard(bind, bind.getAddress().isLoopbackAddress() ? allowedHosts : Set.of());
         this.runtime = new HttpRuntime(
@@ -63,6 +69,7 @@ public final class AdminListener implements Listener {
                 address,
                 allowedHosts,
                 () -> dispatcher.state().name().toLowerCase(Locale.ROOT),
+                dispatcher.watchdog(),
                 dispatcher::scrape,
                 dispatcher.nanos());
     }
@@ -74,16 +81,20 @@ public final class AdminListener implements Listener {
         }
         HttpServerResponse response = request.response();
         DateHeader.addIfAbsent(response);
-        String current = state.get();
         switch (Objects.requireNonNullElse(request.path(), "")) {
-            case "/health" ->
-                response.setStatusCode(current.equals("ready") ? 200 : 503)
-                        .putHeader(HttpHeaders.CONTENT_TYPE, "text/plain")
-                        .end(current + "\n");
+            case "/health" -> sendHealth(response, watchdog.stalledCount() == 0 ? state.get() : STALLED, "ready");
+            case "/health/live" -> sendHealth(response, watchdog.isLive() ? "live" : STALLED, "live");
             case "/metrics" -> sendMetrics(request);
-            default -> new Refusal(404, "the admin port serves /health and /metrics").send(response, false);
+            default ->
+                new Refusal(404, "the admin port serves /health, /health/live and /metrics").send(response, false);
         }
         guard.end();
+    }
+
+    private static void sendHealth(HttpServerResponse response, String current, String healthy) {
+        response.setStatusCode(current.equals(healthy) ? 200 : 503)
+                .putHeader(HttpHeaders.CONTENT_TYPE, "text/plain")
+                .end(current + "\n");
     }
 
     private void sendMetrics(HttpServerRequest request) {

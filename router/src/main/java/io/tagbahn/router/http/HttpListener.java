@@ -72,6 +72,15 @@ public final class HttpListener implements Listener {
                 .tag("listener", name)
                 .register(dispatcher.meters());
         tlsReloader.start(() -> reloadTls(config));
+        for (int i = 0; i < loops.size(); i++) {
+            dispatcher.watchdog().watch(name + "-" + (i + 1), loops.get(i));
+        }
+    }
+
+    @Override
+    public void reload() {
+        tlsReloader.reload();
+        routesFile.ifPresent(RoutesFile::reload);
     }
 
     private void reloadTls(HttpConfig config) {

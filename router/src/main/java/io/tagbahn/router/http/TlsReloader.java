@@ -33,6 +33,11 @@ final class TlsReloader implements AutoCloseable {
         }
     }
 
+    /** Makes the next poll read the files, even if they seem unchanged. */
+    void reload() {
+        timer.execute(() -> loaded = List.of());
+    }
+
     private void poll(Runnable reload) {
         timer.after(POLL, () -> poll(reload));
         List<FileState> current = states();

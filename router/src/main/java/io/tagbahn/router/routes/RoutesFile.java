@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -29,8 +30,8 @@ public final class RoutesFile implements AutoCloseable {
     private final Consumer<List<Route>> listener;
     private final Counter failures;
     private final ThreadScheduler timer = new ThreadScheduler("router-routes", ThreadScheduler.OnClose.DISCARD);
-    /** The text that was last applied or rejected, or the reason why the file was unreadable. */
-    private String handled = "";
+    /** The text that was last applied or rejected, or the reason why the file was unreadable. Null to reload. */
+    private @Nullable String handled = "";
     /** The same for the last poll. */
     private String seen = "";
 
@@ -59,6 +60,11 @@ public final class RoutesFile implements AutoCloseable {
         }
         routes.timer.after(POLL, routes::poll);
         return routes;
+    }
+
+    /** Makes the next polls apply or reject the file, even if it is unchanged. */
+    public void reload() {
+        timer.execute(() -> handled = null);
     }
 
     private void poll() {

@@ -39,6 +39,7 @@ public final class TChannelListener implements Listener {
             throw Addresses.cannotBind(config.address(), "TChannel", bound.cause());
         }
         this.server = bound.channel();
+        loops.progress().forEach(dispatcher.watchdog()::watch);
     }
 
     public static Listener.Factory factory(TChannelConfig config) {

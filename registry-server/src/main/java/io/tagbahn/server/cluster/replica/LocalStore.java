@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.cluster.replica;
 
+import io.tagbahn.concurrent.Progress;
 import io.tagbahn.model.HeartbeatResult;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InstanceStatus;
@@ -70,6 +71,7 @@ public final class LocalStore implements AutoCloseable {
     private final RegistrationStore store;
     private final OverrideSaver saver;
     private final StoreWriter writes;
+    private final Progress progress = Progress.ofLoop("registry-writer");
     private final LeaseEventLog leaseEvents = new LeaseEventLog();
     private volatile PersistentStore persistentStore = PersistentStore.NONE;
     private volatile Consumer<Expiry> expiryListener = expiry -> {};
@@ -312,7 +314,13 @@ public final class LocalStore implements AutoCloseable {
         expiryLog.add(expiry.ended(), now.nanos());
     }
 
+    /** Returns the writer's progress. It ticks between writes, however long its queue is. */
+    public Progress progress() {
+        return progress;
+    }
+
     private boolean tick(Now now) {
+        progress.advance();
         Map<Namespace, ExpiryPause> pausesBefore = store.expiryPauses();
         Expiry expiry = store.tick(now);
         logSelfPreservation(pausesBefore, store.expiryPauses());

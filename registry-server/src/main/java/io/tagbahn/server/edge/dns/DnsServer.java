@@ -11,6 +11,7 @@ import io.netty.channel.FixedRecvByteBufAllocator;
 import io.netty.channel.WriteBufferWaterMark;
 import io.netty.channel.socket.nio.NioDatagramChannel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
+import io.tagbahn.concurrent.Progress;
 import io.tagbahn.model.CallContext;
 import io.tagbahn.model.Host;
 import io.tagbahn.net.Addresses;
@@ -140,6 +141,11 @@ public final class DnsServer implements AutoCloseable {
             InstantSource clock,
             RandomGenerator random) {
         return new DnsServer(config, services, consul, admission, self, ticker, clock, random);
+    }
+
+    /** Returns the progress of the server's event loop. */
+    public List<Progress> progress() {
+        return loops.progress();
     }
 
     private Bound bind(InetSocketAddress address, UdpPort udp) {

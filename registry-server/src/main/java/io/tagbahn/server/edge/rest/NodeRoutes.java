@@ -13,13 +13,16 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
 
 /** The routes for health probes, node status, members and tag owners. */
 final class NodeRoutes {
 
     private final RegistryService registry;
+    private final BooleanSupplier isLive;
 
-    NodeRoutes(RegistryService registry) {
+    NodeRoutes(RegistryService registry, BooleanSupplier isLive) {
+        this.isLive = isLive;
         this.registry = registry;
     }
 
@@ -37,7 +40,7 @@ final class NodeRoutes {
     }
 
     private CompletionStage<HttpReply> live(HttpCall call) {
-        return now(health(200, "live"));
+        return now(isLive.getAsBoolean() ? health(200, "live") : health(503, "stalled"));
     }
 
     private CompletionStage<HttpReply> ready(HttpCall call) {

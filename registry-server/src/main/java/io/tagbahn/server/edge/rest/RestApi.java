@@ -8,6 +8,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BooleanSupplier;
 
 /** The REST API, its OpenAPI document and the static files of the console. */
 public final class RestApi {
@@ -16,9 +17,10 @@ public final class RestApi {
 
     private RestApi() {}
 
-    public static List<Route> routes(Services services) {
+    /** @param isLive decides the liveness probe */
+    public static List<Route> routes(Services services, BooleanSupplier isLive) {
         List<Route> routes = new ArrayList<>();
-        routes.addAll(new NodeRoutes(services.registry()).routes());
+        routes.addAll(new NodeRoutes(services.registry(), isLive).routes());
         routes.addAll(new NameRoutes(services.discovery()).routes());
         routes.addAll(new SummaryRoutes(services.registrations()).routes());
         routes.addAll(new PlanRoutes(services.guard()).routes());

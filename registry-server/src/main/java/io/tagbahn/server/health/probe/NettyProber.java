@@ -12,6 +12,7 @@ import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import io.netty.util.concurrent.DefaultThreadFactory;
+import io.tagbahn.concurrent.Progress;
 import io.tagbahn.model.HealthProbe;
 import io.tagbahn.model.Host;
 import io.tagbahn.model.Instance;
@@ -92,6 +93,11 @@ public final class NettyProber implements Prober, AutoCloseable {
                 new ArrayBlockingQueue<>(LOOKUPS_WAITING_MAX),
                 new DefaultThreadFactory("health-lookup", true));
         lookups.allowCoreThreadTimeOut(true);
+    }
+
+    /** Returns the progress of the event loop. */
+    public Progress progress() {
+        return Progress.ofExecutor("health", loop);
     }
 
     @Override

@@ -1,0 +1,139 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.server.node;
+
+import static io.tagbahn.server.node.TestingCluster.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** One thread of a node hangs in the node's clock, while its other threads run. */
+final class StalledThreadTest {
+
+    private static final String ANY_PORT = "127.0.0.1:0";
+    private static final String CARDS = "/v1/services/cards/instances";
+
+    private final CompletableFuture<Void> released = new CompletableFuture<>();
+    private final GossipingNodes others;
+    private final Node node;
+    private final TestingWeb web;
+    private volatile String hanging = "no thread";
+
+    StalledThreadTest(@TempDir Path folder) {
+        others = new GossipingNodes(folder);
+        node = Node.start(
+                NodeConfig.parse(Map.of(
+                        "node.id",
+                        "a",
+                        "node.listen",
+                        ANY_PORT,
+                        "node.drain",
+                        "0s",
+                        "node.data-dir",
+                        folder.resolve("a").toString(),
+                        "cluster.settle",
+                        "300ms",
+                        "http.listen",
+                        ANY_PORT,
+                        "dns.listen",
+                        ANY_PORT)),
+                new Node.Sources(this::nanoTime, InstantSource.system(), new SecureRandom()));
+        web = new TestingWeb(node.httpAddress().orElseThrow());
+        eventually(
+                () -> web.put("/v1/instances/kept", "{'service':'cards','host':'127.0.0.1','port':2,'persistent':true}")
+                                .status()
+                        < 300);
+    }
+
+    private long nanoTime() {
+        if (Thread.currentThread().getName().startsWith(hanging)) {
+            released.join();
+        }
+        return System.nanoTime();
+    }
+
+    @AfterEach
+    void stop() {
+        released.complete(null);
+        others.close();
+        node.kill();
+    }
+
+    private void awaitStatus(String path, int status) {
+        eventually(() -> web.get(path).status() == status);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"registry-writer", "rpc-", "dns-", "gossip-", "cluster-timer"})
+    void nodeRefusesReadsAndIsNotReadyUntilTheThreadRunsAgain(String thread) {
+        awaitStatus(CARDS, 200);
+
+        hanging = thread;
+        awaitStatus("/health/ready", 503);
+        assertThat(web.get(CARDS).problem()).isEqualTo("not-ready");
+        assertThat(web.get("/health/live").status()).isEqualTo(200);
+
+        released.complete(null);
+        awaitStatus("/health/ready", 200);
+        awaitStatus(CARDS, 200);
+    }
+
+    @Test
+    void noNodeListsAnInstanceWhoseDeregistrationAStalledWriterMissed() {
+        String seed = node.advertised().toString();
+        TestingWeb other =
+                new TestingWeb(others.start("b", ANY_PORT, Map.of("cluster.seeds", seed, "http.listen", ANY_PORT))
+                        .httpAddress()
+                        .orElseThrow());
+        others.start("c", seed);
+        eventually(() -> node.cluster().view().currentRing().size() == 3
+                && others.node("b").cluster().view().currentRing().size() == 3
+                && other.put("/v1/instances/old", "{'service':'cards','host':'127.0.0.1','port':1}")
+                                .status()
+                        < 300
+                && web.get(CARDS).response().body().contains("\"old\""));
+
+        hanging = "registry-writer";
+        awaitStatus("/health/ready", 503);
+        eventually(() -> other.delete("/v1/instances/old").status() != 503);
+
+        assertThat(web.get(CARDS).status()).isEqualTo(503);
+        assertThat(web.get("/metrics").response().body()).containsPattern("\ntagbahn_threads_stalled [1-9]");
+        assertThat(node.cluster().ownership().status().bootstrapped())
+                .as("what the node tells others about its data")
+                .isFalse();
+        assertThat(other.get(CARDS).response().body()).doesNotContain("\"old\"");
+
+        released.complete(null);
+        eventually(() -> {
+            TestingWeb.Answer answer = web.get(CARDS);
+            boolean complete =
+                    answer.status() == 200 && !answer.json().path("degraded").asBoolean();
+            assertThat(complete && answer.response().body().contains("\"old\"")).isFalse();
+            return complete;
+        });
+    }
+
+    @Test
+    @Tag("slow")
+    void stallThatLastsFailsLivenessAndDoesNotPreventStopping() {
+        hanging = "cluster-timer";
+
+        await().atMost(Duration.ofMinutes(3))
+                .until(() -> web.get("/health/live").status() == 503);
+
+        assertThat(CompletableFuture.runAsync(node::close, task -> new Thread(task).start()))
+                .succeedsWithin(Duration.ofMinutes(1));
+    }
+}
