@@ -9,6 +9,7 @@ import static io.tagbahn.architecture.Packages.SEMANTICS;
 import static io.tagbahn.architecture.Packages.TEXT;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaModifier;
@@ -55,6 +56,16 @@ final class PublicApiRules {
 
         assertThat(exposing)
                 .as("members that need @Internal, because their signatures have an internal type")
+                .isEmpty();
+    }
+
+    @ArchTest
+    static void publicTypesKeepGuardedByOutOfTheirClassFiles(JavaClasses classes) {
+        assertThat(publicTypes(classes)
+                        .flatMap(type -> type.getMembers().stream())
+                        .filter(member -> member.isAnnotatedWith(GuardedBy.class))
+                        .map(member -> member.getFullName()))
+                .as("members that need a comment instead, because javac warns applications that lack the annotation")
                 .isEmpty();
     }
 
