@@ -103,6 +103,7 @@ final class DiscoveryCache {
     private final PollingContext polling;
     private final KeptConfig config;
     private final ClientCounters counters;
+    private final OutageProbe probe;
     /** In least-recently-used order. */
     @GuardedBy("this")
     private final Map<LookupQuery<?>, Entry<?>> entries = new LinkedHashMap<>(16, 0.75f, true);
@@ -129,6 +130,7 @@ final class DiscoveryCache {
         this.polling = polling;
         this.config = config;
         this.counters = counters;
+        this.probe = new OutageProbe(polling);
     }
 
     /** Resolves a query. The future fails only with a {@link RegistryException}. */
@@ -137,9 +139,16 @@ final class DiscoveryCache {
             return fetch(query);
         }
         if (config.refreshEvery().isZero()) {
-            return resolve(query, fetch(query));
+            Optional<Outcome<A>> stale = probe.isSilent() ? lastGood(query) : Optional.empty();
+            return stale.map(this::toFuture).orElseGet(() -> resolve(query, probe.observe(query, fetch(query))));
         }
         return fromMemory(query);
+    }
+
+    private synchronized <A> Optional<Outcome<A>> lastGood(LookupQuery<A> query) {
+        return entries.containsKey(query) && entry(query).good.isPresent()
+                ? Optional.of(serveStale(entry(query), polling.nanos().getAsLong()))
+                : Optional.empty();
     }
 
     /** Caches a response to a query, or substitutes the cached result for it. */
@@ -361,6 +370,7 @@ final class DiscoveryCache {
 
     @GuardedBy("this")
     private void recordAvailable(long now) {
+        probe.responded();
         OptionalLong restart = polling.calls().lastRestartNanos();
         if (!restart.equals(restartNanos)) {
             restartNanos = restart;

@@ -99,6 +99,26 @@ class DiscoveryCacheTest {
     }
 
     @Test
+    void knownOutageServesTheLastGoodResultAtOnceUntilANodeResponds() {
+        SimulatedClient client = client(ASKING);
+        fill(client);
+        client.nodes.forEach(node -> node.mute = true);
+        fill(client);
+        for (int i = 0; i < 100; i++) {
+            assertThat(client.kept.lookup(BOOKS))
+                    .isCompletedWithValueMatching(found -> found.freshness().stale());
+            client.timer.run(Duration.ofMillis(100));
+        }
+        assertThat(lookups(client)).isLessThan(30);
+        client.nodes.forEach(node -> node.mute = false);
+        client.timer.run(Duration.ofSeconds(3));
+        int before = lookups(client);
+        client.timer.run(Duration.ofSeconds(60));
+        assertThat(lookups(client)).isEqualTo(before);
+        assertThat(ask(client).join().freshness().stale()).isFalse();
+    }
+
+    @Test
     void rejectionOrBadResponseServesTheCachedResult() {
         SimulatedClient client = client(ASKING);
         fill(client);
@@ -149,6 +169,7 @@ class DiscoveryCacheTest {
         down(client, true);
         fill(client);
         down(client, false);
+        client.timer.run(Duration.ofMillis(200)); // until the probe has found the registry
         hosts(client);
         assertThat(ports(ask(client))).containsExactly(1, 2);
         hosts(client, 3);
