@@ -106,6 +106,10 @@ struct PostedCopy {
   /** See RecordCopy.origin. */
   5: optional i64 origin
   6: optional Verdict verdict
+  /** A hash of the service name and all entries of the record. Earlier releases do not send it. */
+  7: optional i64 fingerprint
+  /** The number of entries in the record. Sent with the fingerprint. */
+  8: optional i32 recordEntries
 }
 
 /** A tombstone: the end of a registration. */
@@ -195,6 +199,8 @@ struct Looked {
   4: required list<i32> unfilled
   /** Set if an entry is outside the default namespace. A release without namespaces finds nothing under such an entry. */
   5: optional bool knowsNamespaces
+  /** For each of `peers`, the 8 bytes of its PostedCopy.fingerprint, or of 0. Earlier releases do not send it. */
+  6: optional binary fingerprints
 }
 
 struct EntryList {
@@ -312,6 +318,8 @@ struct Matched {
   6: required list<string> nearMisses
   /** Whether the node matches plain names and expands prefixes. Earlier releases do neither. */
   7: optional bool resolvesNames
+  /** See Looked.fingerprints. */
+  8: optional binary fingerprints
 }
 
 /** The metadata of an ontology document. For one IRI the higher version wins, then the greater hash. */

@@ -106,8 +106,12 @@ final class TestingShop implements AutoCloseable {
     }
 
     RegistryClient client(String token, Duration lease) {
+        return client(node, token, lease);
+    }
+
+    RegistryClient client(TestingNode at, String token, Duration lease) {
         RegistryClient client = RegistryClient.connect(RegistryClientConfig.defaults()
-                .withRegistries(node.address())
+                .withRegistries(at.address())
                 .withToken(token)
                 .withLease(LeaseConfig.defaults().withDuration(lease)));
         closing.push(client::close);

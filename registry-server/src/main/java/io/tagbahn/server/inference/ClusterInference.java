@@ -20,14 +20,19 @@ import io.tagbahn.server.cache.ReadCache;
 import io.tagbahn.server.cache.ReadMode;
 import io.tagbahn.server.cluster.Cluster;
 import io.tagbahn.server.cluster.read.LookupResult;
+import io.tagbahn.server.cluster.read.ReadGap;
 import io.tagbahn.server.cluster.replica.PeerLookup;
 import io.tagbahn.server.store.InstanceView;
+import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -43,6 +48,7 @@ public final class ClusterInference {
     private final ReadCache cache;
     private final ReadMode mode;
     private final PeerLookup<InferencePeer> peers;
+    private final ExclusionCache exclusions;
 
     /**
      * Creates an instance that does not use the cache; see {@link #in}.
@@ -50,11 +56,17 @@ public final class ClusterInference {
      * @param peers all nodes, this one included
      */
     public ClusterInference(InferenceEngine engine, Cluster cluster, ReadCache cache, PeerLookup<InferencePeer> peers) {
-        this(engine, cluster, cache, ReadMode.UNCACHED, peers);
+        this(engine, cluster, cache, ReadMode.UNCACHED, peers, new ExclusionCache());
     }
 
     private ClusterInference(
-            InferenceEngine engine, Cluster cluster, ReadCache cache, ReadMode mode, PeerLookup<InferencePeer> peers) {
+            InferenceEngine engine,
+            Cluster cluster,
+            ReadCache cache,
+            ReadMode mode,
+            PeerLookup<InferencePeer> peers,
+            ExclusionCache exclusions) {
+        this.exclusions = exclusions;
         this.engine = engine;
         this.cluster = cluster;
         this.peers = peers;
@@ -64,7 +76,7 @@ public final class ClusterInference {
 
     /** Returns the same queries with another use of the cache. */
     public ClusterInference in(ReadMode other) {
-        return new ClusterInference(engine, cluster, cache, other, peers);
+        return new ClusterInference(engine, cluster, cache, other, peers, exclusions);
     }
 
     public InferenceEngine engine() {
@@ -89,7 +101,7 @@ public final class ClusterInference {
     /** Like {@link #query(InstanceQuery, Visibility, long)}, for a watch, whose terms outlive their concepts. */
     public CompletionStage<QueryLookupResult> query(
             InstanceQuery query, MeaningSince since, Visibility visibility, long deadlineNanos) {
-        // Stale terms differ in age, so an instance could appear without the tag that excludes it.
+        // An exclusion takes effect as soon as its tag is acknowledged, even for a caller that accepts stale reads.
         ClusterInference reads = mode == ReadMode.STALE && !query.not().isEmpty() ? in(ReadMode.CONFIRMED) : this;
         return reads.query(query, since, visibility, RESTARTS_MAX, deadlineNanos);
     }
@@ -97,8 +109,10 @@ public final class ClusterInference {
     private CompletionStage<QueryLookupResult> query(
             InstanceQuery query, MeaningSince since, Visibility visibility, int restartsLeft, long deadlineNanos) {
         Closure closure = closure();
-        Supplier<TermReads> reads = () -> new TermReads(this, visibility, closure.version(), deadlineNanos);
-        return new QueryLookup(QueryPlan.of(query, closure, since), engine, reads, deadlineNanos)
+        Supplier<TermReads> reads = () -> termReads(closure, visibility, deadlineNanos);
+        QueryPlan plan = QueryPlan.of(query, closure, since);
+        RecordCheck records = recordCheck(closure, visibility, deadlineNanos);
+        return new QueryLookup(plan, engine, reads, records, () -> exclusions.of(plan, visibility), deadlineNanos)
                 .find()
                 .thenCompose(result -> {
                     if (result.isPresent()) {
@@ -180,58 +194,152 @@ public final class ClusterInference {
             MatchQuery query, LastMeaning last, Selector selector, Visibility visibility, long deadlineNanos) {
         MatchQuery unexplained = new MatchQuery(query.pattern(), query.mode(), query.subjects(), false, query.limit());
         ResolvedTerm term = ResolvedTerm.kept("pattern", query.pattern().spelling(), last, unexplained::withPattern);
-        String version = closure().version();
-        TermReads reads = new TermReads(this, visibility, version, deadlineNanos);
-        CompletionStage<LookupResult> tagged = find(visibility.namespace(), selector.entries(), deadlineNanos);
-        return reads.read(List.of(term.withoutEntry()))
-                .thenCompose(hits -> tagged.thenCompose(required -> engine.submit(deadlineNanos, () -> {
+        Closure closure = closure();
+        TermReads reads = termReads(closure, visibility, deadlineNanos);
+        CompletionStage<Matched> matched = reads.read(List.of(term.withoutEntry()))
+                .thenApply(hits -> {
                     Set<String> seen = new HashSet<>();
-                    List<SemanticLookupResult.Found> found = hits.stream()
+                    List<Hit> best = hits.stream()
                             .sorted(Hit.BEST_FIRST.thenComparing(
                                     hit -> -hit.peers().size()))
                             .filter(hit -> seen.add(hit.match().tag()))
-                            .map(hit -> new SemanticLookupResult.Found(hit.match(), hit.peers()))
                             .toList();
-                    var all = new SemanticLookupResult(found, version, reads.degradedReason(), List.of(), reads.by());
-                    return selected(unexplained, all, selector.where(), required);
-                })));
+                    return new Matched(
+                            best,
+                            new SemanticLookupResult(
+                                    List.of(), closure.version(), reads.degradedReason(), List.of(), reads.by()));
+                });
+        return select(unexplained, term.withoutEntry(), matched, selector, visibility, deadlineNanos);
     }
 
     private CompletionStage<SemanticLookupResult> matchAndFilter(
             MatchQuery query, Selector selector, Visibility visibility, long deadlineNanos) {
         MatchQuery unexplained = new MatchQuery(query.pattern(), query.mode(), query.subjects(), false, query.limit());
-        CompletionStage<LookupResult> tagged = find(visibility.namespace(), selector.entries(), deadlineNanos);
-        return matchAll(unexplained, visibility, deadlineNanos)
-                .thenCompose(all -> tagged.thenCompose(required ->
-                        engine.submit(deadlineNanos, () -> selected(query, all, selector.where(), required))));
+        CompletionStage<Matched> matched = matchAll(unexplained, visibility, deadlineNanos)
+                .thenApply(all -> new Matched(
+                        all.found().stream()
+                                .map(each -> new Hit(each.match(), each.peers(), Optional.empty(), Optional.empty()))
+                                .toList(),
+                        all));
+        return select(query, ResolvedTerm.matching(unexplained), matched, selector, visibility, deadlineNanos);
     }
 
-    private SemanticLookupResult selected(
-            MatchQuery query, SemanticLookupResult all, Where where, LookupResult required) {
-        List<Set<InstanceId>> tagged = required.peers().stream()
-                .map(peers ->
-                        peers.stream().map(peer -> peer.plain().instance().id()).collect(Collectors.toSet()))
+    /** The hits of a pattern, best first, and the lookup whose marks and diagnostics apply to them. */
+    private record Matched(List<Hit> hits, SemanticLookupResult lookup) {}
+
+    /** Keeps the matched instances that the selector accepts. */
+    private CompletionStage<SemanticLookupResult> select(
+            MatchQuery query,
+            ResolvedTerm term,
+            CompletionStage<Matched> matched,
+            Selector selector,
+            Visibility visibility,
+            long deadlineNanos) {
+        RecordCheck records = recordCheck(closure(), visibility, deadlineNanos);
+        List<ResolvedTerm> terms = new ArrayList<>(List.of(term));
+        selector.entries().forEach(entry -> terms.add(ResolvedTerm.exactly(entry)));
+        CompletionStage<LookupResult> tagged = find(visibility.namespace(), selector.entries(), deadlineNanos);
+        return matched.thenCompose(all -> tagged.thenCompose(required -> {
+            List<List<Hit>> hits = new ArrayList<>();
+            hits.add(new ArrayList<>(all.hits()));
+            Set<String> by = new HashSet<>(all.lookup().by());
+            by.addAll(required.by());
+            return engine.submit(deadlineNanos, () -> {
+                        hits.addAll(hits(selector.entries(), required));
+                        return records.checkIntersection(terms, hits)
+                                .thenApply(done -> selected(query, hits, selector.where()));
+                    })
+                    .thenCompose(Function.identity())
+                    .thenApply(found -> new SemanticLookupResult(
+                            found,
+                            all.lookup().ontologyVersion(),
+                            all.lookup()
+                                    .degradedReason()
+                                    .worst(required.degradedReason())
+                                    .worst(records.degradedReason()),
+                            all.lookup().diagnostics(),
+                            by));
+        }));
+    }
+
+    private static List<List<Hit>> hits(List<String> entries, LookupResult found) {
+        List<List<Hit>> hits = new ArrayList<>();
+        for (String entry : entries) {
+            List<InstanceView> peers = found.peers().get(hits.size()).stream()
+                    .map(InstanceView::plain)
+                    .toList();
+            hits.add(new ArrayList<>(List.of(Hit.exact(entry, peers))));
+        }
+        return hits;
+    }
+
+    /** @param hits those of the pattern, and then those of each required tag */
+    private List<SemanticLookupResult.Found> selected(MatchQuery query, List<List<Hit>> hits, Where where) {
+        List<Set<InstanceId>> tagged = hits.stream()
+                .skip(1)
+                .map(ofTag -> Hit.peers(ofTag).map(peer -> peer.instance().id()).collect(Collectors.toSet()))
                 .toList();
         Predicate<InstanceView> isSelected = peer -> where.accepts(peer.instance())
                 && tagged.stream().allMatch(ids -> ids.contains(peer.instance().id()));
-        List<SemanticLookupResult.Found> found = all.found().stream()
-                .map(each -> new SemanticLookupResult.Found(
-                        each.match(), each.peers().stream().filter(isSelected).toList()))
-                .filter(each -> !each.peers().isEmpty())
-                .limit(query.limit())
-                .toList();
+        // A record check adds further hits for a tag.
+        Map<String, SemanticLookupResult.Found> byTag = new LinkedHashMap<>();
+        hits.get(0).stream()
+                .sorted(Hit.BEST_FIRST)
+                .forEach(hit -> hit.peers().stream()
+                        .filter(isSelected)
+                        .forEach(peer -> byTag.computeIfAbsent(
+                                        hit.match().tag(),
+                                        tag -> new SemanticLookupResult.Found(hit.match(), new ArrayList<>()))
+                                .peers()
+                                .add(peer)));
+        List<SemanticLookupResult.Found> found =
+                byTag.values().stream().limit(query.limit()).toList();
         if (query.explain()) {
             found = explained(query, found);
         }
         engine.checkSize(found);
-        Set<String> by = new HashSet<>(all.by());
-        by.addAll(required.by());
-        return new SemanticLookupResult(
-                found,
-                all.ontologyVersion(),
-                all.degradedReason().worst(required.degradedReason()),
-                all.diagnostics(),
-                by);
+        return found;
+    }
+
+    /**
+     * Looks up entries for a caller that keeps only the instances with all of them. An instance is under every entry only if
+     * one version of its record has them all.
+     */
+    public CompletionStage<LookupResult> findTogether(List<String> entries, Visibility visibility, long deadlineNanos) {
+        RecordCheck records = recordCheck(closure(), visibility, deadlineNanos);
+        return find(visibility.namespace(), entries, deadlineNanos).thenCompose(stored -> {
+            List<List<Hit>> hits = hits(entries, visibility.visible(entries, stored));
+            return records.checkIntersection(
+                            entries.stream().map(ResolvedTerm::exactly).toList(), hits)
+                    .thenApply(done -> new LookupResult(
+                            hits.stream()
+                                    .map(ofEntry -> Hit.peers(ofEntry).toList())
+                                    .toList(),
+                            records.isIncomplete() ? Optional.of(ReadGap.NO_RESPONSE) : stored.gap(),
+                            stored.expiryPaused(),
+                            stored.answered(),
+                            stored.by()));
+        });
+    }
+
+    private RecordCheck recordCheck(Closure closure, Visibility visibility, long deadlineNanos) {
+        return new RecordCheck(cluster.context(), engine, closure, visibility, deadlineNanos);
+    }
+
+    /** Returns reads of terms from the cluster. */
+    public TermReads termReads(Closure closure, Visibility visibility, long deadlineNanos) {
+        TermSource source = new TermSource() {
+            @Override
+            public CompletionStage<LookupResult> find(String entry) {
+                return ClusterInference.this.find(visibility.namespace(), List.of(entry), deadlineNanos);
+            }
+
+            @Override
+            public CompletionStage<SemanticLookupResult> matchAll(MatchQuery query) {
+                return ClusterInference.this.matchAll(query, visibility, deadlineNanos);
+            }
+        };
+        return new TermReads(source, visibility, closure.version());
     }
 
     private List<SemanticLookupResult.Found> explained(MatchQuery query, List<SemanticLookupResult.Found> found) {

@@ -8,6 +8,8 @@ import io.tagbahn.server.store.InstanceView;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * A tag that meets a term, and its instances.
@@ -26,6 +28,15 @@ public record Hit(
             .thenComparingInt(Hit::distance)
             .thenComparing(BEST_FIRST);
 
+    /** Returns the hit of a tag or service name that was looked up without inference. */
+    static Hit exact(String entry, List<InstanceView> peers) {
+        return new Hit(new Match(entry, Degree.EXACT, 0, List.of()), peers, Optional.empty(), Optional.empty());
+    }
+
+    Hit filtered(Predicate<InstanceView> isKept) {
+        return new Hit(match, peers.stream().filter(isKept).toList(), query, ancestor);
+    }
+
     /** Returns how far the term had to be generalized: 0 unless this is a substitute. */
     int stepsUp() {
         return ancestor.isPresent() ? ancestor.get().steps() : 0;
@@ -42,6 +53,10 @@ public record Hit(
     /** Returns the steps from the term to the tag. */
     int distance() {
         return stepsUp() + match.distance();
+    }
+
+    static Stream<InstanceView> peers(List<Hit> hits) {
+        return hits.stream().flatMap(hit -> hit.peers.stream());
     }
 
     public static long count(List<Hit> hits) {

@@ -30,10 +30,12 @@ final class QueryJoin {
         private final @Nullable Hit[] hits;
         private double score;
         private int preferred;
+        private int offers;
         private int stepsUp;
         private Degree degree = Degree.EXACT;
         private int distance;
         private int farness;
+        private boolean mixed;
 
         private Row(InstanceView view, int terms) {
             this.view = view;
@@ -42,6 +44,11 @@ final class QueryJoin {
 
         InstanceView view() {
             return view;
+        }
+
+        /** Returns true if the row's hits may come from different versions of the instance's record. */
+        boolean isMixed() {
+            return mixed;
         }
 
         int preferred() {
@@ -63,7 +70,8 @@ final class QueryJoin {
             return bestOfAny == null || hit.stepsUp() <= bestOfAny.stepsUp() ? hit : null;
         }
 
-        private void offer(int term, Hit hit) {
+        private void offer(int term, Hit hit, InstanceView peer) {
+            mixed |= offers++ > 0 && !view.hasSameEntries(peer);
             hits[term] = better(hits[term], hit);
         }
 
@@ -165,7 +173,7 @@ final class QueryJoin {
                     Instance instance = peer.instance();
                     if (where.accepts(instance)) {
                         byId.computeIfAbsent(instance.id(), id -> new Row(peer, hits.size()))
-                                .offer(term, hit);
+                                .offer(term, hit, peer);
                     }
                 }
             }
@@ -178,7 +186,7 @@ final class QueryJoin {
             for (InstanceView peer : hit.peers()) {
                 Row row = byId.get(peer.instance().id());
                 if (row != null) {
-                    row.offer(term, hit);
+                    row.offer(term, hit, peer);
                 }
             }
         }

@@ -3,12 +3,14 @@ package io.tagbahn.server.inference;
 
 import io.tagbahn.model.DegradedReason;
 import io.tagbahn.model.Freshness;
+import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.QueryResult;
 import io.tagbahn.model.Rank;
 import io.tagbahn.model.RankedInstance;
 import io.tagbahn.model.TermMatch;
 import io.tagbahn.semantics.ConceptHistory.LastMeaning;
 import io.tagbahn.server.limits.ResponseMemory;
+import io.tagbahn.server.store.InstanceView;
 import io.tagbahn.server.store.Utf8;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -31,8 +33,9 @@ import org.jspecify.annotations.Nullable;
  * One query over several terms. The tags of an instance are on different nodes, so the coordinator reads each term
  * with the ordinary lookups, and joins the results.
  *
- * <p>The terms are not read at one instant. Excluded terms are therefore read before and after the others: otherwise
- * an instance that registers or deregisters in between would appear without the tag that excludes it.
+ * <p>The terms are not read at one instant, so a row of the join stands only if one version of the instance's record supports
+ * it: all its hits have one fingerprint, and that fingerprint is known to meet no excluded term. The {@link RecordCheck}
+ * decides the other rows.
  */
 final class QueryLookup {
 
@@ -50,6 +53,11 @@ final class QueryLookup {
     private final InferenceEngine engine;
     private final TermReads reads;
     private final TermReads exclusionReads;
+    private final RecordCheck records;
+
+    /** Null if the query excludes nothing. */
+    private final ExclusionCache.@Nullable Passed passed;
+
     private final long deadlineNanos;
 
     // One stage runs at a time, so these need no lock.
@@ -58,11 +66,26 @@ final class QueryLookup {
     private final List<String> unmet = new ArrayList<>();
     private @Nullable Relevance relevance;
 
-    QueryLookup(QueryPlan plan, InferenceEngine engine, Supplier<TermReads> reads, long deadlineNanos) {
+    /** The ancestors to which each term has been widened, by the index of the term. */
+    private final Map<Integer, List<ResolvedTerm.Ancestor>> widened = new HashMap<>();
+
+    /** The fingerprints of which one instance's record has been requested. */
+    private final Set<Long> sampled = new HashSet<>();
+
+    /** @param passed supplies the fingerprints that meet no excluded term */
+    QueryLookup(
+            QueryPlan plan,
+            InferenceEngine engine,
+            Supplier<TermReads> reads,
+            RecordCheck records,
+            Supplier<ExclusionCache.Passed> passed,
+            long deadlineNanos) {
         this.plan = plan;
         this.engine = engine;
         this.reads = reads.get();
         this.exclusionReads = reads.get();
+        this.records = records;
+        this.passed = plan.excluded().isEmpty() ? null : passed.get();
         this.deadlineNanos = deadlineNanos;
     }
 
@@ -72,11 +95,8 @@ final class QueryLookup {
     }
 
     private CompletionStage<Optional<QueryLookupResult>> readAndJoin() {
-        CompletionStage<List<Hit>> before = exclusionReads.read(plan.excluded());
-        return TermReads.inOrder(plan.terms().stream()
-                        .map(term -> reads.read(List.of(term)))
-                        .toList())
-                .thenAcceptBoth(before, (found, unwanted) -> {
+        return reads.readEach(plan.terms())
+                .thenAcceptBoth(exclusionReads.read(plan.excluded()), (found, unwanted) -> {
                     found.forEach(ofTerm -> hits.add(new ArrayList<>(ofTerm)));
                     excluded.addAll(unwanted);
                 })
@@ -88,11 +108,78 @@ final class QueryLookup {
     }
 
     private CompletionStage<List<QueryJoin.Row>> join() {
-        return exclusionReads.read(plan.excluded()).thenCompose(after -> {
-            excluded.addAll(after);
-            memory.add(ROW_BYTES * new QueryJoin(plan, hits, excluded, null).rowsMax());
-            return compute(size(), () -> rows(plan.clauses()));
+        memory.add(ROW_BYTES * new QueryJoin(plan, hits, excluded, null).rowsMax());
+        return joinUntilCertain();
+    }
+
+    private record Joined(List<QueryJoin.Row> rows, List<InstanceId> doubtful) {}
+
+    private CompletionStage<List<QueryJoin.Row>> joinUntilCertain() {
+        return compute(size(), () -> {
+                    List<QueryJoin.Row> rows = rows(plan.clauses());
+                    return new Joined(rows, doubtful(rows));
+                })
+                .thenCompose(joined -> joined.doubtful().isEmpty()
+                        ? CompletableFuture.completedFuture(joined.rows())
+                        : correct(joined.doubtful()).thenCompose(done -> joinUntilCertain()));
+    }
+
+    /** Returns the instances whose records are needed next. One record usually decides all rows that have its fingerprint. */
+    private List<InstanceId> doubtful(List<QueryJoin.Row> rows) {
+        if (passed == null && plan.terms().size() == 1) {
+            return List.of();
+        }
+        Predicate<InstanceView> isUnchanged = records.unchanged(by());
+        List<InstanceId> doubtful = new ArrayList<>();
+        Set<Long> samples = new HashSet<>();
+        for (QueryJoin.Row row : rows) {
+            InstanceView view = row.view();
+            boolean isCertain = isUnchanged.test(view)
+                    || (!row.isMixed() && (passed == null || passed.contains(view.fingerprint())));
+            if (!isCertain
+                    && (row.isMixed()
+                            || !view.hasFingerprint()
+                            || sampled.contains(view.fingerprint())
+                            || samples.add(view.fingerprint()))) {
+                doubtful.add(view.instance().id());
+            }
+        }
+        sampled.addAll(samples);
+        return doubtful;
+    }
+
+    private CompletionStage<Void> correct(List<InstanceId> doubtful) {
+        List<List<Hit>> all = new ArrayList<>(hits);
+        all.add(excluded);
+        return records.correct(doubtful, all, this::readAgain).thenAccept(used -> {
+            if (records.isIncomplete()) {
+                reads.markIncomplete();
+            }
+            if (passed != null) {
+                Set<InstanceId> unwanted =
+                        Hit.peers(excluded).map(peer -> peer.instance().id()).collect(Collectors.toSet());
+                used.stream()
+                        .filter(view -> !unwanted.contains(view.instance().id()))
+                        .forEach(view -> passed.add(view.fingerprint()));
+            }
         });
+    }
+
+    /** Repeats the reads so far. Returns the hits of each term, and then those of the excluded terms. */
+    private CompletionStage<List<List<Hit>>> readAgain(TermReads again) {
+        List<CompletionStage<List<Hit>>> found = new ArrayList<>();
+        for (ResolvedTerm term : plan.terms()) {
+            found.add(TermReads.concatenated(List.of(
+                    again.read(List.of(term)), again.readUnder(term, widened.getOrDefault(found.size(), List.of())))));
+        }
+        found.add(again.read(plan.excluded()));
+        return TermReads.inOrder(found);
+    }
+
+    private Set<String> by() {
+        Set<String> by = new HashSet<>(reads.by());
+        by.addAll(exclusionReads.by());
+        return by;
     }
 
     private List<QueryJoin.Row> rows(List<QueryPlan.Clause> clauses) {
@@ -167,9 +254,12 @@ final class QueryLookup {
         }
         List<Integer> terms = List.copyOf(ancestors.keySet());
         List<CompletionStage<List<Hit>>> wider = new ArrayList<>();
-        ancestors.forEach((term, above) -> wider.add(reads.readUnder(
-                plan.terms().get(term),
-                above.stream().filter(ancestor -> ancestor.steps() == steps).toList())));
+        ancestors.forEach((term, above) -> {
+            List<ResolvedTerm.Ancestor> next =
+                    above.stream().filter(ancestor -> ancestor.steps() == steps).toList();
+            widened.computeIfAbsent(term, first -> new ArrayList<>()).addAll(next);
+            wider.add(reads.readUnder(plan.terms().get(term), next));
+        });
         return TermReads.inOrder(wider)
                 .thenCompose(found -> {
                     for (int i = 0; i < terms.size(); i++) {
@@ -210,11 +300,11 @@ final class QueryLookup {
         plan.writtenTerms().forEach(term -> warning(term).ifPresent(diagnostics::add));
         List<String> hints = new ArrayList<>(diagnostics);
         hints.addAll(unmet);
-        Set<String> by = new HashSet<>(reads.by());
-        by.addAll(exclusionReads.by());
         DegradedReason degraded = reads.degradedReason().worst(exclusionReads.degradedReason());
         return new QueryLookupResult(
-                new QueryResult(instances, total, plan.closure().version(), hints, degraded, Freshness.NOW), by, bytes);
+                new QueryResult(instances, total, plan.closure().version(), hints, degraded, Freshness.NOW),
+                by(),
+                bytes);
     }
 
     /** Returns the warning for a term that has lost its concept, or that means nothing. */

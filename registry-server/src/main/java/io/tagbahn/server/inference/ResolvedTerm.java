@@ -180,8 +180,22 @@ public record ResolvedTerm(
 
     /** Returns a term that only this very tag meets. */
     public static ResolvedTerm exactly(Tag tag) {
+        return exactly(tag.spelling());
+    }
+
+    static ResolvedTerm exactly(String entry) {
+        return new ResolvedTerm("tag", entry, Optional.of(entry), List.of(), Optional.empty(), Optional.empty());
+    }
+
+    /** Returns a term that the matches of one semantic query meet. */
+    static ResolvedTerm matching(MatchQuery query) {
         return new ResolvedTerm(
-                "tag", tag.spelling(), Optional.of(tag.spelling()), List.of(), Optional.empty(), Optional.empty());
+                "pattern",
+                query.pattern().spelling(),
+                Optional.empty(),
+                List.of(query),
+                Optional.empty(),
+                Optional.empty());
     }
 
     /** Returns the concepts above this term, nearest first. Those that cover everything, such as owl:Thing, are left out. */

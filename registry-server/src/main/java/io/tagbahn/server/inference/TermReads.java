@@ -5,10 +5,8 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.tagbahn.concurrent.Futures;
 import io.tagbahn.model.Degradable;
 import io.tagbahn.model.DegradedReason;
-import io.tagbahn.model.Degree;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Iri;
-import io.tagbahn.model.Match;
 import io.tagbahn.model.NotReady;
 import io.tagbahn.model.StoreKeys;
 import io.tagbahn.semantics.MatchQuery;
@@ -32,10 +30,9 @@ public final class TermReads {
 
     private static final Duration RETRY_AFTER = Duration.ofSeconds(1);
 
-    private final ClusterInference inference;
+    private final TermSource source;
     private final Visibility visibility;
     private final String ontologyVersion;
-    private final long deadlineNanos;
 
     @GuardedBy("this")
     private final Set<String> by = new HashSet<>();
@@ -49,11 +46,10 @@ public final class TermReads {
     @GuardedBy("this")
     private boolean outdated;
 
-    public TermReads(ClusterInference inference, Visibility visibility, String ontologyVersion, long deadlineNanos) {
-        this.inference = inference;
+    TermReads(TermSource source, Visibility visibility, String ontologyVersion) {
+        this.source = source;
         this.visibility = visibility;
         this.ontologyVersion = ontologyVersion;
-        this.deadlineNanos = deadlineNanos;
     }
 
     /** Reads the hits of all terms in parallel, and returns them together. */
@@ -65,6 +61,11 @@ public final class TermReads {
             term.queries().forEach(query -> reads.add(match(term, query, Optional.empty())));
         }
         return concatenated(reads);
+    }
+
+    /** Reads the hits of all terms in parallel, and returns them term by term. */
+    CompletionStage<List<List<Hit>>> readEach(List<ResolvedTerm> terms) {
+        return inOrder(terms.stream().map(term -> read(List.of(term))).toList());
     }
 
     /** Reads everything under the given ancestors of a term. */
@@ -83,33 +84,22 @@ public final class TermReads {
         Predicate<InstanceView> isMeant = peer -> !PlainNames.isService(term.value())
                 || peer.instance().serviceName().value().equals(name);
         return lookUp(name)
-                .thenApply(hits -> hits.stream()
-                        .map(hit -> new Hit(
-                                hit.match(),
-                                hit.peers().stream().filter(isMeant).toList(),
-                                hit.query(),
-                                hit.ancestor()))
-                        .toList());
+                .thenApply(
+                        hits -> hits.stream().map(hit -> hit.filtered(isMeant)).toList());
     }
 
     private CompletionStage<List<Hit>> lookUp(String entry) {
-        return inference
-                .find(visibility.namespace(), List.of(entry), deadlineNanos)
-                .thenApply(found -> {
-                    record(found, found.by(), ontologyVersion, List.of());
-                    Match exact = new Match(entry, Degree.EXACT, 0, List.of());
-                    return List.of(new Hit(
-                            exact,
-                            visibility.visible(entry, found.peers().get(0)),
-                            Optional.empty(),
-                            Optional.empty()));
-                });
+        return source.find(entry).thenApply(found -> {
+            record(found, found.by(), ontologyVersion, List.of());
+            return List.of(
+                    Hit.exact(entry, visibility.visible(entry, found.peers().get(0))));
+        });
     }
 
     private CompletionStage<List<Hit>> match(
             ResolvedTerm term, MatchQuery query, Optional<ResolvedTerm.Ancestor> ancestor) {
-        Optional<MatchQuery> source = Optional.of(query);
-        return inference.matchAll(query, visibility, deadlineNanos).handle((found, error) -> {
+        Optional<MatchQuery> matched = Optional.of(query);
+        return source.matchAll(query).handle((found, error) -> {
             if (error != null) {
                 Throwable cause = Futures.cause(error);
                 throw new CompletionException(
@@ -117,7 +107,7 @@ public final class TermReads {
             }
             record(found, found.by(), found.ontologyVersion(), found.diagnostics());
             List<Hit> hits = new ArrayList<>(found.found().size());
-            found.found().forEach(each -> hits.add(new Hit(each.match(), each.peers(), source, ancestor)));
+            found.found().forEach(each -> hits.add(new Hit(each.match(), each.peers(), matched, ancestor)));
             return hits;
         });
     }
@@ -129,7 +119,7 @@ public final class TermReads {
         outdated |= !version.equals(ontologyVersion);
     }
 
-    private static CompletionStage<List<Hit>> concatenated(List<CompletionStage<List<Hit>>> reads) {
+    static CompletionStage<List<Hit>> concatenated(List<CompletionStage<List<Hit>>> reads) {
         return inOrder(reads)
                 .thenApply(lists -> lists.size() == 1
                         ? lists.get(0)
@@ -146,6 +136,10 @@ public final class TermReads {
             });
         }
         return all;
+    }
+
+    synchronized void markIncomplete() {
+        degradedReason = DegradedReason.INCOMPLETE;
     }
 
     /** Returns the error for a result that cannot be given, because these reads are incomplete. */

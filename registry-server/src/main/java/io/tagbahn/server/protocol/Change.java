@@ -96,6 +96,11 @@ public sealed interface Change {
             return new RecordCopy(instance, entries, generation, leaseMillis, leftMillis, newOverride, origin, verdict);
         }
 
+        /** Returns the copy for an owner of these entries. */
+        public PostedCopy posted(List<String> owned, RecordFingerprint fingerprint) {
+            return new PostedCopy(instance, owned, generation, override, origin, verdict, fingerprint);
+        }
+
         /** Returns this copy with its remaining lease time reduced by a delay. */
         public RecordCopy after(long millis) {
             return new RecordCopy(
@@ -116,6 +121,7 @@ public sealed interface Change {
      * @param entries sorted and distinct; empty if the receiver no longer owns any
      * @param origin as in the record
      * @param verdict as in the record
+     * @param fingerprint of the record
      */
     record PostedCopy(
             Instance instance,
@@ -123,7 +129,8 @@ public sealed interface Change {
             long generation,
             StatusOverride override,
             long origin,
-            HealthVerdict verdict)
+            HealthVerdict verdict,
+            RecordFingerprint fingerprint)
             implements Change {
 
         public PostedCopy {
@@ -131,10 +138,10 @@ public sealed interface Change {
             entries = List.copyOf(entries);
         }
 
-        /** Creates a copy without a health verdict. */
+        /** Creates a copy without a health verdict or a fingerprint. */
         public PostedCopy(
                 Instance instance, List<String> entries, long generation, StatusOverride override, long origin) {
-            this(instance, entries, generation, override, origin, HealthVerdict.NONE);
+            this(instance, entries, generation, override, origin, HealthVerdict.NONE, RecordFingerprint.UNKNOWN);
         }
 
         @Override

@@ -47,7 +47,8 @@ public final class ExpectedCopies {
                         stored.generation(),
                         stored.statusOverride(),
                         stored.origin(),
-                        stored.verdict()));
+                        stored.verdict(),
+                        stored.fingerprint()));
     }
 
     /** Returns the change that makes a node store exactly its part of a record. */
@@ -61,7 +62,8 @@ public final class ExpectedCopies {
                 record.generation(),
                 record.statusOverride(),
                 record.origin(),
-                record.verdict());
+                record.verdict(),
+                record.fingerprint());
     }
 
     /** Returns a copy of the full record, with its remaining lease time. */

@@ -3,6 +3,7 @@ package io.tagbahn.server.store;
 
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.Locality;
+import io.tagbahn.server.protocol.RecordFingerprint;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -50,6 +51,16 @@ public final class ContentHash {
             sum += of(entry);
         }
         return mixed(of(instance), sum);
+    }
+
+    /** Returns the fingerprint of a record with these entries. */
+    public static RecordFingerprint fingerprint(Instance instance, List<String> entries) {
+        long sum = 0;
+        for (String entry : entries) {
+            sum += of(entry);
+        }
+        long hash = mixed(of(instance.serviceName().value()), sum);
+        return new RecordFingerprint(hash == 0 ? 1 : hash, entries.size());
     }
 
     /**

@@ -4,6 +4,7 @@ package io.tagbahn.server.store;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.server.protocol.HealthVerdict;
+import io.tagbahn.server.protocol.RecordFingerprint;
 import io.tagbahn.server.protocol.StatusOverride;
 import java.util.List;
 
@@ -27,7 +28,8 @@ public record InstanceSnapshot(
         long leftMillis,
         StatusOverride statusOverride,
         long origin,
-        HealthVerdict verdict) {
+        HealthVerdict verdict,
+        RecordFingerprint fingerprint) {
 
     public InstanceId id() {
         return instance.id();

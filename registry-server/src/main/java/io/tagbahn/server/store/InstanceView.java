@@ -5,6 +5,7 @@ import io.tagbahn.model.ImportMetadata;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.Locality;
 import io.tagbahn.model.StoreKeys;
+import io.tagbahn.server.protocol.RecordFingerprint;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -25,10 +26,32 @@ public final class InstanceView {
     private final Instance instance;
     private final int encodedBytesMax;
     private final boolean unconfirmed;
+    private final long fingerprint;
+
+    /** The number of the store's write that made this view. */
+    private final long write;
+
+    /** The store's view that this one was derived from, or else this view. */
+    private final InstanceView source;
+
+    private volatile boolean replaced;
     private volatile @Nullable Object form;
     private volatile @Nullable InstanceView plain;
 
+    /** Creates a view whose fingerprint is unknown. */
     public InstanceView(Instance instance) {
+        this(instance, RecordFingerprint.UNKNOWN.hash());
+    }
+
+    /** Creates a view that is not from this node's store. */
+    public InstanceView(Instance instance, long fingerprint) {
+        this(instance, fingerprint, Long.MAX_VALUE, null);
+    }
+
+    InstanceView(Instance instance, long fingerprint, long write, @Nullable InstanceView source) {
+        this.fingerprint = fingerprint;
+        this.write = write;
+        this.source = source == null ? this : source;
         this.instance = instance;
         this.encodedBytesMax = encodedBytesMax(instance);
         this.unconfirmed = ImportMetadata.isUnconfirmed(instance);
@@ -53,6 +76,43 @@ public final class InstanceView {
         return instance;
     }
 
+    /** Returns the {@linkplain RecordFingerprint#hash hash} of the fingerprint of the record that this view belongs to. */
+    public long fingerprint() {
+        return fingerprint;
+    }
+
+    /** Returns true if both views are known to belong to records with the same service name and tags. */
+    public boolean hasSameEntries(InstanceView other) {
+        return hasFingerprint() && fingerprint == other.fingerprint;
+    }
+
+    public boolean hasFingerprint() {
+        return fingerprint != RecordFingerprint.UNKNOWN.hash();
+    }
+
+    /**
+     * Returns true if this node's store has listed this view under all its entries, and nowhere else, ever since a point in
+     * time.
+     *
+     * @param writes the {@link RegistrationStore#completedWrites} at that time
+     */
+    public boolean isUnchangedSince(long writes) {
+        return isWrittenBy(writes) && !source.replaced;
+    }
+
+    boolean isWrittenBy(long writes) {
+        return write <= writes;
+    }
+
+    void markReplaced() {
+        replaced = true;
+    }
+
+    /** Returns a view of the same record that shows other fields. */
+    public InstanceView showing(Instance shown) {
+        return new InstanceView(shown, fingerprint, write, source);
+    }
+
     /** Returns the view for responses, whose id is not a store key. In the default namespace, that is this view. */
     public InstanceView plain() {
         if (!StoreKeys.isQualified(instance.id().value())) {
@@ -60,7 +120,7 @@ public final class InstanceView {
         }
         InstanceView view = plain;
         if (view == null) {
-            view = new InstanceView(StoreKeys.plain(instance));
+            view = showing(StoreKeys.plain(instance));
             plain = view;
         }
         return view;

@@ -296,13 +296,7 @@ public final class PersistentRegistrations {
             if (owned.isEmpty() && state.find(record.id()) == null) {
                 return;
             }
-            share = new Change.PostedCopy(
-                    record.instance(),
-                    owned,
-                    record.generation(),
-                    record.override(),
-                    record.origin(),
-                    record.verdict());
+            share = record.posted(owned, ContentHash.fingerprint(record.instance(), record.entries()));
         }
         if (merge.apply(share, now).kind() == ApplyOutcome.Kind.REFUSED) {
             rejectionListener.run();

@@ -19,6 +19,7 @@ final class Postings {
 
     private final ConcurrentMap<String, Posting> byEntry = new ConcurrentHashMap<>();
     private volatile NameIndex names = NameIndex.EMPTY;
+    private volatile long completedWrites;
     private final SharedLimit entryLimit;
     private EntryListener listener = EntryListener.NONE;
 
@@ -32,6 +33,16 @@ final class Postings {
         if (!entries.isEmpty()) {
             listener.touched(entries);
         }
+    }
+
+    /** Returns the number of writes whose views and postings are all visible to readers. */
+    long completedWrites() {
+        return completedWrites;
+    }
+
+    @SuppressWarnings("NonAtomicVolatileUpdate") // there is one writer
+    void completeWrite() {
+        completedWrites++;
     }
 
     EntryListener listener() {
@@ -53,11 +64,12 @@ final class Postings {
      * @return whether the entry exists
      */
     boolean forEachAvailable(String entry, Consumer<? super InstanceView> visitor) {
+        long writes = completedWrites;
         Posting posting = byEntry.get(entry);
         if (posting == null) {
             return false;
         }
-        posting.forEachAvailable(visitor);
+        posting.forEachAvailable(writes, visitor);
         return true;
     }
 

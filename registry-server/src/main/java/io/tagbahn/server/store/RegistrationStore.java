@@ -148,7 +148,8 @@ public final class RegistrationStore {
         if (known == null) {
             state.checkInstanceLimit(instance.id());
         }
-        StoredInstance stored = state.upsert(known, instance, newVerdict(known, instance, now), now);
+        StoredInstance stored = state.upsert(
+                known, instance, ContentHash.fingerprint(instance, entries), newVerdict(known, instance, now), now);
         state.record(stored, entries, diff);
         stored.origin(ContentHash.of(instance, entries));
         return grantLease(stored, generation, state.leaseLimits.clampedMillis(command.lease()), removed, now);
@@ -181,6 +182,7 @@ public final class RegistrationStore {
         if (command.mode() == RegisterMode.ADD) {
             state.checkEntryLimit(diff.added());
         }
+        state.retag(known, after);
         state.record(known, after, diff);
         int leaseMillis =
                 command.lease().isPresent() ? state.leaseLimits.clampedMillis(command.lease()) : known.leaseMillis();
@@ -564,6 +566,11 @@ public final class RegistrationStore {
      */
     public boolean forEachAvailable(String entry, Consumer<? super InstanceView> visitor) {
         return state.postings.forEachAvailable(entry, visitor);
+    }
+
+    /** Returns a count that rises whenever a change of instances has become fully visible to readers. */
+    public long completedWrites() {
+        return state.postings.completedWrites();
     }
 
     /** Returns whether any instance is registered under the entry, available or not. */

@@ -9,6 +9,7 @@ import io.tagbahn.server.protocol.Change;
 import io.tagbahn.server.protocol.HealthVerdict;
 import io.tagbahn.server.protocol.OverrideCopy;
 import io.tagbahn.server.protocol.PersistentCopy;
+import io.tagbahn.server.protocol.RecordFingerprint;
 import io.tagbahn.server.protocol.StatusOverride;
 import java.util.Arrays;
 import java.util.List;
@@ -75,7 +76,8 @@ final class ReplicaMerge {
         checkLimits(copy.id(), known, diff);
         mergeOverride(copy.id(), copy.override(), now);
         List<String> removed = EntrySets.minus(recorded(known), entries);
-        StoredInstance stored = state.upsert(known, copy.instance(), copy.verdict(), now);
+        RecordFingerprint fingerprint = merged(known, order, ContentHash.fingerprint(copy.instance(), entries));
+        StoredInstance stored = state.upsert(known, copy.instance(), fingerprint, copy.verdict(), now);
         state.record(stored, entries, diff);
         long left = Math.min(copy.leftMillis(), copy.leaseMillis());
         boolean wasHome = stored.isHome();
@@ -123,11 +125,16 @@ final class ReplicaMerge {
             // The local record is outdated; another home will send the new one.
             state.dropRecord(known);
         }
-        StoredInstance stored = state.upsert(known, copy.instance(), copy.verdict(), now);
+        StoredInstance stored =
+                state.upsert(known, copy.instance(), merged(known, order, copy.fingerprint()), copy.verdict(), now);
         state.postOnly(stored, diff);
         stored.generation(copy.generation());
         stored.origin(copy.origin());
         return applied(copy.generation());
+    }
+
+    private static RecordFingerprint merged(@Nullable StoredInstance known, Order order, RecordFingerprint received) {
+        return known != null && order == Order.SAME ? known.fingerprint().later(received) : received;
     }
 
     private void checkLimits(InstanceId id, @Nullable StoredInstance known, PostingDiff diff) {

@@ -48,9 +48,9 @@ final class SharedPosting implements Posting {
     }
 
     @Override
-    public void forEachAvailable(Consumer<? super InstanceView> visitor) {
+    public void forEachAvailable(long writes, Consumer<? super InstanceView> visitor) {
         for (int i = 0; i < size; i++) {
-            instances[i].forEachAvailable(visitor);
+            instances[i].forEachAvailable(writes, visitor);
         }
     }
 }

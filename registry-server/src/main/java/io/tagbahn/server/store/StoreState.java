@@ -9,6 +9,7 @@ import io.tagbahn.model.StoreKeys;
 import io.tagbahn.server.limits.SharedLimit;
 import io.tagbahn.server.protocol.Change;
 import io.tagbahn.server.protocol.HealthVerdict;
+import io.tagbahn.server.protocol.RecordFingerprint;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -45,6 +46,9 @@ final class StoreState {
     private Predicate<String> owned = ALL;
     private DepartureListener departures = DepartureListener.NONE;
     private volatile int instanceCount;
+
+    /** Whether an instance has a new view, and its postings have yet to follow. */
+    private boolean posting;
     /** Incremented each time all instances are marked unconfirmed. */
     private int confirmationEpoch;
 
@@ -210,12 +214,19 @@ final class StoreState {
     }
 
     /**
-     * Sets an instance's fields, creating its slot if necessary.
+     * Sets an instance's fields, creating its slot if necessary. The caller must then post it.
      *
      * @param verdict the health verdict for these fields; a newer stored verdict for the same check is retained
      */
-    StoredInstance upsert(@Nullable StoredInstance known, Instance instance, HealthVerdict verdict, Now now) {
+    StoredInstance upsert(
+            @Nullable StoredInstance known,
+            Instance instance,
+            RecordFingerprint fingerprint,
+            HealthVerdict verdict,
+            Now now) {
         StoredInstance stored = known == null ? new StoredInstance(instance) : known;
+        stored.fingerprint(fingerprint);
+        posting = true;
         boolean other = known == null || !known.instance().isCheckedAs(instance);
         if (other || verdict.supersedes(stored.verdict())) {
             stored.verdict(verdict);
@@ -234,6 +245,13 @@ final class StoreState {
         return stored;
     }
 
+    /** Prepares an addition or removal of tags. The caller must then post the instance. */
+    void retag(StoredInstance stored, List<String> entries) {
+        stored.fingerprint(ContentHash.fingerprint(stored.instance(), entries));
+        posting = true;
+        show(stored, stored.instance());
+    }
+
     /** Updates an instance's fields and effective status, and notifies the listener if lookups are affected. */
     void change(StoredInstance stored, Instance instance) {
         changed(stored);
@@ -242,7 +260,10 @@ final class StoreState {
     }
 
     private void show(StoredInstance stored, Instance instance) {
-        if (stored.change(instance, effectiveStatus(instance), imported)) {
+        if (stored.change(instance, effectiveStatus(instance), imported, postings.completedWrites() + 1)) {
+            if (!posting) {
+                postings.completeWrite();
+            }
             postings.touched(Arrays.asList(stored.posted()));
         }
     }
@@ -274,13 +295,16 @@ final class StoreState {
     /** Applies the change and returns the canonical strings of the posted entries. */
     private String[] post(StoredInstance stored, PostingDiff diff) {
         changed(stored);
-        if (diff.isEmpty()) {
-            return stored.posted();
+        String[] posted = stored.posted();
+        if (!diff.isEmpty()) {
+            List<String> shared = postings.add(diff.added(), stored);
+            postings.remove(diff.removed(), stored);
+            posted = EntrySets.union(EntrySets.minus(diff.before(), diff.removed()), shared)
+                    .toArray(String[]::new);
         }
-        List<String> shared = postings.add(diff.added(), stored);
-        postings.remove(diff.removed(), stored);
-        return EntrySets.union(EntrySets.minus(diff.before(), diff.removed()), shared)
-                .toArray(String[]::new);
+        posting = false;
+        postings.completeWrite();
+        return posted;
     }
 
     /** Sets a record's entries and posts it under those that this node owns. */
@@ -405,6 +429,7 @@ final class StoreState {
                 leftMillis(stored, now),
                 overrides.newest(stored.id()),
                 stored.origin(),
-                stored.verdict());
+                stored.verdict(),
+                stored.fingerprint());
     }
 }

@@ -6,6 +6,7 @@ import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InstanceStatus;
 import io.tagbahn.server.protocol.Change;
 import io.tagbahn.server.protocol.HealthVerdict;
+import io.tagbahn.server.protocol.RecordFingerprint;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -24,6 +25,8 @@ final class StoredInstance implements Posting {
     private volatile @Nullable InstanceView view;
 
     private Instance instance;
+
+    private RecordFingerprint fingerprint = RecordFingerprint.UNKNOWN;
     /** The verdict of the instance's current health check. */
     private HealthVerdict verdict = HealthVerdict.NONE;
     /** All entries including the service name, distinct and in {@link Utf8#ORDER}; empty unless this node is a home. */
@@ -75,6 +78,15 @@ final class StoredInstance implements Posting {
         return instance;
     }
 
+    RecordFingerprint fingerprint() {
+        return fingerprint;
+    }
+
+    /** Readers see the new fingerprint after the next {@link #change}. */
+    void fingerprint(RecordFingerprint newFingerprint) {
+        fingerprint = newFingerprint;
+    }
+
     HealthVerdict verdict() {
         return verdict;
     }
@@ -86,30 +98,40 @@ final class StoredInstance implements Posting {
     /**
      * Sets the instance's fields and effective status. An instance that fails its health check is unavailable.
      *
+     * @param write the number of the current write
      * @return whether readers see a change
      */
-    boolean change(Instance newInstance, InstanceStatus effective, ImportedCopies imported) {
+    boolean change(Instance newInstance, InstanceStatus effective, ImportedCopies imported, long write) {
         if (!instance.equals(newInstance)) {
             imported.replace(instance, newInstance);
             instance = newInstance; // only if it differs, or the view and the slot would retain two equal copies
         }
         InstanceView present = view;
         if (effective != InstanceStatus.UP || verdict.failing()) {
-            view = null;
+            withdraw();
             return present != null;
         }
         // The view caches an encoded form, so keep it if nothing changed.
         Instance shown = imported.shown(instance);
-        boolean changed = present == null || !present.instance().equals(shown);
+        boolean changed =
+                present == null || !present.instance().equals(shown) || present.fingerprint() != fingerprint.hash();
         if (changed) {
-            view = new InstanceView(shown);
+            replaceView(new InstanceView(shown, fingerprint.hash(), write, null));
         }
         return changed;
     }
 
     /** Hides the instance from all readers, including those that hold an old posting. */
     void withdraw() {
-        view = null;
+        replaceView(null);
+    }
+
+    private void replaceView(@Nullable InstanceView next) {
+        InstanceView present = view;
+        if (present != null) {
+            present.markReplaced();
+        }
+        view = next;
     }
 
     String[] entries() {
@@ -251,10 +273,11 @@ final class StoredInstance implements Posting {
     }
 
     @Override
-    public void forEachAvailable(Consumer<? super InstanceView> visitor) {
+    public void forEachAvailable(long writes, Consumer<? super InstanceView> visitor) {
         InstanceView current = view;
         if (current != null) {
-            visitor.accept(current);
+            // The tags of a later write may not include the entry under which the reader found this slot.
+            visitor.accept(current.isWrittenBy(writes) ? current : new InstanceView(current.instance()));
         }
     }
 

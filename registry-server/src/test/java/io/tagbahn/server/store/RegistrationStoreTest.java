@@ -352,7 +352,7 @@ class RegistrationStoreTest {
 
     @Test
     void peerStaysTheSameObjectUntilTheInstanceChanges() {
-        store.register(request("i", "s"), START);
+        store.register(request("i", "s", "a"), START);
         List<InstanceView> peers = new ArrayList<>();
         store.forEachAvailable("s", peers::add);
         store.register(request("i", "s", "a"), START);
@@ -371,6 +371,36 @@ class RegistrationStoreTest {
         assertThat(peers.get(1)).isSameAs(peers.get(0));
         assertThat(peers.get(2)).isNotSameAs(peers.get(0));
         assertThat(peers.get(2).instance().weight()).isEqualTo(1);
+    }
+
+    @Test
+    void viewTellsWhetherItsTagsHaveChanged() {
+        store.register(request("i", "s", "a"), START);
+        long writes = store.completedWrites();
+        List<InstanceView> peers = new ArrayList<>();
+        store.forEachAvailable("s", peers::add);
+        assertThat(peers.get(0).isUnchangedSince(writes)).isTrue();
+
+        store.register(request("i", "s", "b"), START);
+        store.forEachAvailable("s", peers::add);
+
+        assertThat(peers).noneMatch(peer -> peer.isUnchangedSince(writes));
+        assertThat(peers.get(1).isUnchangedSince(store.completedWrites())).isTrue();
+        assertThat(peers.get(1).hasSameEntries(peers.get(0))).isFalse();
+    }
+
+    @Test
+    void readerThatOverlapsAChangeOfTagsGetsNoFingerprint() {
+        store.register(request("first", "s", "a"), START);
+        store.register(request("second", "s", "a"), START);
+        List<InstanceView> peers = new ArrayList<>();
+
+        store.forEachAvailable("a", peer -> {
+            peers.add(peer);
+            store.register(request("second", "s", "b"), START);
+        });
+
+        assertThat(peers).extracting(InstanceView::hasFingerprint).containsExactly(true, false);
     }
 
     @Test

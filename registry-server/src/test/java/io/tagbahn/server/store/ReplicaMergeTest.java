@@ -202,7 +202,8 @@ class ReplicaMergeTest {
                 held.generation(),
                 held.statusOverride(),
                 held.origin(),
-                held.verdict());
+                held.verdict(),
+                held.fingerprint());
     }
 
     @Test

@@ -3,6 +3,7 @@ package io.tagbahn.server.cluster.read;
 
 import io.tagbahn.concurrent.Futures;
 import io.tagbahn.model.InstanceId;
+import io.tagbahn.model.InstanceStatus;
 import io.tagbahn.server.cluster.replica.Replicas;
 import io.tagbahn.server.cluster.view.ClusterView;
 import io.tagbahn.server.protocol.Change;
@@ -12,11 +13,13 @@ import io.tagbahn.server.protocol.StatusOverride;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
@@ -27,25 +30,29 @@ import org.jspecify.annotations.Nullable;
  * @param deregistered those of the absent instances that have a tombstone
  * @param unread the instances that did not fit into a response
  * @param unknown the instances that no home could vouch for
+ * @param unanswered the instances of which some home did not respond, so that a write in progress may be missing
  */
-record RecordBatch(
+public record RecordBatch(
         List<Change.RecordCopy> present,
         List<InstanceId> absent,
         List<InstanceId> deregistered,
         List<InstanceId> unread,
-        List<InstanceId> unknown) {
+        List<InstanceId> unknown,
+        Set<InstanceId> unanswered) {
 
     /** Reads the instances. Never fails. */
-    static CompletionStage<RecordBatch> read(
+    public static CompletionStage<RecordBatch> read(
             Collection<InstanceId> ids, ClusterView view, Replicas peers, long deadlineNanos) {
         Map<InstanceId, Evidence> evidence = new LinkedHashMap<>();
         Map<String, List<InstanceId>> byHome = new HashMap<>();
         for (InstanceId id : ids) {
-            evidence.put(id, new Evidence());
+            Evidence known = new Evidence();
+            evidence.put(id, known);
             for (String home : view.homes(id)) {
                 // A joining node may have records from before a deletion.
                 if (!view.isJoining(home) || view.isAlone()) {
                     byHome.computeIfAbsent(home, node -> new ArrayList<>()).add(id);
+                    known.awaited++;
                 }
             }
         }
@@ -73,6 +80,7 @@ record RecordBatch(
             Evidence known = Objects.requireNonNull(evidence.get(id));
             known.unread |= beyond;
             known.vouched |= complete;
+            known.awaited--;
             beyond |= last.isPresent() && last.get().equals(id);
         }
         for (Change change : page.changes()) {
@@ -85,8 +93,16 @@ record RecordBatch(
 
     private static RecordBatch of(Map<InstanceId, Evidence> evidence) {
         RecordBatch batch = new RecordBatch(
-                new ArrayList<>(), new ArrayList<>(), new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
+                new ArrayList<>(),
+                new ArrayList<>(),
+                new ArrayList<>(),
+                new ArrayList<>(),
+                new ArrayList<>(),
+                new HashSet<>());
         evidence.forEach((id, known) -> {
+            if (known.awaited > 0) {
+                batch.unanswered.add(id);
+            }
             Change.RecordCopy record = known.record;
             if (known.unread) {
                 batch.unread.add(id);
@@ -102,10 +118,16 @@ record RecordBatch(
         return batch;
     }
 
+    /** Returns true if lookups return the instance of this record. */
+    public static boolean isAvailable(Change.RecordCopy record) {
+        return InstanceHealth.of(record).status() == InstanceStatus.UP;
+    }
+
     /** The responses about one instance. */
     private static final class Evidence {
         private Change.@Nullable RecordCopy record;
         private long goneUpTo;
+        private int awaited;
         private boolean vouched;
         private boolean unread;
 

@@ -360,6 +360,11 @@ public final class LocalStore implements AutoCloseable {
         return store.forEachAvailable(entry, instances);
     }
 
+    /** See {@link RegistrationStore#completedWrites}. */
+    public long completedWrites() {
+        return store.completedWrites();
+    }
+
     public ImportedCopies imported() {
         return store.imported();
     }

@@ -8,7 +8,9 @@ import io.tagbahn.server.cluster.view.ClusterView;
 import io.tagbahn.server.protocol.ApplyOutcome;
 import io.tagbahn.server.protocol.ApplyResponse;
 import io.tagbahn.server.protocol.Change;
+import io.tagbahn.server.protocol.RecordFingerprint;
 import io.tagbahn.server.replication.Hints;
+import io.tagbahn.server.store.ContentHash;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -56,10 +58,12 @@ final class WriteFanOut {
         for (String home : view.homes(record.id())) {
             byNode.put(home, record);
         }
+        RecordFingerprint fingerprint = ContentHash.fingerprint(record.instance(), record.entries());
         view.byWriteOwner(record.entries())
-                .forEach((owner, entries) -> byNode.computeIfAbsent(owner, node -> posted(record, entries)));
+                .forEach(
+                        (owner, entries) -> byNode.computeIfAbsent(owner, node -> record.posted(entries, fingerprint)));
         for (String owner : view.byWriteOwner(removed).keySet()) {
-            byNode.computeIfAbsent(owner, node -> posted(record, List.of()));
+            byNode.computeIfAbsent(owner, node -> record.posted(List.of(), fingerprint));
         }
         return byNode;
     }
@@ -156,15 +160,10 @@ final class WriteFanOut {
                 }
             }
             if (!owned.isEmpty()) {
-                postings.put(node, posted(record, owned));
+                postings.put(node, record.posted(owned, ContentHash.fingerprint(record.instance(), record.entries())));
             }
         }
         return postings;
-    }
-
-    private static Change.PostedCopy posted(Change.RecordCopy record, List<String> entries) {
-        return new Change.PostedCopy(
-                record.instance(), entries, record.generation(), record.override(), record.origin(), record.verdict());
     }
 
     private static Acks count(

@@ -46,14 +46,14 @@ public final class FeatureClient
                     from -> new Peer.matchInNamespace_args(
                             from, request.namespace().name(), WireMatch.toWire(request)),
                     Peer.matchInNamespace_result::new,
-                    result -> WireMatch.fromWire(result.getSuccess(), PeerClient::peer));
+                    result -> WireMatch.fromWire(result.getSuccess()));
         }
         return client.call(
                 "match",
                 deadlineNanos,
                 from -> new Peer.match_args(from, WireMatch.toWire(request)),
                 Peer.match_result::new,
-                result -> WireMatch.fromWire(result.getSuccess(), PeerClient::peer));
+                result -> WireMatch.fromWire(result.getSuccess()));
     }
 
     @Override

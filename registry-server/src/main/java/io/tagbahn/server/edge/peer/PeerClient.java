@@ -194,7 +194,7 @@ public final class PeerClient implements RemoteReplica {
                     if (!result.getSuccess().isKnowsNamespaces() && anyQualified(entries)) {
                         throw withoutNamespaces();
                     }
-                    return WirePeer.fromWire(result.getSuccess(), PeerClient::peer);
+                    return WirePeer.fromWire(result.getSuccess());
                 });
     }
 
@@ -210,13 +210,6 @@ public final class PeerClient implements RemoteReplica {
 
     private static RegistryFault withoutNamespaces() {
         return new RegistryFault("the node runs a release without namespaces");
-    }
-
-    /** Caches the received Thrift struct, so that it is passed on to the client without being mapped again. */
-    static InstanceView peer(ServicePeer wire) {
-        InstanceView peer = new InstanceView(WireInstance.fromPeer(wire));
-        peer.form(ServicePeer.class, instance -> wire);
-        return peer;
     }
 
     @Override

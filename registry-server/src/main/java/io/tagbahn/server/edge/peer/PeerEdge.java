@@ -157,7 +157,7 @@ public final class PeerEdge {
                 (local, arguments, deadline) -> local.replica()
                         .lookup(arguments.getEntries(), deadline)
                         .thenApply(response -> {
-                            Looked wire = WirePeer.toWire(response, PeerEdge::encoded);
+                            Looked wire = WirePeer.toWire(response);
                             return PeerClient.anyQualified(arguments.getEntries())
                                     ? wire.setKnowsNamespaces(true)
                                     : wire;
@@ -440,7 +440,7 @@ public final class PeerEdge {
                 Peer.match_result::setSuccess,
                 (local, arguments, deadline) -> local.inference()
                         .match(WireMatch.fromWire(Namespace.DEFAULT, arguments.getQuestion()), deadline)
-                        .thenApply(response -> WireMatch.toWire(response, PeerEdge::encoded)));
+                        .thenApply(WireMatch::toWire));
         method(
                 "matchInNamespace",
                 Peer.matchInNamespace_args::new,
@@ -449,7 +449,7 @@ public final class PeerEdge {
                 Peer.matchInNamespace_result::setSuccess,
                 (local, arguments, deadline) -> local.inference()
                         .match(WireMatch.fromWire(new Namespace(arguments.getNs()), arguments.getQuestion()), deadline)
-                        .thenApply(response -> WireMatch.toWire(response, PeerEdge::encoded)));
+                        .thenApply(WireMatch::toWire));
         method(
                 "ontologies",
                 Peer.ontologies_args::new,
@@ -586,10 +586,6 @@ public final class PeerEdge {
 
     private static CheckKey key(String instanceId, String checkId) {
         return new CheckKey(new InstanceId(instanceId), checkId);
-    }
-
-    private static ServicePeer encoded(InstanceView instance) {
-        return instance.form(ServicePeer.class, EncodedServicePeer::new);
     }
 
     private static List<InstanceId> ids(List<String> texts) {

@@ -7,6 +7,7 @@ import io.tagbahn.server.protocol.Change;
 import io.tagbahn.server.protocol.CheckResult;
 import io.tagbahn.server.protocol.CheckStatus;
 import io.tagbahn.server.protocol.HealthVerdict;
+import io.tagbahn.server.protocol.RecordFingerprint;
 import io.tagbahn.server.protocol.StatusOverride;
 import io.tagbahn.thrift.peer.NamedCheckResult;
 import io.tagbahn.thrift.peer.PostedCopy;
@@ -33,6 +34,10 @@ public final class WireChange {
             return io.tagbahn.thrift.peer.Change.record(record(copy));
         } else if (change instanceof Change.PostedCopy copy) {
             PostedCopy wire = new PostedCopy(WireInstance.toWire(copy.instance()), copy.entries(), copy.generation());
+            if (!copy.fingerprint().equals(RecordFingerprint.UNKNOWN)) {
+                wire.setFingerprint(copy.fingerprint().hash())
+                        .setRecordEntries(copy.fingerprint().entries());
+            }
             return io.tagbahn.thrift.peer.Change.posted(wire.setWord(override(copy.override()))
                     .setOrigin(copy.origin())
                     .setVerdict(verdict(copy.verdict())));
@@ -73,7 +78,8 @@ public final class WireChange {
                     positive("generation", copy.getGeneration()),
                     override(copy.getWord()),
                     copy.getOrigin(),
-                    verdict(copy.getVerdict()));
+                    verdict(copy.getVerdict()),
+                    new RecordFingerprint(copy.getFingerprint(), copy.getRecordEntries()));
         } else if (wire.isSetRemoval()) {
             Removal removal = wire.getRemoval();
             return new Change.Removal(

@@ -21,7 +21,7 @@ import io.tagbahn.server.protocol.ScanCursor;
 import io.tagbahn.server.protocol.TokenPage;
 import io.tagbahn.server.protocol.WriteRequest;
 import io.tagbahn.server.protocol.WriteResponse;
-import io.tagbahn.thrift.ServicePeer;
+import io.tagbahn.server.store.InstanceView;
 import io.tagbahn.thrift.StatusQuery;
 import io.tagbahn.thrift.peer.CheckOutcome;
 import io.tagbahn.thrift.peer.HoldingKind;
@@ -30,12 +30,10 @@ import io.tagbahn.wire.WireInstance;
 import io.tagbahn.wire.WireInventory;
 import io.tagbahn.wire.WireLease;
 import java.util.ArrayList;
-import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
-import java.util.function.Function;
 
 /** Maps requests and responses between nodes to and from their Thrift types. See {@link WireChange} for changes. */
 public final class WirePeer {
@@ -196,46 +194,26 @@ public final class WirePeer {
 
     // ------------------------------------------------------------ reads
 
-    /** Encodes each instance once, however many entries it is under. */
-    public static <P> io.tagbahn.thrift.peer.Looked toWire(LookupResponse<P> response, Function<P, ServicePeer> form) {
-        IdentityHashMap<P, Integer> indexOf = new IdentityHashMap<>();
-        List<ServicePeer> peers = new ArrayList<>();
+    static io.tagbahn.thrift.peer.Looked toWire(LookupResponse<InstanceView> response) {
+        WireViews views = new WireViews();
         List<List<Integer>> places = new ArrayList<>(response.found().size());
         List<Integer> unfilled = new ArrayList<>();
-        for (LookupResponse.Found<P> found : response.found()) {
+        for (LookupResponse.Found<InstanceView> found : response.found()) {
             if (!found.complete()) {
                 unfilled.add(places.size());
             }
-            List<Integer> of = new ArrayList<>(found.peers().size());
-            for (P peer : found.peers()) {
-                Integer place = indexOf.get(peer);
-                if (place == null) {
-                    place = peers.size();
-                    indexOf.put(peer, place);
-                    peers.add(form.apply(peer));
-                }
-                of.add(place);
-            }
-            places.add(of);
+            places.add(views.add(found.peers()));
         }
-        return new io.tagbahn.thrift.peer.Looked(toWire(response.node()), peers, places, unfilled);
+        return new io.tagbahn.thrift.peer.Looked(toWire(response.node()), views.peers(), places, unfilled)
+                .setFingerprints(views.fingerprints());
     }
 
     /** @throws InvalidArgument if an index is out of range */
-    public static <P> LookupResponse<P> fromWire(io.tagbahn.thrift.peer.Looked wire, Function<ServicePeer, P> form) {
-        List<P> peers = new ArrayList<>(wire.getPeersSize());
-        wire.getPeers().forEach(peer -> peers.add(form.apply(peer)));
-        List<LookupResponse.Found<P>> found = new ArrayList<>(wire.getPlacesSize());
+    static LookupResponse<InstanceView> fromWire(io.tagbahn.thrift.peer.Looked wire) {
+        List<InstanceView> views = WireViews.fromWire(wire.getPeers(), wire.bufferForFingerprints());
+        List<LookupResponse.Found<InstanceView>> found = new ArrayList<>(wire.getPlacesSize());
         for (List<Integer> places : wire.getPlaces()) {
-            List<P> under = new ArrayList<>(places.size());
-            for (int place : places) {
-                if (place < 0 || place >= peers.size()) {
-                    throw new InvalidArgument(
-                            "places", "must be between 0 and " + (peers.size() - 1) + ", got " + place);
-                }
-                under.add(peers.get(place));
-            }
-            found.add(new LookupResponse.Found<>(under, true));
+            found.add(new LookupResponse.Found<>(WireViews.select(views, places), true));
         }
         for (int place : wire.getUnfilled()) {
             if (place < 0 || place >= found.size()) {

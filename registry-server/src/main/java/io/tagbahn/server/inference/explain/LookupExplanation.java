@@ -109,7 +109,7 @@ public final class LookupExplanation {
 
     /** Reads a namespace's available instances of the service in question, or else those that meet the first condition. */
     public CompletionStage<Void> readAvailable(Visibility visibility) {
-        TermReads reads = new TermReads(inference, visibility, closure.version(), deadlineNanos);
+        TermReads reads = inference.termReads(closure, visibility, deadlineNanos);
         List<ResolvedTerm> selecting = service.map(name -> List.of(ResolvedTerm.exactly(name)))
                 .orElse(conditions.get(0).terms());
         List<ResolvedTerm> others = conditions.stream()
@@ -155,7 +155,7 @@ public final class LookupExplanation {
 
     /** For each required concept that has no available instance, finds the nearest broader concept that has some. */
     public CompletionStage<Void> readBroader(Visibility visibility) {
-        TermReads reads = new TermReads(inference, visibility, closure.version(), deadlineNanos);
+        TermReads reads = inference.termReads(closure, visibility, deadlineNanos);
         CompletionStage<Void> done = CompletableFuture.completedFuture(null);
         for (Condition condition : conditions) {
             if (condition instanceof Condition.Required required && isWidenable(required)) {

@@ -8,6 +8,7 @@ import io.tagbahn.model.NamesPage;
 import io.tagbahn.model.QueryResult;
 import io.tagbahn.model.Selector;
 import io.tagbahn.model.StoreKeys;
+import io.tagbahn.model.Where;
 import io.tagbahn.semantics.MatchQuery;
 import io.tagbahn.server.access.Principal;
 import io.tagbahn.server.cache.ReadCache;
@@ -93,6 +94,14 @@ public final class Lookups {
                         .cache()
                         .find(scope.namespace(), entries, ReadMode.of(context), deadlineNanos)
                         .thenApply(found -> scope.visible(entries, found)));
+    }
+
+    /** Like {@link #find}, for a caller that keeps only the instances that have all the entries and meet the conditions. */
+    public CompletionStage<LookupResult> findTogether(List<String> entries, Where wanted, long deadlineNanos) {
+        return Fallback.entries(
+                visibility,
+                found -> !found.where(wanted).hasCommonInstance(),
+                scope -> guard.data().inference().in(ReadMode.of(context)).findTogether(entries, scope, deadlineNanos));
     }
 
     /** Runs a semantic query. */

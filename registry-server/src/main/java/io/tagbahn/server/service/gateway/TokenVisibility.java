@@ -93,7 +93,7 @@ final class TokenVisibility implements Visibility {
         for (InstanceView peer : peers) {
             Instance instance = peer.instance();
             if (showsService.test(instance.serviceName().value())) {
-                visible.add(listsTags(instance) ? new InstanceView(withoutTagLists(instance, key -> false)) : peer);
+                visible.add(listsTags(instance) ? peer.showing(withoutTagLists(instance, key -> false)) : peer);
             }
         }
         return visible;

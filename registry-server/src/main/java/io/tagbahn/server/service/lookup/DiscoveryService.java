@@ -29,8 +29,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BiFunction;
+import java.util.function.Function;
 import java.util.function.IntFunction;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
@@ -143,26 +144,35 @@ public final class DiscoveryService {
 
     /** Like {@link #tagDiscover(List, CallContext)}; see {@link #instancesOf} for the filter. */
     public CompletionStage<PeersByTag> tagDiscover(List<String> tags, Where wanted, CallContext context) {
-        return lookUpTags(tags, Fallback.lacking(wanted), context);
+        return lookUpTags(
+                tags,
+                context,
+                (lookups, deadlineNanos) -> lookups.isLocal()
+                        ? completed(lookUpLocally(tags, lookups))
+                        : lookUpInCluster(
+                                tags,
+                                lookups,
+                                entries -> lookups.find(entries, Fallback.lacking(wanted), deadlineNanos)));
     }
 
     /** Like {@link #tagDiscover(List, Where, CallContext)}, for a caller that keeps only the instances with all of the tags. */
     public CompletionStage<PeersByTag> tagDiscoverAll(List<String> tags, Where wanted, CallContext context) {
-        return lookUpTags(tags, found -> !found.where(wanted).hasCommonInstance(), context);
+        return lookUpTags(
+                tags,
+                context,
+                (lookups, deadlineNanos) -> lookUpInCluster(
+                        tags, lookups, entries -> lookups.findTogether(entries, wanted, deadlineNanos)));
     }
 
     private CompletionStage<PeersByTag> lookUpTags(
-            List<String> tags, Predicate<LookupResult> isMiss, CallContext context) {
+            List<String> tags, CallContext context, BiFunction<Lookups, Long, CompletionStage<PeersByTag>> lookup) {
         return guard.read(context, Permissions.readTags(tags), (deadlineNanos, gateway) -> {
             if (tags.isEmpty() || tags.size() > limits.tagsPerQueryMax()) {
                 throw new InvalidArgument(
                         "serviceTags",
                         "must contain between 1 and " + limits.tagsPerQueryMax() + " tags, got " + tags.size());
             }
-            Lookups lookups = gateway.lookups();
-            return lookups.isLocal()
-                    ? completed(lookUpLocally(tags, lookups))
-                    : lookUpInCluster(tags, isMiss, lookups, deadlineNanos);
+            return lookup.apply(gateway.lookups(), deadlineNanos);
         });
     }
 
@@ -179,14 +189,14 @@ public final class DiscoveryService {
     }
 
     private CompletionStage<PeersByTag> lookUpInCluster(
-            List<String> tags, Predicate<LookupResult> isMiss, Lookups lookups, long deadlineNanos) {
+            List<String> tags, Lookups lookups, Function<List<String>, CompletionStage<LookupResult>> find) {
         List<String> entries = new ArrayList<>(tags.size());
         for (int i = 0; i < tags.size(); i++) {
             String tag = tags.get(i);
             // Stored entries are canonical, so a tag that equals one needs no parsing.
             entries.add(lookups.isStored(tag) ? tag : canonical(() -> "serviceTags[" + entries.size() + "]", tag));
         }
-        return lookups.find(entries, isMiss, deadlineNanos).thenApply(lookup -> {
+        return find.apply(entries).thenApply(lookup -> {
             ResponseSize size = new ResponseSize(limits.answerBytesMax());
             Map<String, List<InstanceView>> found = new LinkedHashMap<>(2 * tags.size());
             for (int i = 0; i < tags.size(); i++) {

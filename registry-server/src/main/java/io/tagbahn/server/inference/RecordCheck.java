@@ -1,0 +1,211 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.server.inference;
+
+import io.tagbahn.model.DegradedReason;
+import io.tagbahn.model.InstanceId;
+import io.tagbahn.model.StoreKeys;
+import io.tagbahn.semantics.Closure;
+import io.tagbahn.server.cluster.ownership.ClusterContext;
+import io.tagbahn.server.cluster.read.RecordBatch;
+import io.tagbahn.server.protocol.Change;
+import io.tagbahn.server.store.ContentHash;
+import io.tagbahn.server.store.InstanceView;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.function.Predicate;
+
+/**
+ * Makes one request judge each instance by a single version of its record.
+ *
+ * <p>The postings of an instance reach their owners in parallel, and a request does not read them at one instant. It can thus
+ * see tags of different versions, or miss the tag that excludes an instance. For an instance in doubt, this class reads the
+ * record from the homes, and replaces the instance's hits with those of the record.
+ */
+final class RecordCheck {
+
+    /** The most records that one round requests. */
+    static final int ROUND_MAX = 500;
+
+    private final ClusterContext context;
+    private final InferenceEngine engine;
+    private final Closure closure;
+    private final Visibility visibility;
+    private final long deadlineNanos;
+    private final long writesAtStart;
+    private volatile boolean incomplete;
+
+    /** Call this before the request's first read. */
+    RecordCheck(
+            ClusterContext context,
+            InferenceEngine engine,
+            Closure closure,
+            Visibility visibility,
+            long deadlineNanos) {
+        this.context = context;
+        this.engine = engine;
+        this.closure = closure;
+        this.visibility = visibility;
+        this.deadlineNanos = deadlineNanos;
+        this.writesAtStart = context.local().completedWrites();
+    }
+
+    /**
+     * Returns a test for the instances of which every read saw the same version, so that their records are not needed. It
+     * accepts those that have not changed during the request, provided that all reads were local.
+     *
+     * @param by the nodes that supplied the reads
+     */
+    Predicate<InstanceView> unchanged(Set<String> by) {
+        return by.equals(Set.of(context.view().self())) ? view -> view.isUnchangedSince(writesAtStart) : view -> false;
+    }
+
+    /** Returns true if an instance may have been left out, because its homes did not respond. */
+    boolean isIncomplete() {
+        return incomplete;
+    }
+
+    DegradedReason degradedReason() {
+        return incomplete ? DegradedReason.INCOMPLETE : DegradedReason.NONE;
+    }
+
+    /**
+     * Corrects the hits of terms that an instance must all meet, so that only instances of which one version meets them all are
+     * among the hits of every term.
+     *
+     * @param hits for each term; these lists are changed
+     */
+    CompletionStage<Void> checkIntersection(List<ResolvedTerm> terms, List<List<Hit>> hits) {
+        if (hits.size() < 2) {
+            return CompletableFuture.completedFuture(null);
+        }
+        List<InstanceId> doubtful = inSeveralVersions(hits);
+        return doubtful.isEmpty()
+                ? CompletableFuture.completedFuture(null)
+                : correct(doubtful, hits, reads -> reads.readEach(terms))
+                        .thenCompose(judged -> checkIntersection(terms, hits));
+    }
+
+    /** Returns the instances that are among the hits of every term, but not with one fingerprint. */
+    private static List<InstanceId> inSeveralVersions(List<List<Hit>> hits) {
+        Map<InstanceId, InstanceView> common = new LinkedHashMap<>();
+        Set<InstanceId> mixed = new HashSet<>();
+        for (int term = 0; term < hits.size(); term++) {
+            Map<InstanceId, InstanceView> inTerm = new LinkedHashMap<>();
+            for (Hit hit : hits.get(term)) {
+                for (InstanceView peer : hit.peers()) {
+                    InstanceId id = peer.instance().id();
+                    InstanceView first = term == 0 ? inTerm.getOrDefault(id, peer) : common.get(id);
+                    if (first != null) {
+                        inTerm.put(id, first);
+                        if (!first.hasSameEntries(peer)) {
+                            mixed.add(id);
+                        }
+                    }
+                }
+            }
+            common = inTerm;
+        }
+        return mixed.isEmpty()
+                ? List.of()
+                : common.keySet().stream().filter(mixed::contains).toList();
+    }
+
+    /**
+     * Replaces the hits of some of the instances, at least one, with the hits of their records. An instance whose record is
+     * gone or cannot be read loses its hits.
+     *
+     * @param doubtful plain ids
+     * @param hits these lists are changed
+     * @param read repeats the reads that gave the lists of hits
+     * @return the views of the records that were used
+     */
+    CompletionStage<List<InstanceView>> correct(
+            List<InstanceId> doubtful,
+            List<List<Hit>> hits,
+            Function<TermReads, CompletionStage<List<List<Hit>>>> read) {
+        if (deadlineNanos - context.nowNanos() <= 0) {
+            incomplete = true;
+            remove(Set.copyOf(doubtful), hits);
+            return CompletableFuture.completedFuture(List.of());
+        }
+        List<InstanceId> keys = doubtful.stream()
+                .limit(ROUND_MAX)
+                .map(id -> StoreKeys.key(visibility.namespace(), id))
+                .toList();
+        return RecordBatch.read(keys, context.view(), context.peers(), context.readDeadline(deadlineNanos))
+                .thenCompose(batch -> engine.submit(deadlineNanos, () -> replace(keys, batch, hits, read)));
+    }
+
+    private List<InstanceView> replace(
+            List<InstanceId> keys,
+            RecordBatch batch,
+            List<List<Hit>> hits,
+            Function<TermReads, CompletionStage<List<List<Hit>>>> read) {
+        Set<InstanceId> judged = new HashSet<>();
+        keys.forEach(key -> judged.add(StoreKeys.plain(key)));
+        batch.unread().forEach(key -> judged.remove(StoreKeys.plain(key)));
+        Map<InstanceId, List<InstanceView>> seen = remove(judged, hits);
+
+        Set<InstanceId> uncertain = new HashSet<>(batch.unanswered());
+        uncertain.addAll(batch.unknown());
+        batch.unread().forEach(uncertain::remove);
+        RecordSource records = new RecordSource(closure, visibility);
+        List<InstanceView> used = new ArrayList<>();
+        for (Change.RecordCopy record : batch.present()) {
+            InstanceView ofRecord = new InstanceView(
+                            context.local().imported().shown(record.instance()),
+                            ContentHash.fingerprint(record.instance(), record.entries())
+                                    .hash())
+                    .plain();
+            List<InstanceView> posted = seen.getOrDefault(ofRecord.instance().id(), List.of());
+            // A posting of this version decides the status, because watches follow the changes of postings.
+            Optional<InstanceView> view = posted.stream()
+                    .filter(ofRecord::hasSameEntries)
+                    .findFirst()
+                    .or(() -> Optional.of(ofRecord).filter(unposted -> RecordBatch.isAvailable(record)));
+            view.ifPresent(available -> {
+                records.add(available, record.plain().entries());
+                used.add(available);
+            });
+            if (posted.stream().allMatch(each -> each.hasSameEntries(ofRecord) || !each.hasFingerprint())) {
+                uncertain.remove(record.id()); // no posting is ahead of the homes that responded
+            }
+        }
+        if (!uncertain.isEmpty()) {
+            incomplete = true;
+        }
+
+        List<List<Hit>> found = read.apply(new TermReads(records, visibility, closure.version()))
+                .toCompletableFuture()
+                .join();
+        for (int i = 0; i < hits.size(); i++) {
+            hits.get(i).addAll(found.get(i));
+        }
+        return used;
+    }
+
+    /** Removes instances from the hits, and returns the views that they had there. */
+    private static Map<InstanceId, List<InstanceView>> remove(Set<InstanceId> ids, List<List<Hit>> hits) {
+        Map<InstanceId, List<InstanceView>> removed = new HashMap<>();
+        for (List<Hit> ofTerm : hits) {
+            ofTerm.replaceAll(hit -> hit.filtered(peer -> {
+                boolean isKept = !ids.contains(peer.instance().id());
+                if (!isKept) {
+                    removed.computeIfAbsent(peer.instance().id(), id -> new ArrayList<>())
+                            .add(peer);
+                }
+                return isKept;
+            }));
+        }
+        return removed;
+    }
+}

@@ -1,0 +1,75 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.server.inference;
+
+import io.tagbahn.model.DegradedReason;
+import io.tagbahn.model.Match;
+import io.tagbahn.model.Tag;
+import io.tagbahn.semantics.Closure;
+import io.tagbahn.semantics.MatchQuery;
+import io.tagbahn.semantics.MatchResult;
+import io.tagbahn.semantics.TagIndex;
+import io.tagbahn.server.cluster.read.LookupResult;
+import io.tagbahn.server.store.InstanceView;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+
+/** A {@link TermSource} over a few whole records. Its stages are complete when it returns them. Not thread-safe. */
+final class RecordSource implements TermSource {
+
+    private final Closure closure;
+    private final Visibility visibility;
+    private final Map<String, List<InstanceView>> byEntry = new LinkedHashMap<>();
+    private @Nullable TagIndex index;
+
+    RecordSource(Closure closure, Visibility visibility) {
+        this.closure = closure;
+        this.visibility = visibility;
+    }
+
+    /** Adds an instance with its plain entries. Call before the first read. */
+    void add(InstanceView view, List<String> entries) {
+        entries.forEach(entry ->
+                byEntry.computeIfAbsent(entry, first -> new ArrayList<>(1)).add(view));
+    }
+
+    @Override
+    public CompletionStage<LookupResult> find(String entry) {
+        List<InstanceView> peers = byEntry.getOrDefault(entry, List.of());
+        return CompletableFuture.completedFuture(
+                new LookupResult(List.of(peers), Optional.empty(), false, true, Set.of()));
+    }
+
+    @Override
+    public CompletionStage<SemanticLookupResult> matchAll(MatchQuery query) {
+        List<SemanticLookupResult.Found> found = new ArrayList<>();
+        if (!closure.concepts().resolveOrNothing(query.pattern()).isEmpty()) {
+            MatchResult result = index().tryMatch(query, Integer.MAX_VALUE, Integer.MAX_VALUE)
+                    .orElseThrow();
+            for (Match match : result.matches()) {
+                List<InstanceView> peers = byEntry.getOrDefault(match.tag(), List.of()).stream()
+                        .filter(peer -> result.admits(match, peer.instance()))
+                        .toList();
+                if (!peers.isEmpty()) {
+                    found.add(new SemanticLookupResult.Found(match, peers));
+                }
+            }
+        }
+        return CompletableFuture.completedFuture(visibility.visible(
+                new SemanticLookupResult(found, closure.version(), DegradedReason.NONE, List.of(), Set.of())));
+    }
+
+    private TagIndex index() {
+        if (index == null) {
+            index = TagIndex.of(
+                    closure, byEntry.keySet().stream().map(Tag::parse).toList());
+        }
+        return index;
+    }
+}
