@@ -529,6 +529,11 @@ service Peer {
     throws (1: tagbahn.Unauthorized unauthorized, 2: tagbahn.NotReady notReady, 3: tagbahn.Overloaded overloaded,
             4: tagbahn.InvalidArgument invalidArgument)
 
+  /** Records the deregistration of a lost instance. Returns true once it is on disk, and false if it is only in memory. */
+  bool retire(1: required Caller caller, 2: required LeaseDeregistered event)
+    throws (1: tagbahn.Unauthorized unauthorized, 2: tagbahn.NotReady notReady, 3: tagbahn.Overloaded overloaded,
+            4: tagbahn.InvalidArgument invalidArgument)
+
   /** State transfer: returns a page of the data that the caller should store. */
   Copies copies(1: required Caller caller, 2: required Place place)
     throws (1: tagbahn.Unauthorized unauthorized, 2: tagbahn.NotReady notReady, 3: tagbahn.Overloaded overloaded,

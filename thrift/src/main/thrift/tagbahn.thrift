@@ -223,8 +223,9 @@ struct RegisterQuery {
   4: optional RegisterMode mode
   /**
    * Orders the registrations of one instance, in whatever order they arrive. Send an increasing number, such as your
-   * clock in milliseconds. REPLACE and REMOVE need a higher generation than the registry knows; parts sent with ADD
-   * may repeat the generation of their REPLACE. If absent, the node picks one above any it knows and not below its
+   * clock in milliseconds. REPLACE and REMOVE need a higher generation than the registry knows, unless they repeat the
+   * last write. Parts sent with ADD may repeat the generation of their REPLACE.
+   * If absent, the node picks one above any it knows and not below its
    * clock. A generation more than five minutes ahead of the node's clock is rejected.
    */
   5: optional i64 generation

@@ -27,6 +27,7 @@ import io.tagbahn.server.protocol.CopyPage;
 import io.tagbahn.server.protocol.CountPage;
 import io.tagbahn.server.protocol.EntryList;
 import io.tagbahn.server.protocol.InstanceDigest;
+import io.tagbahn.server.protocol.LeaseEvent;
 import io.tagbahn.server.protocol.LeaseEventPage;
 import io.tagbahn.server.protocol.LeaseTtlResponse;
 import io.tagbahn.server.protocol.LogPosition;
@@ -238,6 +239,11 @@ final class InProcessReplica implements Replica {
     @Override
     public CompletionStage<LeaseEventPage> leaseEvents(Namespace namespace, long after, long deadlineNanos) {
         return CompletableFuture.completedFuture(local.leaseEvents().page(namespace, after, copyBytesMax));
+    }
+
+    @Override
+    public CompletionStage<Boolean> retire(LeaseEvent.Deregistered event, long deadlineNanos) {
+        return local.leaseEvents().retire(event);
     }
 
     @Override

@@ -21,6 +21,7 @@ import io.tagbahn.server.protocol.CompareResponse;
 import io.tagbahn.server.protocol.CopyPage;
 import io.tagbahn.server.protocol.CountPage;
 import io.tagbahn.server.protocol.EntryList;
+import io.tagbahn.server.protocol.LeaseEvent;
 import io.tagbahn.server.protocol.LeaseEventPage;
 import io.tagbahn.server.protocol.LeaseTtlResponse;
 import io.tagbahn.server.protocol.LogPosition;
@@ -244,6 +245,11 @@ final class SimulatedLink implements RemoteReplica {
     @Override
     public CompletionStage<LeaseEventPage> leaseEvents(Namespace namespace, long after, long deadlineNanos) {
         return listing(deadlineNanos, node -> node.leaseEvents(namespace, after, deadlineNanos));
+    }
+
+    @Override
+    public CompletionStage<Boolean> retire(LeaseEvent.Deregistered event, long deadlineNanos) {
+        return callNewMethod(deadlineNanos, node -> node.retire(event, deadlineNanos));
     }
 
     @Override

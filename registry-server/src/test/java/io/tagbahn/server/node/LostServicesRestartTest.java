@@ -50,6 +50,18 @@ class LostServicesRestartTest {
     }
 
     @Test
+    void serviceStaysRetiredWhileTheNodeThatRetiredItIsDown() {
+        try (TestingCluster cluster = new TestingCluster(folder, 3, Map.of())) {
+            cluster.startAndSettle("n1", "n2", "n3");
+            loseTwoServicesAndRetireOne(cluster);
+
+            cluster.kill("n1");
+
+            await().untilAsserted(() -> assertThat(lost(cluster, "n2")).containsExactly("cards"));
+        }
+    }
+
+    @Test
     void singleNodeRemembersThem() {
         try (TestingCluster cluster = new TestingCluster(folder, 3, Map.of())) {
             cluster.startAndSettle("n1");

@@ -12,6 +12,7 @@ import io.tagbahn.server.protocol.CompareResponse;
 import io.tagbahn.server.protocol.CopyPage;
 import io.tagbahn.server.protocol.CountPage;
 import io.tagbahn.server.protocol.EntryList;
+import io.tagbahn.server.protocol.LeaseEvent;
 import io.tagbahn.server.protocol.LeaseEventPage;
 import io.tagbahn.server.protocol.LeaseTtlResponse;
 import io.tagbahn.server.protocol.LogPosition;
@@ -98,6 +99,9 @@ public interface Replica {
 
     /** Returns a page of the recent lease events that the node has seen in a namespace. The first page is after 0. */
     CompletionStage<LeaseEventPage> leaseEvents(Namespace namespace, long after, long deadlineNanos);
+
+    /** Records the deregistration of a lost instance. Returns true once it is on disk, and false if the write failed. */
+    CompletionStage<Boolean> retire(LeaseEvent.Deregistered event, long deadlineNanos);
 
     /**
      * Returns a page of the data that the requesting node should have, for state transfer.

@@ -22,6 +22,7 @@ import io.tagbahn.server.protocol.CompareResponse;
 import io.tagbahn.server.protocol.CopyPage;
 import io.tagbahn.server.protocol.CountPage;
 import io.tagbahn.server.protocol.EntryList;
+import io.tagbahn.server.protocol.LeaseEvent;
 import io.tagbahn.server.protocol.LeaseEventPage;
 import io.tagbahn.server.protocol.LeaseTtlResponse;
 import io.tagbahn.server.protocol.LogPosition;
@@ -38,11 +39,9 @@ import io.tagbahn.server.protocol.WriteRequest;
 import io.tagbahn.server.protocol.WriteResponse;
 import io.tagbahn.server.store.InstanceView;
 import io.tagbahn.server.trace.Span;
-import io.tagbahn.thrift.ServicePeer;
 import io.tagbahn.thrift.peer.Caller;
 import io.tagbahn.thrift.peer.Peer;
 import io.tagbahn.wire.WireErrors;
-import io.tagbahn.wire.WireInstance;
 import io.tagbahn.wire.WireInventory;
 import io.tagbahn.wire.WireLease;
 import java.time.Duration;
@@ -285,6 +284,16 @@ public final class PeerClient implements RemoteReplica {
                 from -> new Peer.leaseEvents_args(from.deepCopy().setNs(namespace.name()), after),
                 Peer.leaseEvents_result::new,
                 result -> WireLeaseEvents.fromWire(result.getSuccess()));
+    }
+
+    @Override
+    public CompletionStage<Boolean> retire(LeaseEvent.Deregistered event, long deadlineNanos) {
+        return call(
+                "retire",
+                deadlineNanos,
+                from -> new Peer.retire_args(from, WireLeaseEvents.toWire(event)),
+                Peer.retire_result::new,
+                Peer.retire_result::isSuccess);
     }
 
     @Override

@@ -52,8 +52,7 @@ public final class WireLeaseEvents {
             if (event instanceof LeaseEvent.Expired expired) {
                 wire.addToExpired(new LeaseExpired(WireChange.record(expired.record()), event.atMillis()));
             } else if (event instanceof LeaseEvent.Deregistered gone) {
-                wire.addToDeregistered(new LeaseDeregistered(
-                        gone.id().value(), gone.service().value(), gone.generation(), event.atMillis()));
+                wire.addToDeregistered(toWire(gone));
             } else if (event instanceof LeaseEvent.Denied denied) {
                 wire.addToDenied(
                         new LeaseDenied(denied.id().value(), WireErrors.toWire(denied.reason()), event.atMillis()));
@@ -63,17 +62,25 @@ public final class WireLeaseEvents {
         return wire;
     }
 
+    static LeaseDeregistered toWire(LeaseEvent.Deregistered gone) {
+        return new LeaseDeregistered(gone.id().value(), gone.service().value(), gone.generation(), gone.atMillis());
+    }
+
+    static LeaseEvent.Deregistered fromWire(LeaseDeregistered gone) {
+        return new LeaseEvent.Deregistered(
+                new InstanceId(gone.getInstanceId()),
+                new ServiceName(gone.getServiceName()),
+                gone.getGeneration(),
+                gone.getAtMillis());
+    }
+
     static LeaseEventPage fromWire(LeaseEvents wire) {
         List<LeaseEvent> events = new ArrayList<>();
         for (LeaseExpired expired : wire.getExpired()) {
             events.add(new LeaseEvent.Expired(WireChange.record(expired.getRecord()), expired.getAtMillis()));
         }
         for (LeaseDeregistered gone : wire.getDeregistered()) {
-            events.add(new LeaseEvent.Deregistered(
-                    new InstanceId(gone.getInstanceId()),
-                    new ServiceName(gone.getServiceName()),
-                    gone.getGeneration(),
-                    gone.getAtMillis()));
+            events.add(fromWire(gone));
         }
         for (LeaseDenied denied : wire.getDenied()) {
             events.add(new LeaseEvent.Denied(

@@ -135,7 +135,7 @@ public final class Writes {
                         .filter(record -> record.id().equals(key) && mayModify(record.plain()))
                         .map(record -> new LeaseEvent.Deregistered(
                                 key, record.instance().serviceName(), record.generation(), data.hybridMillis()))
-                        .map(event -> data.store().leaseEvents().retire(event))
+                        .map(event -> data.cluster().retire(event, deadlineNanos))
                         .toList()));
     }
 
