@@ -24,6 +24,19 @@ class LanguagesTest(unittest.TestCase):
         node.request("PUT", "/v1/instances/cards", body=cards)
         cls.port = node.address.split(":")[1]
 
+    def check(self, generator, *command):
+        self.work.run(["thrift", "--gen", generator, IDL])
+        self.assertEqual("cards\n", self.work.run([*command, self.port]))
+
     def test_cpp_20_by_the_manuals_commands(self):
         self.work.run(["bash", "-ec", code_block(ROOT / "docs/reference/thrift.md", "sh", "c++20")], seconds=600)
         self.assertEqual("cards\n", self.work.run(["./lookup", self.port]))
+
+    def test_ruby(self):
+        self.check("rb", "ruby", "-W0", "-Igen-rb", "lookup.rb")
+
+    def test_php(self):
+        self.check("php", "php", "-d", "include_path=gen-php:/usr/lib/php", "lookup.php")
+
+    def test_perl(self):
+        self.check("perl", "perl", "-Igen-perl", "lookup.pl")

@@ -1973,7 +1973,8 @@ class LeaseRef(object):
     """
     Attributes:
      - instanceId
-     - generation: For deregister, 0 means the current generation.
+     - generation: For deregister, 0 means the current generation. A heartbeat with 0 renews nothing: it is `unknown` if the id is
+    free, and `superseded` otherwise.
 
     """
     thrift_spec = None

@@ -20,6 +20,9 @@ namespace py tagbahn
 namespace js tagbahn
 namespace cpp tagbahn
 namespace go tagbahn
+namespace rb Tagbahn
+namespace php Tagbahn
+namespace perl Tagbahn
 
 // ---------------------------------------------------------------- call context
 
@@ -260,7 +263,10 @@ struct LeaseGrant {
 
 struct LeaseRef {
   1: required string instanceId
-  /** For deregister, 0 means the current generation. */
+  /**
+   * For deregister, 0 means the current generation. A heartbeat with 0 renews nothing: it is `unknown` if the id is
+   * free, and `superseded` otherwise.
+   */
   2: required i64 generation
 }
 
