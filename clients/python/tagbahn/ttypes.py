@@ -1602,8 +1602,9 @@ class RegisterQuery(object):
      - leaseMillis: Requested lease duration; the registry may clamp it. Default 30000.
      - mode
      - generation: Orders the registrations of one instance, in whatever order they arrive. Send an increasing number, such as your
-    clock in milliseconds. REPLACE and REMOVE need a higher generation than the registry knows; parts sent with ADD
-    may repeat the generation of their REPLACE. If absent, the node picks one above any it knows and not below its
+    clock in milliseconds. REPLACE and REMOVE need a higher generation than the registry knows, unless they repeat the
+    last write. Parts sent with ADD may repeat the generation of their REPLACE.
+    If absent, the node picks one above any it knows and not below its
     clock. A generation more than five minutes ahead of the node's clock is rejected.
      - persistent: Registers without a lease: the instance needs no heartbeats and lasts until it is deregistered. The call returns once
     a majority of the nodes has it on disk. Requires REPLACE and no `leaseMillis`. A node of an earlier release ignores
