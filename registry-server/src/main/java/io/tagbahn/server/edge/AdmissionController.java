@@ -165,20 +165,26 @@ public final class AdmissionController {
         return requested.withDeadline(remaining);
     }
 
-    /** Formats an address as {@code host:port}. */
+    /** Formats an address as {@code host:port}, or as its host if the port is unknown. */
     public static String formatAddress(SocketAddress peer) {
-        if (peer instanceof InetSocketAddress address && !address.isUnresolved()) {
-            String host = address.getAddress().getHostAddress();
+        String host = host(peer);
+        if (peer instanceof InetSocketAddress address && address.getPort() != 0) {
             return (host.indexOf(':') >= 0 ? "[" + host + "]" : host) + ":" + address.getPort();
+        }
+        return host;
+    }
+
+    private static String host(SocketAddress peer) {
+        if (peer instanceof InetSocketAddress address) {
+            return address.isUnresolved()
+                    ? address.getHostString()
+                    : address.getAddress().getHostAddress();
         }
         return peer.toString();
     }
 
     private void checkQuota(CallContext context, Criticality criticality, SocketAddress peer) {
-        String caller = context.caller()
-                .orElseGet(() -> peer instanceof InetSocketAddress address
-                        ? address.getAddress().getHostAddress()
-                        : peer.toString());
+        String caller = context.caller().orElseGet(() -> host(peer));
         if (hasQuota.test(context, caller)) {
             return;
         }

@@ -52,7 +52,6 @@ final class CompatApis {
                 .map(shared -> new ConsulApi(
                         new ConsulConfig(
                                 compat.consulDatacenter(),
-                                compat::isTrustedProxy,
                                 config.dns().map(DnsTerms::listen),
                                 config.watches().readersMax(),
                                 config.watches().targetsMax()),

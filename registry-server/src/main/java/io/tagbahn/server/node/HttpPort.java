@@ -84,6 +84,7 @@ final class HttpPort implements AutoCloseable {
                             listen.socketAddress(),
                             router,
                             services.guard()::authenticate,
+                            config.compat()::isTrustedProxy,
                             admission,
                             meters,
                             limits,

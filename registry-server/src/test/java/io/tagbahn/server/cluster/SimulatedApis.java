@@ -18,6 +18,7 @@ import io.tagbahn.server.service.Services;
 import io.tagbahn.server.service.gateway.RegistryMirror;
 import io.tagbahn.server.service.registration.CheckService;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -39,7 +40,7 @@ record SimulatedApis(SimulatedNode node, Services services, ConsulApi consul, Ro
         InstantSource clock = node.cluster.hybridClock();
         RegistryMirror mirror = new RegistryMirror(services.guard(), thread);
         ConsulApi consul = new ConsulApi(
-                new ConsulConfig("dc1", address -> false, Optional.empty(), 1_000, 1_000),
+                new ConsulConfig("dc1", Optional.empty(), 1_000, 1_000),
                 services,
                 new CheckService(services.guard()),
                 mirror,
@@ -70,7 +71,10 @@ record SimulatedApis(SimulatedNode node, Services services, ConsulApi consul, Ro
                 context);
         return found.route()
                 .handler()
-                .run(new HttpCall(request, found.names(), InetAddress.getLoopbackAddress()))
+                .run(new HttpCall(
+                        request,
+                        found.names(),
+                        Optional.of(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))))
                 .thenApply(reply -> ((HttpReply.Complete) reply).response().get());
     }
 }

@@ -13,7 +13,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /** The reads of an agent's services and checks. The agent is the caller's {@link ConsulNode}. */
-record AgentRoutes(RegistryMirror mirror, BlockingQueries queries, Documents documents, ConsulConfig config) {
+record AgentRoutes(RegistryMirror mirror, BlockingQueries queries, Documents documents) {
 
     private record Agent(String node, OwnServices ownServices) {}
 
@@ -40,7 +40,7 @@ record AgentRoutes(RegistryMirror mirror, BlockingQueries queries, Documents doc
     /** An agent knows its own writes at once, so these reads are consistent. */
     private Route read(String path, Read read) {
         return queries.route(path, Operation.GET_INSTANCE, call -> {
-            Agent agent = new Agent(ConsulNode.of(call, config.trustedProxy()).name(), OwnServices.of(mirror, call));
+            Agent agent = new Agent(ConsulNode.of(call).name(), OwnServices.of(mirror, call));
             return new Query(
                             wantsText(call) ? agent.node() + " as text" : agent.node(),
                             List.of(Topic.ALL),

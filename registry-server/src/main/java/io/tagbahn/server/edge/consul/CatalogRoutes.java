@@ -25,7 +25,7 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** The reads of {@code catalog} and {@code health}. */
-record CatalogRoutes(RegistryMirror mirror, BlockingQueries queries, Documents documents, ConsulConfig config) {
+record CatalogRoutes(RegistryMirror mirror, BlockingQueries queries, Documents documents) {
 
     private static final List<Topic> ALL = List.of(Topic.ALL);
 
@@ -130,8 +130,7 @@ record CatalogRoutes(RegistryMirror mirror, BlockingQueries queries, Documents d
         String node = ConsulDialect.parameter(call, "near");
         return switch (node) {
             case "" -> Optional.empty();
-            case "_agent", "_ip" ->
-                Optional.of(ConsulNode.of(call, config.trustedProxy()).name());
+            case "_agent", "_ip" -> Optional.of(ConsulNode.of(call).name());
             default -> Optional.of(node);
         };
     }

@@ -50,8 +50,8 @@ public final class ConsulApi implements AutoCloseable {
                 CallContext.NONE);
         mirror.follow((namespace, updated, removed) -> queries.changed(catalog.apply(namespace, updated, removed)));
         services.guard().namespaces().onChange(queries::namespacesChanged);
-        routes.addAll(new CatalogRoutes(mirror, queries, documents, config).routes());
-        routes.addAll(new AgentRoutes(mirror, queries, documents, config).routes());
+        routes.addAll(new CatalogRoutes(mirror, queries, documents).routes());
+        routes.addAll(new AgentRoutes(mirror, queries, documents).routes());
         routes.addAll(new MemberRoutes(services, mirror, config, advertised).routes());
         routes.addAll(new WriteRoutes(services, checks, mirror, mirrored, config, new InstanceWrites()).routes());
         routes.addAll(new UnsupportedRoutes(queries).routes());

@@ -1,25 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.edge.consul;
 
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.Optional;
-import java.util.function.Predicate;
 
 /**
  * Settings of Consul's API.
  *
- * @param trustedProxy accepts the addresses whose {@code X-Forwarded-For} header names the caller
  * @param dns where the DNS server listens; empty if it is off
  * @param waitingMax maximum blocking queries
  * @param queriesMax maximum distinct queries among them
  */
-public record ConsulConfig(
-        String datacenter,
-        Predicate<InetAddress> trustedProxy,
-        Optional<InetSocketAddress> dns,
-        int waitingMax,
-        int queriesMax) {
+public record ConsulConfig(String datacenter, Optional<InetSocketAddress> dns, int waitingMax, int queriesMax) {
 
     /** Returns true if a request that names this datacenter, or none, is meant for this cluster. */
     boolean isOwn(String named) {

@@ -6,10 +6,10 @@ import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.server.edge.http.HttpCall;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.NetworkInterface;
 import java.net.SocketException;
 import java.util.Map;
-import java.util.function.Predicate;
 
 /**
  * A machine as Consul's clients see it. There are no agents, so the address of a caller stands for its agent.
@@ -42,23 +42,15 @@ public record ConsulNode(String name, Host address, Map<String, String> meta, St
                 && KeptFields.NODE.restore(fields).equals(instance.nodeFields());
     }
 
-    /** Returns the caller's node: that of the last address in the chain of proxies that is not trusted. */
-    static ConsulNode of(HttpCall call, Predicate<InetAddress> trusted) {
-        Host caller = Host.ofAddress(call.peer().getAddress());
-        String[] chain = call.request()
-                .header("x-forwarded-for")
-                .map(text -> text.split(",", -1))
-                .orElse(new String[0]);
-        for (int i = chain.length - 1;
-                i >= 0 && caller.address().filter(trusted).isPresent();
-                i--) {
-            try {
-                caller = Host.parse(chain[i].strip());
-            } catch (InvalidArgument e) {
-                throw e.at("X-Forwarded-For");
-            }
-        }
-        return at(caller);
+    /** Returns the caller's node. */
+    static ConsulNode of(HttpCall call) {
+        InetSocketAddress caller = call.caller()
+                .orElseThrow(() -> new InvalidArgument(
+                        "X-Forwarded-For", "must list IP addresses or host names, separated by commas"));
+        return at(
+                caller.isUnresolved()
+                        ? Host.parse(caller.getHostString())
+                        : Host.ofAddress(caller.getAddress().getAddress()));
     }
 
     /** Returns true if the caller came over the loopback, and the host is another address of the same machine. */

@@ -119,7 +119,7 @@ record MemberRoutes(Services services, RegistryMirror mirror, ConsulConfig confi
 
     private CompletionStage<HttpReply> self(HttpCall call) {
         services.guard().authenticate(call.context());
-        ConsulNode node = ConsulNode.of(call, config.trustedProxy());
+        ConsulNode node = ConsulNode.of(call);
         Map<String, Object> agent = Documents.struct(
                 "Datacenter",
                 config.datacenter(),

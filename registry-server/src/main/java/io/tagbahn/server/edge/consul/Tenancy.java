@@ -118,7 +118,7 @@ record Tenancy(ConsulConfig config, RequestGuard guard) {
         return new HttpCall(
                 request.with(request.parameters(), call.context().withNamespace(namespace)),
                 call.pathVariables(),
-                call.peer());
+                call.caller());
     }
 
     /**

@@ -112,7 +112,7 @@ record WriteRoutes(
     }
 
     private ConsulNode node(HttpCall call) {
-        return ConsulNode.of(call, config.trustedProxy());
+        return ConsulNode.of(call);
     }
 
     /** Finds the instances that an id means to the caller. */

@@ -39,7 +39,7 @@ final class EurekaDialect implements Dialect {
                 .run(new HttpCall(
                         call.request(),
                         call.pathVariables().subList(1, call.pathVariables().size()),
-                        call.peer()));
+                        call.caller()));
         return Stream.of("/eureka/", "/eureka/v2/")
                 .map(base -> base + route.template())
                 .flatMap(path -> Stream.of(path, path + "/"))

@@ -281,10 +281,14 @@ final class Exchange {
         if (parsed == null) {
             throw new IllegalArgumentException("request has no target");
         }
+        Optional<InetSocketAddress> caller =
+                ForwardedFor.caller((InetSocketAddress) peer, headers, shared.isTrustedProxy);
+        // A caller whose proxy names no host counts as that proxy.
+        SocketAddress from = caller.isPresent() ? caller.get() : peer;
         // The audit log records the address of callers that change something, and the impact report that of watchers.
         CallContext known = request.method().equals(HttpMethod.GET) && operation != Operation.WATCH
                 ? requested
-                : requested.withFrom(AdmissionController.formatAddress(peer));
+                : requested.withFrom(AdmissionController.formatAddress(from));
         Map<String, List<String>> parameters = parsed.parameters();
         List<String> variables = at.names();
         Optional<String> inQuery = variables.equals(List.of(Route.IN_QUERY))
@@ -302,10 +306,10 @@ final class Exchange {
         web = at.route().dialect().scoped(web, at.route(), variables);
         if (operation.criticality().isPresent()) {
             // This follows the choice of the namespace, because each has its own quotas.
-            web = web.with(web.parameters(), admitted(operation.criticality().get(), web.context()));
+            web = web.with(web.parameters(), admitted(operation.criticality().get(), web.context(), from));
         }
         Router.check(at.route(), web);
-        HttpCall call = new HttpCall(web, variables, ((InetSocketAddress) peer).getAddress());
+        HttpCall call = new HttpCall(web, variables, caller);
         return at.route().handler().run(call).thenCompose(reply -> outcome(reply, call));
     }
 
@@ -315,9 +319,9 @@ final class Exchange {
         return token.isPresent() ? context.withToken(token) : context;
     }
 
-    private CallContext admitted(Criticality criticality, CallContext requested) {
+    private CallContext admitted(Criticality criticality, CallContext requested, SocketAddress from) {
         gate.ifPresent(loop -> loop.resume(criticality));
-        return shared.admission.admitted(requested, arrivedNanos, peer);
+        return shared.admission.admitted(requested, arrivedNanos, from);
     }
 
     private static CompletionStage<? extends Outcome> outcome(HttpReply reply, HttpCall call) {

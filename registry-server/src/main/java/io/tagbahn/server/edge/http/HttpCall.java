@@ -4,7 +4,7 @@ package io.tagbahn.server.edge.http;
 import io.tagbahn.model.CallContext;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Locality;
-import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -16,9 +16,9 @@ import java.util.OptionalInt;
  * A routed request, with typed access to its parameters. Accessors throw {@link InvalidArgument} for invalid values.
  *
  * @param pathVariables the values of the route's path variables, in order
- * @param peer the address at the other end of the connection
+ * @param caller the caller's address, which a trusted proxy may have supplied; empty if that proxy named no host
  */
-public record HttpCall(WebRequest request, List<String> pathVariables, InetAddress peer) {
+public record HttpCall(WebRequest request, List<String> pathVariables, Optional<InetSocketAddress> caller) {
 
     static final String EVENTS = "text/event-stream";
 

@@ -19,12 +19,14 @@ import io.tagbahn.net.TlsProvider;
 import io.tagbahn.server.edge.AdmissionController;
 import io.tagbahn.server.edge.CallMeters;
 import java.io.UncheckedIOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /** An HTTP/1.1 server on Netty that dispatches requests to a {@link Router}. */
 // Channel failures are reported to the handlers, so the returned futures add nothing.
@@ -94,6 +96,7 @@ public final class HttpServer implements AutoCloseable {
      * @param bind port 0 picks a free port
      * @param authenticator throws a {@code RegistryException} if the caller is not authenticated; called before a large
      *     request body is read
+     * @param isTrustedProxy accepts the addresses whose {@code X-Forwarded-For} header names the caller
      * @param tls creates the engine of each new connection, so that reloaded certificates take effect; empty for
      *     plaintext
      * @throws UncheckedIOException if the address cannot be bound
@@ -103,6 +106,7 @@ public final class HttpServer implements AutoCloseable {
             InetSocketAddress bind,
             Router router,
             Consumer<CallContext> authenticator,
+            Predicate<InetAddress> isTrustedProxy,
             AdmissionController admission,
             CallMeters meters,
             HttpLimits limits,
@@ -110,7 +114,9 @@ public final class HttpServer implements AutoCloseable {
             Optional<TlsProvider> tls) {
         boolean isLocal = bind.getAddress() != null && bind.getAddress().isLoopbackAddress();
         return new HttpServer(
-                bind, new HttpShared(isLocal, router, authenticator, admission, meters, limits, loops, clock, tls));
+                bind,
+                new HttpShared(
+                        isLocal, router, authenticator, isTrustedProxy, admission, meters, limits, loops, clock, tls));
     }
 
     /** Returns the bound address. */

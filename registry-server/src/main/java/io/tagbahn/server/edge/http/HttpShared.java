@@ -11,6 +11,7 @@ import io.tagbahn.net.EventLoops;
 import io.tagbahn.net.TlsProvider;
 import io.tagbahn.server.edge.AdmissionController;
 import io.tagbahn.server.edge.CallMeters;
+import java.net.InetAddress;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.time.ZoneOffset;
@@ -19,6 +20,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -35,6 +37,7 @@ final class HttpShared {
 
     final Router router;
     final Consumer<CallContext> authenticator;
+    final Predicate<InetAddress> isTrustedProxy;
     final AdmissionController admission;
     final HttpMeters meters;
     final HttpLimits limits;
@@ -62,6 +65,7 @@ final class HttpShared {
             boolean isLocal,
             Router router,
             Consumer<CallContext> authenticator,
+            Predicate<InetAddress> isTrustedProxy,
             AdmissionController admission,
             CallMeters meters,
             HttpLimits limits,
@@ -73,6 +77,7 @@ final class HttpShared {
         this.clock = clock;
         this.router = router;
         this.authenticator = authenticator;
+        this.isTrustedProxy = isTrustedProxy;
         this.meters = new HttpMeters(meters, router);
         this.admission = admission;
         this.limits = limits;

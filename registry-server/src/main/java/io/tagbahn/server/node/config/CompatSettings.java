@@ -29,7 +29,7 @@ public final class CompatSettings {
             "",
             RANGES_MAX,
             AddressRange::parse,
-            "Up to 256 CIDR ranges of load balancers whose `X-Forwarded-For` names the caller.");
+            "Up to 256 CIDR ranges of load balancers whose `X-Forwarded-For` names the caller on every HTTP route.");
 
     public static final Setting<Boolean> EUREKA =
             Setting.flag("compat.eureka", false, "Serves Eureka's API at `/eureka/` on the HTTP port.");

@@ -10,11 +10,11 @@ import io.tagbahn.server.edge.http.RequestTarget;
 import io.tagbahn.server.edge.http.Router;
 import io.tagbahn.server.edge.http.WebRequest;
 import io.tagbahn.server.edge.http.WebResponse;
-import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 final class StaticFilesTest {
@@ -27,7 +27,7 @@ final class StaticFilesTest {
         WebRequest request = new WebRequest("GET", path, Map.of(), headers, ByteBuffer.allocate(0), CallContext.NONE);
         HttpReply reply = at.route()
                 .handler()
-                .run(new HttpCall(request, at.names(), InetAddress.getLoopbackAddress()))
+                .run(new HttpCall(request, at.names(), Optional.empty()))
                 .toCompletableFuture()
                 .join();
         return ((HttpReply.Complete) reply).response().get();
