@@ -62,7 +62,6 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Predicate;
 
 /** This node's replica. It serves the local coordinator and the calls of other nodes from the local store. */
 final class InProcessReplica implements Replica {
@@ -225,7 +224,7 @@ final class InProcessReplica implements Replica {
     @Override
     public CompletionStage<CopyPage> registrations(
             ScanCursor cursor, Set<String> among, int limit, long deadlineNanos) {
-        return records(ownership.status(), any -> true, InstanceSelector.ALL, cursor, among, limit, deadlineNanos);
+        return records(ownership.status(), Optional.empty(), InstanceSelector.ALL, cursor, among, limit, deadlineNanos);
     }
 
     @Override
@@ -262,18 +261,12 @@ final class InProcessReplica implements Replica {
             int limit,
             long deadlineNanos) {
         return records(
-                ownership.status(namespace),
-                key -> StoreKeys.isIn(namespace, key.value()),
-                selector,
-                cursor,
-                among,
-                limit,
-                deadlineNanos);
+                ownership.status(namespace), Optional.of(namespace), selector, cursor, among, limit, deadlineNanos);
     }
 
     private CompletionStage<CopyPage> records(
             ReplicaStatus node,
-            Predicate<InstanceId> keys,
+            Optional<Namespace> namespace,
             InstanceSelector selector,
             ScanCursor cursor,
             Set<String> among,
@@ -287,7 +280,7 @@ final class InProcessReplica implements Replica {
         return local.write(
                 deadlineNanos,
                 (store, now) -> new RecordPage(id, view, among, selector, limit, copyBytesMax)
-                        .from(cursor, keys, node, store, now));
+                        .from(cursor, store.scan(namespace), node, now));
     }
 
     private static Optional<InvalidArgument> invalid(ScanCursor cursor) {

@@ -466,19 +466,9 @@ public final class RegistrationStore {
         return snapshots;
     }
 
-    /** Visits snapshots of a bucket's instances, sorted by id, until the visitor returns false. Writer only. */
-    public void visitSnapshots(int bucket, Optional<InstanceId> after, Now now, Predicate<InstanceSnapshot> visitor) {
-        visitSnapshots(bucket, id -> after.isEmpty() || id.compareTo(after.get()) > 0, now, visitor);
-    }
-
-    /** Visits the selected instances of a bucket in order, until the visitor returns false. Writer only. */
-    public void visitSnapshots(
-            int bucket, Predicate<InstanceId> selected, Now now, Predicate<InstanceSnapshot> visitor) {
-        for (StoredInstance stored : state.sorted(bucket, selected)) {
-            if (!visitor.test(state.snapshot(stored, now))) {
-                return;
-            }
-        }
+    /** Returns a reader of one namespace, or of all if none is given. Writer only. */
+    public BucketScan scan(Optional<Namespace> namespace) {
+        return state.scan(namespace);
     }
 
     /** Returns the tombstone of an instance that was explicitly deregistered and is not stored. Writer only. */

@@ -5,6 +5,7 @@ import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InstanceStatus;
 import io.tagbahn.model.InvalidArgument;
+import io.tagbahn.model.Namespace;
 import io.tagbahn.model.StoreKeys;
 import io.tagbahn.server.limits.SharedLimit;
 import io.tagbahn.server.protocol.Change;
@@ -14,6 +15,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.ObjLongConsumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -131,11 +133,11 @@ final class StoreState {
     }
 
     List<StoredInstance> sorted(int bucket) {
-        return sorted(bucket, any -> true);
+        return instances.sorted(Optional.empty(), bucket);
     }
 
-    List<StoredInstance> sorted(int bucket, Predicate<InstanceId> selected) {
-        return instances.sorted(bucket, selected);
+    BucketScan scan(Optional<Namespace> namespace) {
+        return new BucketScan(this, instances, namespace);
     }
 
     /** Returns the highest generation of an instance that is registered or remembered as removed, or 0. */

@@ -3,7 +3,6 @@ package io.tagbahn.server.cluster.read;
 
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceCounts;
-import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.Namespace;
 import io.tagbahn.model.ServiceSummary;
 import io.tagbahn.model.StoreKeys;
@@ -19,10 +18,10 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.function.Function;
-import java.util.function.Predicate;
 
 /** Builds this node's page of a cluster-wide count of instances. The page ends at the first bucket after it is full. */
 public final class BucketCounter implements LocalStore.BucketVisitor {
@@ -31,7 +30,7 @@ public final class BucketCounter implements LocalStore.BucketVisitor {
     private static final int SERVICE_BYTES = 32;
 
     private final ClusterView view;
-    private final Predicate<InstanceId> counted;
+    private final Optional<Namespace> namespace;
     private final Function<Instance, String> group;
     private final Set<String> among;
     private final int firstBucket;
@@ -44,19 +43,14 @@ public final class BucketCounter implements LocalStore.BucketVisitor {
     public static BucketCounter byService(
             ClusterView view, Namespace namespace, Set<String> among, int firstBucket, int bytesMax) {
         return new BucketCounter(
-                view,
-                key -> StoreKeys.isIn(namespace, key.value()),
-                instance -> instance.serviceName().value(),
-                among,
-                firstBucket,
-                bytesMax);
+                view, Optional.of(namespace), instance -> instance.serviceName().value(), among, firstBucket, bytesMax);
     }
 
     /** Like {@link #byService}, but counts the instances of all namespaces under their namespace's name. */
     public static BucketCounter byNamespace(ClusterView view, Set<String> among, int firstBucket, int bytesMax) {
         return new BucketCounter(
                 view,
-                key -> true,
+                Optional.empty(),
                 instance -> StoreKeys.namespace(instance.id()).name(),
                 among,
                 firstBucket,
@@ -65,17 +59,22 @@ public final class BucketCounter implements LocalStore.BucketVisitor {
 
     private BucketCounter(
             ClusterView view,
-            Predicate<InstanceId> counted,
+            Optional<Namespace> namespace,
             Function<Instance, String> group,
             Set<String> among,
             int firstBucket,
             int bytesMax) {
         this.view = view;
-        this.counted = counted;
+        this.namespace = namespace;
         this.group = group;
         this.among = among;
         this.firstBucket = firstBucket;
         this.bytesMax = bytesMax;
+    }
+
+    @Override
+    public Optional<Namespace> namespace() {
+        return namespace;
     }
 
     @Override
@@ -87,8 +86,8 @@ public final class BucketCounter implements LocalStore.BucketVisitor {
             nextBucket = OptionalInt.of(bucket);
             return;
         }
-        store.forEachVersion(bucket, (id, version) -> {
-            if (counted.test(id) && (among.size() == 1 || FirstHomes.isFirst(view.self(), id, view, among))) {
+        store.scan(namespace).forEachId(bucket, id -> {
+            if (among.size() == 1 || FirstHomes.isFirst(view.self(), id, view, among)) {
                 store.snapshot(id, now).filter(InstanceSnapshot::home).ifPresent(this::count);
             }
         });

@@ -10,15 +10,14 @@ import io.tagbahn.server.protocol.ReplicaStatus;
 import io.tagbahn.server.protocol.ScanCursor;
 import io.tagbahn.server.replication.BatchLimits;
 import io.tagbahn.server.replication.ExpectedCopies;
+import io.tagbahn.server.store.BucketScan;
 import io.tagbahn.server.store.Buckets;
 import io.tagbahn.server.store.InstanceSnapshot;
 import io.tagbahn.server.store.Now;
-import io.tagbahn.server.store.RegistrationStore;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Predicate;
 
 /**
  * Builds this node's page of a cluster-wide record listing: the records whose first home, among the nodes asked, it is.
@@ -32,9 +31,6 @@ public final class RecordPage {
     static final int RECORDS_MAX = 1_000;
     /** Maximum instances scanned for one page, included or not. */
     private static final int SCANNED_MAX = 5_000;
-
-    /** Testing this many keys costs about as much as scanning one instance. */
-    private static final int KEYS_PER_SCAN = 16;
 
     private final String self;
     private final ClusterView view;
@@ -62,20 +58,17 @@ public final class RecordPage {
         this.bytesMax = bytesMax;
     }
 
-    /** @param keys selects the instances to scan. Neither the page nor its cursor names another */
-    public CopyPage from(
-            ScanCursor cursor, Predicate<InstanceId> keys, ReplicaStatus node, RegistrationStore store, Now now) {
+    /** Neither the page nor its cursor names an instance outside the scan. */
+    public CopyPage from(ScanCursor cursor, BucketScan scan, ReplicaStatus node, Now now) {
         last = cursor.after();
-        for (int bucket = cursor.bucket(); bucket < Buckets.COUNT; bucket++) {
-            Optional<InstanceId> after = last;
-            store.visitSnapshots(
-                    bucket, id -> keys.test(id) && (after.isEmpty() || id.compareTo(after.get()) > 0), now, this::take);
+        for (int bucket = cursor.bucket(); bucket < Buckets.COUNT; bucket = scan.bucketAfter(bucket)) {
+            scan.visitSnapshots(bucket, last, now, this::take);
             full |= scanned >= SCANNED_MAX;
             if (full) {
                 return new CopyPage(node, records, Optional.of(new ScanCursor(bucket, last)));
             }
             last = Optional.empty();
-            scanned += 1 + store.instanceCount(bucket) / KEYS_PER_SCAN;
+            scanned++;
         }
         return new CopyPage(node, records, Optional.empty());
     }

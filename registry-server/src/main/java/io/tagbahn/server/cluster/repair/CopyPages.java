@@ -116,7 +116,7 @@ public final class CopyPages {
         }
         List<InstanceId> taken = new ArrayList<>();
         boolean[] stopped = new boolean[1];
-        store.visitSnapshots(bucket, after, now, stored -> {
+        store.scan(Optional.empty()).visitSnapshots(bucket, after, now, stored -> {
             boolean first = before == 0 && taken.isEmpty();
             stopped[0] = !(first || !isFull()) || !take(lacking(stored), first);
             if (!stopped[0]) {

@@ -14,6 +14,7 @@ import io.tagbahn.server.protocol.OverrideCopy;
 import io.tagbahn.server.protocol.PersistentCopy;
 import io.tagbahn.server.protocol.RegisterCommand;
 import io.tagbahn.server.protocol.StatusOverride;
+import io.tagbahn.server.store.BucketScan;
 import io.tagbahn.server.store.Buckets;
 import io.tagbahn.server.store.DeregisterResult;
 import io.tagbahn.server.store.EntryListener;
@@ -262,6 +263,11 @@ public final class LocalStore implements AutoCloseable {
     /** One step of a scan of the whole store. */
     public interface BucketVisitor {
         void visit(RegistrationStore store, int bucket, Now now);
+
+        /** Returns the only namespace that the visitor reads, if any. Buckets without its instances may be skipped. */
+        default Optional<Namespace> namespace() {
+            return Optional.empty();
+        }
     }
 
     /** Scans all buckets, a few per turn, so that other writes can run in between. */
@@ -271,13 +277,13 @@ public final class LocalStore implements AutoCloseable {
 
     private CompletionStage<Void> walk(int from, long deadlineNanos, BucketVisitor visitor) {
         CompletionStage<Integer> turn = writes.submit(deadlineNanos, now -> {
-            int most = Math.min(Buckets.COUNT, from + BUCKETS_PER_TURN);
+            BucketScan scan = store.scan(visitor.namespace());
             int bucket = from;
             int instances = 0;
-            while (bucket < most && instances < INSTANCES_PER_TURN) {
+            for (int i = 0; i < BUCKETS_PER_TURN && bucket < Buckets.COUNT && instances < INSTANCES_PER_TURN; i++) {
                 visitor.visit(store, bucket, now);
-                instances += store.instanceCount(bucket);
-                bucket++;
+                instances += scan.size(bucket);
+                bucket = scan.bucketAfter(bucket);
             }
             return bucket;
         });
