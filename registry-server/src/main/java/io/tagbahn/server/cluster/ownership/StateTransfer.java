@@ -224,7 +224,10 @@ public final class StateTransfer {
                         if (error == null && hasSameRings(node)) {
                             responsive.add(other);
                             // Gossip may lag behind the other node's stage, so trust its own report too.
-                            if (node.bootstrapped() || !view.isJoining(other)) {
+                            // While no member is ready, the joining ones form the current ring and hold its writes.
+                            if (node.bootstrapped()
+                                    || !view.isJoining(other)
+                                    || view.currentRing().contains(other)) {
                                 sources.add(other);
                             }
                             agreed.run();
