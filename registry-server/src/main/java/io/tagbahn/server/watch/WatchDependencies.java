@@ -13,7 +13,7 @@ import io.tagbahn.server.inference.Visibility;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
-import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -36,10 +36,10 @@ final class WatchDependencies {
     private record Lookups(WatchIndex index, Map<WatchTarget, Set<WatchTarget>> dependents) {}
 
     private final Map<Namespace, Lookups> byNamespace = new HashMap<>();
-    private final Map<WatchTarget, Set<WatchTarget>> partsOf = new HashMap<>();
+    private final Map<WatchTarget, Set<WatchTarget>> partsOf = new LinkedHashMap<>();
 
     /** The queries with a term that keeps its last meaning. */
-    private final Set<WatchTarget> outdated = new HashSet<>();
+    private final Set<WatchTarget> outdated = new LinkedHashSet<>();
 
     private Closure closure = Closure.empty();
 
@@ -120,7 +120,7 @@ final class WatchDependencies {
 
     /** Returns the queries whose results may have changed, given the store keys of the changed entries. */
     Set<WatchTarget> affected(Collection<String> keys) {
-        Set<WatchTarget> affected = new HashSet<>();
+        Set<WatchTarget> affected = new LinkedHashSet<>();
         Map<Namespace, List<String>> changed = new HashMap<>();
         for (String key : keys) {
             changed.computeIfAbsent(StoreKeys.namespace(key), first -> new ArrayList<>())
@@ -138,7 +138,7 @@ final class WatchDependencies {
     }
 
     private static Set<WatchTarget> keptParts(WatchTarget.Semantic semantic, LastMeaning last) {
-        Set<WatchTarget> parts = new HashSet<>();
+        Set<WatchTarget> parts = new LinkedHashSet<>();
         parts.add(new WatchTarget.Entries(semantic.selector().entries()));
         parts.add(new WatchTarget.Entries(last.plainNames().stream()
                 .map(term -> PlainNames.name(term.value()))
@@ -157,7 +157,7 @@ final class WatchDependencies {
         if (!(target instanceof WatchTarget.Query query)) {
             return Set.of(target);
         }
-        Set<WatchTarget> parts = new HashSet<>();
+        Set<WatchTarget> parts = new LinkedHashSet<>();
         try {
             QueryPlan plan = QueryPlan.of(query.query(), closure, query.since());
             parts.add(new WatchTarget.Entries(plan.entries()));

@@ -22,8 +22,8 @@ import io.tagbahn.server.trace.Span;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.HashMap;
 import java.util.Iterator;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -88,7 +88,7 @@ public final class WatchHub implements WatchPeer, AutoCloseable {
     private final EntryWaiters entryWaiters;
 
     // This and the following fields are confined to the watch thread.
-    private final Map<WatchTarget, Subscription> subscriptions = new HashMap<>();
+    private final Map<WatchTarget, Subscription> subscriptions = new LinkedHashMap<>();
     private final WatchDependencies index = new WatchDependencies();
     private final LinkedHashSet<Subscription> due = new LinkedHashSet<>();
     private final ResultHistory history = new ResultHistory();

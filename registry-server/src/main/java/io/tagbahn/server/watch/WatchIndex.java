@@ -9,7 +9,6 @@ import io.tagbahn.server.cache.Topics;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -26,7 +25,7 @@ final class WatchIndex {
 
     private final Map<String, Set<WatchTarget>> byEntry = new HashMap<>();
     private final Map<String, Set<WatchTarget.Semantic>> byTopic = new HashMap<>();
-    private final Set<WatchTarget.Semantic> semanticTargets = new HashSet<>();
+    private final Set<WatchTarget.Semantic> semanticTargets = new LinkedHashSet<>();
     private Closure closure = Closure.empty();
 
     /** Sets the closure, and reindexes the semantic queries if it changed. */
@@ -34,7 +33,7 @@ final class WatchIndex {
         if (closure.version().equals(now.version())) {
             return;
         }
-        Set<WatchTarget.Semantic> all = new HashSet<>(semanticTargets);
+        Set<WatchTarget.Semantic> all = new LinkedHashSet<>(semanticTargets);
         all.forEach(this::remove);
         closure = now;
         all.forEach(this::add);
@@ -74,7 +73,7 @@ final class WatchIndex {
 
     /** Returns the queries whose results may have changed. */
     Set<WatchTarget> affected(Collection<String> entries) {
-        Set<WatchTarget> affected = new HashSet<>();
+        Set<WatchTarget> affected = new LinkedHashSet<>();
         entries.forEach(entry -> affected.addAll(byEntry.getOrDefault(entry, Set.of())));
         if (!semanticTargets.isEmpty()) {
             addSemantic(entries, affected);
@@ -85,7 +84,7 @@ final class WatchIndex {
     /** Matching the changed tags locally is cheaper than rerunning a query on all nodes. */
     private void addSemantic(Collection<String> entries, Set<WatchTarget> affected) {
         List<Tag> tags = new ArrayList<>();
-        Set<WatchTarget.Semantic> candidates = new HashSet<>();
+        Set<WatchTarget.Semantic> candidates = new LinkedHashSet<>();
         for (String entry : entries) {
             parsed(entry).ifPresent(tag -> {
                 tags.add(tag);

@@ -12,6 +12,7 @@ import io.netty.channel.WriteBufferWaterMark;
 import io.netty.channel.socket.nio.NioDatagramChannel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.tagbahn.concurrent.Progress;
+import io.tagbahn.concurrent.Scheduler;
 import io.tagbahn.model.CallContext;
 import io.tagbahn.model.Host;
 import io.tagbahn.net.Addresses;
@@ -27,6 +28,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 import java.util.function.LongSupplier;
@@ -72,7 +74,7 @@ public final class DnsServer implements AutoCloseable {
             RandomGenerator random) {
         this.loops = EventLoops.start("dns", 1, ticker);
         EventLoop loop = loops.group().next();
-        this.names = new NamesFollower(services.watches(), services.guard().namespaces(), loop, counts);
+        this.names = new NamesFollower(services.watches(), services.guard().namespaces(), scheduler(loop), counts);
         long negativeSeconds = config.negativeTtl().toSeconds();
         BiFunction<Zone, Duration, ServedDomain> served = (zone, ttl) -> {
             DomainName server = zone.nameServer(self);
@@ -117,6 +119,13 @@ public final class DnsServer implements AutoCloseable {
         bound.connections().closeFuture().addListener(ended -> swept.cancel(false));
         names.start();
         log.info("serving DNS for {} on {}", config.domain(), Addresses.format(address()));
+    }
+
+    private static Scheduler scheduler(EventLoop loop) {
+        return (delay, task) -> {
+            Future<?> scheduled = loop.schedule(task, delay.toNanos(), TimeUnit.NANOSECONDS);
+            return () -> scheduled.cancel(false);
+        };
     }
 
     /** The TCP and UDP sockets, which share one port number. */

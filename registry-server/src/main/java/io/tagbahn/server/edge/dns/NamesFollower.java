@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.edge.dns;
 
-import io.netty.channel.EventLoop;
 import io.tagbahn.concurrent.Futures;
+import io.tagbahn.concurrent.Scheduler;
 import io.tagbahn.model.CatalogPage;
 import io.tagbahn.model.Namespace;
 import io.tagbahn.model.RegistryException;
@@ -15,14 +15,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Keeps a {@link NamesByCase} index for each namespace in sync with the catalog. Confined to one event loop. */
+/** Keeps a {@link NamesByCase} index for each namespace in sync with the catalog. Confined to one thread. */
 final class NamesFollower {
 
     private static final Logger log = LoggerFactory.getLogger(NamesFollower.class);
@@ -36,7 +34,7 @@ final class NamesFollower {
 
     private final WatchService watches;
     private final Namespaces namespaces;
-    private final EventLoop loop;
+    private final Scheduler loop;
     private final DnsCounts counts;
     private @Nullable Map<Namespace, NamesByCase> current;
     /** The index that is being rebuilt. The previous index is served until this one is complete. */
@@ -45,9 +43,9 @@ final class NamesFollower {
     private Optional<String> token = Optional.empty();
     private boolean following;
     private boolean closed;
-    private @Nullable Future<?> next;
+    private Scheduler.Scheduled next = () -> {};
 
-    NamesFollower(WatchService watches, Namespaces namespaces, EventLoop loop, DnsCounts counts) {
+    NamesFollower(WatchService watches, Namespaces namespaces, Scheduler loop, DnsCounts counts) {
         this.watches = watches;
         this.namespaces = namespaces;
         this.loop = loop;
@@ -75,10 +73,7 @@ final class NamesFollower {
     void close() {
         loop.execute(() -> {
             closed = true;
-            Future<?> waiting = next;
-            if (waiting != null) {
-                waiting.cancel(false);
-            }
+            next.cancel();
         });
     }
 
@@ -133,7 +128,7 @@ final class NamesFollower {
 
     private void scheduleRead(Duration pause) {
         if (!closed) {
-            next = loop.schedule(this::read, pause.toNanos(), TimeUnit.NANOSECONDS);
+            next = loop.after(pause, this::read);
         }
     }
 }
