@@ -2,116 +2,55 @@
 package io.tagbahn.history;
 
 import io.tagbahn.history.InstanceHistory.Expected;
-import java.util.ArrayList;
+import io.tagbahn.history.InstanceHistory.Observation;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
-import java.util.stream.Stream;
+import java.util.TreeSet;
 
 /** Applies the rules of this package to one history. */
 final class Checker {
 
-    private static final int EVIDENCE_LINES_MAX = 8;
+    private static final List<Taxonomy> NO_INFERENCE = List.of(Taxonomy.EMPTY);
 
-    private final List<Write> writes;
-    private final List<Interval> partitions;
-    /** The partitions and stalls, ordered by their start. */
-    private final List<Interval> delays;
+    private final Model model;
+    private final Findings findings;
+    private final long firstTaxonomyNanos;
 
-    private final List<Violation.Event> events;
-    private final Map<String, InstanceHistory> instances = new HashMap<>();
-    /** The instances that ever had each entry. */
-    private final Map<String, Set<String>> instancesByEntry = new TreeMap<>();
+    /** For each service, the first listing that called it lost since the last write to one of its instances. */
+    private final Map<String, Interval> lostSince = new HashMap<>();
 
-    private final List<Violation> violations = new ArrayList<>();
-    private final Set<String> reported = new HashSet<>();
-    private long violationCount;
+    private final Set<InstanceHistory> excluded = new HashSet<>();
     private long mustHold;
     private long mustLack;
 
-    Checker(
-            List<Write> writes,
-            List<Interval> partitions,
-            List<Interval> stalls,
-            List<Interval> losses,
-            List<Violation.Event> events) {
-        this.writes = writes;
-        this.partitions = partitions;
-        this.delays = Stream.concat(partitions.stream(), stalls.stream())
-                .sorted(Comparator.comparingLong(Interval::startNanos))
-                .toList();
-        this.events = events;
-        for (Write write : writes) {
-            if (!write.isRejected() && write.kind != Write.Kind.EMPTY_NAMESPACE) {
-                instances
-                        .computeIfAbsent(write.instance, id -> new InstanceHistory())
-                        .add(write, effective(write.interval()), lostNanos(write.interval(), losses));
-                for (String entry : write.entries) {
-                    instancesByEntry
-                            .computeIfAbsent(entry, key -> new LinkedHashSet<>())
-                            .add(write.instance);
-                }
-            }
-        }
-        for (Write write : writes) {
-            if (!write.isRejected() && write.kind == Write.Kind.EMPTY_NAMESPACE) {
-                instances.forEach((instance, history) -> {
-                    if (instance.startsWith(History.inNamespace(write.instance, ""))) {
-                        history.add(write, effective(write.interval()), Interval.NEVER);
-                    }
-                });
-            }
-        }
+    Checker(Model model, List<Violation.Event> events) {
+        this.model = model;
+        this.findings = new Findings(events);
+        this.firstTaxonomyNanos = model.firstTaxonomyNanos();
     }
 
-    /** Extends a write to the end of the partitions and stalls that it overlaps. */
-    private Interval effective(Interval call) {
-        Interval effective = call;
-        for (Interval delay : delays) {
-            if (delay.overlaps(effective)) {
-                effective = new Interval(call.startNanos(), Math.max(effective.endNanos(), delay.endNanos()));
-            }
-        }
-        return effective;
-    }
-
-    private static long lostNanos(Interval call, List<Interval> losses) {
-        return losses.stream()
-                .filter(loss -> !loss.precedes(call))
-                .mapToLong(Interval::startNanos)
-                .min()
-                .orElse(Interval.NEVER);
-    }
-
-    /** Returns the time from which heartbeats may have gone to the other side of a partition. */
-    private long renewedBeforeNanos(Interval read) {
-        Interval since = read;
-        long beforeNanos = Interval.NEVER;
-        for (int i = partitions.size() - 1; i >= 0; i--) {
-            if (partitions.get(i).overlaps(since)) {
-                beforeNanos = partitions.get(i).startNanos();
-                since = new Interval(Math.min(beforeNanos, since.startNanos()), since.endNanos());
-            }
-        }
-        return beforeNanos;
-    }
-
-    Report check(List<Result> results) {
+    Report check(List<Write> writes, List<Result> results, List<Watch.Divergence> divergences) {
         for (Result result : results) {
-            long renewedBeforeNanos = renewedBeforeNanos(result.interval());
-            new TreeMap<>(result.instancesByEntry())
-                    .forEach((entry, found) -> checkEntry(result, entry, found, renewedBeforeNanos));
-            result.listing().ifPresent(listing -> checkListing(result, listing, renewedBeforeNanos));
+            if (result.content() instanceof Result.Answers answers) {
+                checkAnswers(result, answers);
+            } else if (result.content() instanceof Result.Listing listing) {
+                model.entries(listing.prefix())
+                        .forEach(entry ->
+                                checkListed(result, entry, listing.listed().contains(entry)));
+            } else if (result.content() instanceof Result.Services services) {
+                model.entries(services.prefix()).forEach(service -> checkService(result, service, services));
+            }
         }
+        divergences.forEach(this::checkDivergence);
         long unknown = writes.stream()
                 .filter(write -> !write.isRejected() && write.interval().endNanos() == Interval.NEVER)
                 .count();
-        long incomplete = results.stream().filter(result -> !result.complete()).count();
+        long incomplete =
+                results.stream().filter(result -> !result.isComplete()).count();
         return new Report(
                 writes.size(),
                 (int) unknown,
@@ -119,104 +58,209 @@ final class Checker {
                 (int) incomplete,
                 mustHold,
                 mustLack,
-                violationCount,
-                violations);
+                excluded.size(),
+                findings.count(),
+                findings.violations());
     }
 
-    private void checkEntry(Result result, String entry, Set<String> found, long renewedBeforeNanos) {
-        Set<String> candidates = instancesByEntry.getOrDefault(entry, Set.of());
-        for (String instance : candidates) {
-            InstanceHistory history = history(instance);
-            if (result.interval().precedes(history.writes().get(0).interval()) && !found.contains(instance)) {
-                continue;
+    // ------------------------------------------------------------ queries
+
+    private void checkAnswers(Result result, Result.Answers answers) {
+        List<Taxonomy> taxonomies = model.taxonomies(result.interval());
+        answers.byQuery().entrySet().stream()
+                .sorted(Comparator.comparing(each -> each.getKey().all().get(0)))
+                .forEach(each -> {
+                    if (each.getValue().isComplete()) {
+                        checkComplete(result, answers.kind(), each.getKey(), each.getValue(), taxonomies);
+                    } else if (!each.getKey().not().isEmpty()) {
+                        checkIncomplete(result, each.getKey(), each.getValue());
+                    }
+                });
+    }
+
+    /** The answer must be the whole result of one namespace, and the namespaces before that one must have none. */
+    private void checkComplete(Result result, Result.Kind kind, Query query, Answer answer, List<Taxonomy> taxonomies) {
+        List<String> namespaces = query.namespaces();
+        for (int i = 0; i < namespaces.size(); i++) {
+            String namespace = namespaces.get(i);
+            Observation observation = model.observation(kind, result.interval(), query, namespace, taxonomies);
+            if (i == namespaces.size() - 1
+                    || answer.instances().stream()
+                            .anyMatch(instance -> History.namespaceOf(instance).equals(namespace))) {
+                checkNamespace(result, query, observation, answer);
+                return;
             }
-            Expected expected = history.expected(entry, result, renewedBeforeNanos);
-            verify(result, entry, instance, expected, found.contains(instance));
+            checkNamespace(result, query, observation, Answer.NONE);
         }
-        for (String instance : found) {
-            if (!candidates.contains(instance)) {
-                verify(result, entry, instance, Expected.UNREGISTERED, true);
+    }
+
+    private void checkNamespace(Result result, Query query, Observation observation, Answer answer) {
+        for (String id : new TreeSet<>(answer.instances())) {
+            InstanceHistory instance = model.instance(id);
+            verify(result, query, instance, instance.expected(observation), true);
+        }
+        int cutOff = answer.total() - answer.instances().size();
+        int required = 0;
+        int possible = 0;
+        for (InstanceHistory instance : model.recentCandidates(observation)) {
+            if (instance.isGone(observation.interval())) {
+                mustLack++;
+            } else if ((cutOff != 0 || instance.mayBeRequired(observation.interval()))
+                    && !answer.instances().contains(instance.id)) {
+                Expected expected = instance.expected(observation);
+                required += expected.isRequired() ? 1 : 0;
+                possible += expected.isRequired() || expected == Expected.EITHER ? 1 : 0;
+                if (cutOff == 0) {
+                    verify(result, query, instance, expected, false);
+                }
             }
         }
+        if (cutOff != 0 && (cutOff < required || cutOff > possible)) {
+            String claim = "has the total " + answer.total() + ", but "
+                    + (answer.instances().size() + required) + " to "
+                    + (answer.instances().size() + possible) + " instances match";
+            report(Violation.Kind.WRONG_TOTAL, result, query, query.toString(), List.of(), claim);
+        }
+    }
+
+    /** An incomplete result may be of any age, but it must not hold an instance that was always excluded. */
+    private void checkIncomplete(Result result, Query query, Answer answer) {
+        long endNanos = result.interval().endNanos();
+        List<Taxonomy> taxonomies = result.interval().startNanos() > firstTaxonomyNanos
+                ? model.taxonomies(new Interval(firstTaxonomyNanos + 1, endNanos))
+                : model.taxonomies(new Interval(Long.MIN_VALUE, endNanos));
+        for (String id : new TreeSet<>(answer.instances())) {
+            Observation ever = model.observation(
+                    Result.Kind.LOOKUP,
+                    new Interval(Long.MIN_VALUE, endNanos),
+                    query,
+                    History.namespaceOf(id),
+                    taxonomies);
+            InstanceHistory instance = model.instance(id);
+            if (instance.expected(ever) == Expected.EXCLUDED) {
+                verify(result, query, instance, Expected.EXCLUDED, true);
+            }
+        }
+    }
+
+    private void checkDivergence(Watch.Divergence divergence) {
+        if (!model.isDelayed(divergence.interval())) {
+            findings.add(
+                    Violation.Kind.WATCH_DIVERGED,
+                    divergence.query().toString(),
+                    divergence.query(),
+                    divergence.interval().endNanos(),
+                    List.of(),
+                    () -> "a watch of " + divergence.query() + " at " + divergence.via() + ", "
+                            + divergence.interval() + ", keeps " + divergence.held() + ", but lookups return "
+                            + divergence.lookup());
+        }
+    }
+
+    // ------------------------------------------------------------ listings
+
+    private Observation ofEntry(Result result, Query entry) {
+        return model.observation(Result.Kind.LOOKUP, result.interval(), entry, History.DEFAULT_NAMESPACE, NO_INFERENCE);
     }
 
     /** A listing must hold the entries of live instances, and may hold those of hidden or expired ones. */
-    private void checkListing(Result result, Result.Listing listing, long renewedBeforeNanos) {
-        instancesByEntry.forEach((entry, candidates) -> {
-            if (!entry.startsWith(listing.prefix())) {
+    private void checkListed(Result result, String entry, boolean listed) {
+        Query query = Query.of(entry);
+        Observation observation = ofEntry(result, query);
+        List<InstanceHistory> candidates = model.candidates(observation);
+        boolean possible = false;
+        for (InstanceHistory instance : candidates) {
+            Expected expected = instance.expected(observation);
+            if (expected.isRequired()) {
+                verify(result, query, instance, Expected.PRESENT, listed);
                 return;
             }
-            boolean listed = listing.listed().contains(entry);
-            boolean possible = false;
-            for (String instance : candidates) {
-                Expected expected = history(instance).expected(entry, result, renewedBeforeNanos);
-                if (expected == Expected.PRESENT || expected == Expected.SHOWN_AGAIN) {
-                    verify(result, entry, instance, Expected.PRESENT, listed);
-                    return;
-                }
-                possible |= expected != Expected.UNREGISTERED;
-            }
-            if (!possible) {
-                verify(result, entry, candidates.iterator().next(), Expected.UNREGISTERED, listed);
-            }
-        });
+            possible |= expected != Expected.UNREGISTERED;
+        }
+        if (!possible) {
+            verify(result, query, candidates.get(0), Expected.UNREGISTERED, listed);
+        }
     }
 
-    private InstanceHistory history(String instance) {
-        return instances.computeIfAbsent(instance, id -> new InstanceHistory());
+    /**
+     * A service is not lost while an instance is live, or after all have been deregistered. Once a listing has called it
+     * lost, it stays listed until the next write to one of its instances.
+     */
+    private void checkService(Result result, String service, Result.Services services) {
+        Query query = Query.of(service);
+        Observation observation = ofEntry(result, query);
+        List<InstanceHistory> instances = model.candidates(observation);
+        InstanceHistory last = instances.get(instances.size() - 1);
+        Interval since = lostSince.get(service);
+        boolean staysLost = since != null
+                && instances.stream().allMatch(instance -> instance.isUnchanged(since, result.interval()));
+        if (services.lost().contains(service)) {
+            List<Expected> expected = instances.stream()
+                    .map(instance -> instance.expected(observation))
+                    .toList();
+            if (expected.stream().anyMatch(Expected::isRequired)
+                    || expected.stream().allMatch(Expected.UNREGISTERED::equals)) {
+                report(Violation.Kind.FALSELY_LOST, result, query, service, last.writes(), "calls it lost");
+            } else if (!staysLost) {
+                lostSince.put(service, result.interval());
+            }
+        } else if (!services.listed().contains(service)
+                && since != null
+                && staysLost
+                && since.precedes(result.interval())
+                && !model.isDelayed(result.interval())) {
+            String claim = "lacks it, although it was lost at " + Interval.seconds(since.endNanos());
+            report(Violation.Kind.LOSS_FORGOTTEN, result, query, service, last.writes(), claim);
+        }
     }
 
-    private void verify(Result result, String entry, String instance, Expected expected, boolean found) {
+    // ------------------------------------------------------------ verdicts
+
+    private void verify(Result result, Query query, InstanceHistory instance, Expected expected, boolean found) {
         if (expected == Expected.EITHER) {
             return;
         }
-        boolean required = expected == Expected.PRESENT || expected == Expected.SHOWN_AGAIN;
-        mustHold += required ? 1 : 0;
-        mustLack += required ? 0 : 1;
-        if (found == required) {
+        mustHold += expected.isRequired() ? 1 : 0;
+        mustLack += expected.isRequired() ? 0 : 1;
+        if (expected == Expected.EXCLUDED) {
+            excluded.add(instance);
+        }
+        if (found == expected.isRequired()) {
             return;
         }
-        violationCount++;
-        boolean isToken = result.kind() == Result.Kind.AUTHENTICATION;
+        boolean isToken =
+                result.content() instanceof Result.Answers answers && answers.kind() == Result.Kind.AUTHENTICATION;
         Violation.Kind kind = switch (expected) {
             case SHOWN_AGAIN -> Violation.Kind.OVERRIDE_RETURNED;
             case UNREGISTERED -> isToken ? Violation.Kind.TOKEN_ACCEPTED : Violation.Kind.RESURRECTED;
+            case EXCLUDED -> Violation.Kind.EXCLUSION_IGNORED;
             case HIDDEN -> Violation.Kind.OVERRIDE_IGNORED;
             case FAILING -> Violation.Kind.FAILED_CHECK_IGNORED;
             case PRESENT, EITHER -> isToken ? Violation.Kind.TOKEN_REJECTED : Violation.Kind.MISSING;
         };
-        if (violations.size() < Report.VIOLATIONS_MAX && reported.add(kind + " " + instance)) {
-            String outcome = isToken
-                    ? (found ? "accepts " : "rejects ") + instance
-                    : (found ? "holds " : "lacks ") + instance + " under " + entry;
-            String summary = name(result) + " via " + result.via() + ", " + result.interval() + ", " + outcome;
-            long atNanos = result.interval().endNanos();
-            violations.add(new Violation(kind, instance, entry, atNanos, summary, evidence(instance, atNanos)));
-        }
+        String verb = isToken ? (found ? "accepts " : "rejects ") : (found ? "holds " : "lacks ");
+        report(kind, result, query, instance.id, instance.writes(), verb + instance.id);
+    }
+
+    private void report(
+            Violation.Kind kind, Result result, Query query, String subject, List<Write> writes, String claim) {
+        findings.add(
+                kind,
+                subject,
+                query,
+                result.interval().endNanos(),
+                writes,
+                () -> name(result) + " of " + query + " via " + result.via() + ", " + result.interval() + ", " + claim);
     }
 
     private static String name(Result result) {
-        return switch (result.kind()) {
-            case LOOKUP -> result.listing().isPresent() ? "a listing" : "a read";
+        if (!(result.content() instanceof Result.Answers answers)) {
+            return "a listing";
+        }
+        return switch (answers.kind()) {
+            case LOOKUP -> "a read";
             case EXPORT -> "an export";
             case AUTHENTICATION -> "an authentication";
         };
-    }
-
-    private List<String> evidence(String instance, long atNanos) {
-        List<String> lines = new ArrayList<>(last(history(instance).writes().stream()
-                .filter(write -> write.interval().startNanos() <= atNanos)
-                .sorted(Comparator.comparingLong(write -> write.interval().startNanos()))
-                .map(Write::toString)
-                .toList()));
-        lines.addAll(last(events.stream()
-                .filter(event -> event.atNanos() <= atNanos)
-                .map(event -> "at " + Interval.seconds(event.atNanos()) + ": " + event.description())
-                .toList()));
-        return lines;
-    }
-
-    private static List<String> last(List<String> lines) {
-        return lines.subList(Math.max(0, lines.size() - EVIDENCE_LINES_MAX), lines.size());
     }
 }

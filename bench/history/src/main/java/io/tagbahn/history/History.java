@@ -4,6 +4,7 @@ package io.tagbahn.history;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -18,6 +19,10 @@ import java.util.function.LongSupplier;
  */
 public final class History {
 
+    public static final String DEFAULT_NAMESPACE = "default";
+
+    private static final String AFTER_NAMESPACE = ": ";
+
     /** Maximum recorded operations and entries of results. It keeps the history within about a gigabyte. */
     static final int SIZE_MAX = 10_000_000;
 
@@ -25,6 +30,9 @@ public final class History {
     private final long originNanos;
     private final List<Write> writes = new ArrayList<>();
     private final List<Result> results = new ArrayList<>();
+    private final Map<Write, Taxonomy> uploads = new HashMap<>();
+    private final List<Watch.Divergence> divergences = new ArrayList<>();
+    private final Map<String, Query> queriesByEntry = new HashMap<>();
     private final List<Partition> partitions = new ArrayList<>();
     private final List<Interval> stalls = new ArrayList<>();
     private final List<Interval> losses = new ArrayList<>();
@@ -74,7 +82,19 @@ public final class History {
 
     /** Returns the name under which an instance or entry of a namespace is recorded. */
     public static String inNamespace(String namespace, String name) {
-        return namespace + ": " + name;
+        return namespace.equals(DEFAULT_NAMESPACE) ? name : namespace + AFTER_NAMESPACE + name;
+    }
+
+    static String namespaceOf(String instance) {
+        int end = instance.indexOf(AFTER_NAMESPACE);
+        return end < 0 ? DEFAULT_NAMESPACE : instance.substring(0, end);
+    }
+
+    /** Begins replacing the taxonomy, which all namespaces share. */
+    public synchronized Write putTaxonomy(String via, Taxonomy taxonomy) {
+        Write write = add(new Write(this, Write.Kind.REGISTER, via, "the taxonomy", Set.of(), Write.NO_LEASE));
+        uploads.put(write, taxonomy);
+        return write;
     }
 
     /**
@@ -100,25 +120,38 @@ public final class History {
         return write;
     }
 
-    /** Begins a lookup, a concept query, a listing, an export or an authentication. */
+    /** Begins a lookup, a query, a listing, an export or an authentication. */
     public Read read(String via) {
         return new Read(this, via, nowNanos());
     }
 
     /**
-     * Records the current value of a watch. It is checked as a complete result whatever its flags say.
+     * Begins recording a watch.
      *
      * @param delay how far the watch may lag behind
      */
+    public Watch watch(Query query, Duration delay) {
+        return new Watch(this, query, delay);
+    }
+
+    /** Records the current value of a watch of one entry, which may lag behind by a delay. */
     public void watchValue(String via, String entry, Collection<String> instances, Duration delay) {
-        new Read(this, "watch at " + via, nowNanos() - delay.toNanos()).found(Map.of(entry, instances));
+        watch(queryOf(entry), delay).delivered(via, Answer.of(instances, Answer.Mark.NONE));
+    }
+
+    /** Returns the same object for each entry, because a long history holds it thousands of times. */
+    synchronized Query queryOf(String entry) {
+        return queriesByEntry.computeIfAbsent(entry, Query::of);
     }
 
     synchronized void add(Result result) {
-        grow(1
-                + result.instancesByEntry().size()
-                + result.listing().map(all -> all.listed().size()).orElse(0));
+        grow(1 + result.size());
         results.add(result);
+    }
+
+    synchronized void add(Watch.Divergence divergence) {
+        grow(1);
+        divergences.add(divergence);
     }
 
     /** Begins a time in which messages between running nodes are lost. */
@@ -168,6 +201,7 @@ public final class History {
     public synchronized Report check() {
         List<Interval> partitioned =
                 partitions.stream().map(Partition::interval).toList();
-        return new Checker(writes, partitioned, stalls, losses, events).check(results);
+        return new Checker(new Model(writes, uploads, partitioned, stalls, losses), events)
+                .check(writes, results, divergences);
     }
 }

@@ -5,7 +5,6 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 
 /** A read in progress. Complete it with exactly one of the methods. */
@@ -21,33 +20,18 @@ public final class Read {
         this.startNanos = startNanos;
     }
 
+    /** Records the answer to each query that the request covered, also those without instances. */
+    public void answered(Map<Query, Answer> answers) {
+        add(new Result.Answers(Result.Kind.LOOKUP, Map.copyOf(answers)));
+    }
+
     /**
-     * Records a result that does not say that it may be missing instances.
+     * Records a lookup of entries that does not say that it may be missing instances.
      *
      * @param instancesByEntry the instance ids for every entry that the request covered, also those with none
      */
     public void found(Map<String, ? extends Collection<String>> instancesByEntry) {
         add(Result.Kind.LOOKUP, instancesByEntry);
-    }
-
-    /**
-     * Records a complete result of a lookup with fallback. It must be the whole result of one namespace, and the namespaces
-     * before that one must have none.
-     *
-     * @param namespaces the requested namespace and then its fallback list
-     * @param instances named by {@link History#inNamespace}
-     */
-    public void foundInFirst(List<String> namespaces, String entry, Collection<String> instances) {
-        Map<String, Collection<String>> byEntry = new HashMap<>();
-        for (int i = 0; i < namespaces.size(); i++) {
-            String prefix = History.inNamespace(namespaces.get(i), "");
-            if (i == namespaces.size() - 1 || instances.stream().anyMatch(instance -> instance.startsWith(prefix))) {
-                byEntry.put(prefix + entry, instances);
-                break;
-            }
-            byEntry.put(prefix + entry, List.of());
-        }
-        found(byEntry);
     }
 
     /** Records all persistent registrations of a service, whatever their status and health. */
@@ -57,27 +41,36 @@ public final class Read {
 
     /** Records that a token was accepted, or was rejected as unknown or revoked. */
     public void authenticated(String token, boolean accepted) {
-        add(Result.Kind.AUTHENTICATION, Map.of(token, accepted ? Set.of(token) : Set.<String>of()));
+        add(Result.Kind.AUTHENTICATION, Map.of(token, accepted ? List.of(token) : List.<String>of()));
     }
 
     private void add(Result.Kind kind, Map<String, ? extends Collection<String>> instancesByEntry) {
-        Map<String, Set<String>> copy = new HashMap<>();
-        instancesByEntry.forEach((entry, instances) -> copy.put(entry, Set.copyOf(instances)));
-        history.add(new Result(kind, via, interval(), true, Map.copyOf(copy), Optional.empty()));
+        Map<Query, Answer> answers = new HashMap<>();
+        instancesByEntry.forEach(
+                (entry, instances) -> answers.put(history.queryOf(entry), Answer.of(instances, Answer.Mark.NONE)));
+        add(new Result.Answers(kind, Map.copyOf(answers)));
     }
 
     /** Records a listing, over all its pages, of the entries with a prefix. No page said that it may be incomplete. */
     public void listed(String prefix, Collection<String> entries) {
-        Result.Listing listing = new Result.Listing(prefix, Set.copyOf(entries));
-        history.add(new Result(Result.Kind.LOOKUP, via, interval(), true, Map.of(), Optional.of(listing)));
+        add(new Result.Listing(prefix, Set.copyOf(entries)));
     }
 
-    /** Records an error, or a result that says that it may be missing instances. It is only counted. */
+    /**
+     * Records a listing of the services with a prefix that does not say that it may be incomplete.
+     *
+     * @param lost those of the services that it calls lost
+     */
+    public void listedServices(String prefix, Collection<String> services, Collection<String> lost) {
+        add(new Result.Services(prefix, Set.copyOf(services), Set.copyOf(lost)));
+    }
+
+    /** Records an error, or a listing that says that it may be incomplete. It is only counted. */
     public void incomplete() {
-        history.add(new Result(Result.Kind.LOOKUP, via, interval(), false, Map.of(), Optional.empty()));
+        add(new Result.Failure());
     }
 
-    private Interval interval() {
-        return new Interval(startNanos, history.nowNanos());
+    private void add(Result.Content content) {
+        history.add(new Result(via, new Interval(startNanos, history.nowNanos()), content));
     }
 }

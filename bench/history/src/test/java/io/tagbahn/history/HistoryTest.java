@@ -68,14 +68,14 @@ class HistoryTest {
         }
         List<String> own = List.of(History.inNamespace("preview", "a"));
         List<String> shared = List.of(History.inNamespace("shared", "a"));
-        history.read("n1").foundInFirst(chain, "pay", own);
-        history.read("n1").foundInFirst(chain, "pay", shared);
+        history.read("n1").answered(Map.of(Query.of("pay").in(chain), Answer.of(own, Answer.Mark.NONE)));
+        history.read("n1").answered(Map.of(Query.of("pay").in(chain), Answer.of(shared, Answer.Mark.NONE)));
         assertThat(violations()).containsExactly(Kind.MISSING);
 
         history.emptyNamespace("n0", "preview").acknowledged();
-        history.read("n1").foundInFirst(chain, "pay", shared);
+        history.read("n1").answered(Map.of(Query.of("pay").in(chain), Answer.of(shared, Answer.Mark.NONE)));
         assertThat(history.check().violationCount()).isOne();
-        history.read("n1").foundInFirst(chain, "pay", own);
+        history.read("n1").answered(Map.of(Query.of("pay").in(chain), Answer.of(own, Answer.Mark.NONE)));
         assertThat(violations()).containsExactly(Kind.MISSING, Kind.RESURRECTED);
     }
 
@@ -210,11 +210,11 @@ class HistoryTest {
         partition.healed(Duration.ofSeconds(2));
         pass(1);
         read("before");
-        assertThat(history.check().violations()).extracting(Violation::instance).containsExactly("before");
+        assertThat(history.check().violations()).extracting(Violation::subject).containsExactly("before");
 
         pass(2);
         read("before");
-        assertThat(history.check().violations()).extracting(Violation::instance).containsExactly("before", "a");
+        assertThat(history.check().violations()).extracting(Violation::subject).containsExactly("before", "a");
     }
 
     @Test
@@ -270,22 +270,10 @@ class HistoryTest {
     }
 
     @Test
-    void watchMustCatchUpWithinItsDelay() {
-        registered("pay");
-        pass(1);
-        history.watchValue("n1", "pay", List.of(), Duration.ofSeconds(2));
-        assertThat(violations()).isEmpty();
-
-        pass(2);
-        history.watchValue("n1", "pay", List.of(), Duration.ofSeconds(2));
-        assertThat(violations()).containsExactly(Kind.MISSING);
-    }
-
-    @Test
     void listingMustHoldTheEntriesWithItsPrefix() {
         registered("pay", "payroll", "blog");
         history.read("n1").listed("pay", List.of("pay"));
-        assertThat(history.check().violations()).extracting(Violation::entry).containsExactly("payroll");
+        assertThat(history.check().violations()).extracting(Violation::query).containsExactly("payroll");
     }
 
     @Test

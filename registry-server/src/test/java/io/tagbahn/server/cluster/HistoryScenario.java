@@ -11,6 +11,7 @@ import io.tagbahn.server.node.NodeConfig;
 import io.tagbahn.server.ring.Placement;
 import io.tagbahn.server.sim.SwimCluster;
 import io.tagbahn.server.store.LeaseTerms;
+import io.tagbahn.server.store.SelfPreservationConfig;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -23,8 +24,8 @@ import java.util.stream.Stream;
 /**
  * A seeded mix of faults under a {@link HistoryWorkload}.
  *
- * <p>Faults come in episodes. An episode kills or pauses at most two nodes, and may overlap with joins and leaves. The
- * next one begins as soon as all nodes have their data, often while previous rings are still in use.
+ * <p>Faults come in episodes. An episode kills, pauses or stalls at most two nodes, and may overlap with joins and
+ * leaves. The next one begins as soon as all nodes have their data, often while previous rings are still in use.
  */
 final class HistoryScenario {
 
@@ -37,7 +38,12 @@ final class HistoryScenario {
     /** From the end of a partition: the merge of the member lists, the settle period and an anti-entropy round. */
     private static final Duration CONVERGENCE = Duration.ofSeconds(20);
 
-    private static final Duration WATCH_DELAY = Duration.ofSeconds(8);
+    /** A node's watchdog reports a stall within this share of the peer timeout. */
+    private static final Duration STALL_NOTICED =
+            SimulatedCluster.CALL_TIMEOUT.multipliedBy(7).dividedBy(10);
+
+    /** Small enough for the few leases of the workload. */
+    private static final SelfPreservationConfig SELF_PRESERVATION = new SelfPreservationConfig(60, 6, 2);
 
     final SimulatedCluster cluster;
     final HistoryWorkload workload;
@@ -66,6 +72,10 @@ final class HistoryScenario {
         this.workload = new HistoryWorkload(cluster, history);
         this.random = cluster.random.split();
         cluster.writerDelayNanosMax = SimulatedCluster.MILLI;
+        cluster.members.weight(4);
+        cluster.withServices = true;
+        cluster.loadNanosMax = 1_500 * SimulatedCluster.MILLI;
+        cluster.selfPreservation = SELF_PRESERVATION;
         cluster.echoes = 0.02;
         cluster.echoAfterMax = TOMBSTONE.dividedBy(4);
     }
@@ -98,8 +108,8 @@ final class HistoryScenario {
 
     Report finish() {
         workload.stopWriting();
-        cluster.run(WATCH_DELAY.plusSeconds(1));
-        workload.recordWatches(WATCH_DELAY);
+        cluster.run(HistoryReads.WATCH_DELAY.plusSeconds(1));
+        workload.reads.finishWatches();
         return history.check();
     }
 
@@ -111,9 +121,11 @@ final class HistoryScenario {
         if (random.nextInt(4) == 0) {
             fillDisk();
         }
-        switch (random.nextInt(16)) {
+        switch (random.nextInt(20)) {
             case 0, 1 -> partition();
             case 2 -> restartAll();
+            case 3 -> silenceServices();
+            case 4, 5, 6 -> stutterAfterJoin();
             default -> mixedFaults();
         }
         awaitRecovery();
@@ -176,7 +188,8 @@ final class HistoryScenario {
     private void mixedFaults() {
         int spreadMillis = List.of(1, 1, 500, 4_000).get(random.nextInt(4));
         for (int i = Math.min(2, random.nextInt(4)); i > 0; i--) {
-            after(upTo(spreadMillis), random.nextInt(3) == 0 ? this::pause : this::killAndRestart);
+            List<Runnable> faults = List.of(this::pause, this::stallThread, this::killAndRestart, this::killAndRestart);
+            after(upTo(spreadMillis), faults.get(random.nextInt(faults.size())));
         }
         for (int i = random.nextInt(3); i > 0; i--) {
             after(upTo(4_000), random.nextBoolean() ? this::join : this::leave);
@@ -275,6 +288,8 @@ final class HistoryScenario {
                 history.event("erase the disk of " + node.id);
                 cluster.disks.remove(node.id);
                 cluster.voterStores.remove(node.id);
+                cluster.ontologyFiles.remove(node.id);
+                cluster.leaseEvents.remove(node.id);
                 cluster.members.disk(node.number).wipe();
             }
             restart(node);
@@ -288,6 +303,46 @@ final class HistoryScenario {
         node.process.pause(length);
         // A resumed node needs a moment to notice the pause.
         after(length.plusSeconds(1), () -> {});
+    }
+
+    /** Stops one thread of a node, while its other threads go on. */
+    private void stallThread() {
+        SimulatedNode node = anyNode();
+        SimulatedThreads.Job[] jobs = SimulatedThreads.Job.values();
+        SimulatedThreads.Job job = jobs[random.nextInt(jobs.length)];
+        Duration length = upTo(random.nextBoolean() ? 600 : 12_000);
+        history.event("stall the thread " + job + " of " + node.id + " for " + length.toMillis() + " ms");
+        node.threads.stall(job, length);
+        if (job.isWatched() && length.compareTo(STALL_NOTICED) > 0) {
+            node.later(STALL_NOTICED, () -> node.cluster.ownership().stalled(job.name()));
+            node.later(length, () -> node.cluster.ownership().recovered(job.name()));
+        }
+        after(length.plusSeconds(1), () -> {});
+    }
+
+    /** Pauses an old node again and again, as an overloaded machine does, once a new node has taken over some of its records. */
+    void stutterAfterJoin() {
+        SimulatedNode node = anyNode();
+        join();
+        awaitRecovery();
+        cluster.run(upTo(4_000).plusSeconds(4));
+        history.event("let " + node.id + " stutter");
+        for (int i = 0; i < 15; i++) {
+            Duration length = upTo(400).plusMillis(300);
+            node.process.pause(length);
+            cluster.run(length.plus(upTo(random.nextBoolean() ? 10 : 200)).plusMillis(1));
+        }
+        history.event(node.id + " no longer stutters");
+        cluster.run(Duration.ofSeconds(1));
+    }
+
+    /** Starts self-preservation, and ends it. */
+    private void silenceServices() {
+        history.event("stop all heartbeats");
+        workload.renewing(false);
+        cluster.run(upTo(10_000).plusSeconds(10));
+        history.event("resume the heartbeats");
+        workload.renewing(true);
     }
 
     void partition() {

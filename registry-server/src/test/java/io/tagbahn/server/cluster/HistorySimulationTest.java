@@ -28,27 +28,11 @@ class HistorySimulationTest {
     /** The default build runs this seed, and the slow suite runs the others. */
     private static final long FIRST_SEED = 1;
 
-    private static final int SEEDS = 7;
-    private static final long HINT_FOR_RESTARTED_NODE = 446;
-    private static final long RESTART_MISSED_BY_GOSSIP = 1909;
-    private static final long HINT_FOR_ANOTHER_RING = 368;
-    private static final long READ_REPAIR_FROM_ANOTHER_RING = 1174;
-    private static final long EXPIRY_ON_A_FORMER_HOME = 529;
-    private static final long STALL_OUTLASTS_A_RESTART = 1945;
-    private static final long DELETION_THROUGH_A_STALE_NODE = 47;
+    private static final int SEEDS = 12;
 
     static LongStream seeds() {
         long first = Long.getLong("cluster.seed", FIRST_SEED);
-        return LongStream.concat(
-                LongStream.rangeClosed(first + 1, first + Long.getLong("cluster.seeds", SEEDS)),
-                LongStream.of(
-                        HINT_FOR_RESTARTED_NODE,
-                        RESTART_MISSED_BY_GOSSIP,
-                        HINT_FOR_ANOTHER_RING,
-                        READ_REPAIR_FROM_ANOTHER_RING,
-                        EXPIRY_ON_A_FORMER_HOME,
-                        STALL_OUTLASTS_A_RESTART,
-                        DELETION_THROUGH_A_STALE_NODE));
+        return LongStream.rangeClosed(first + 1, first + Long.getLong("cluster.seeds", SEEDS));
     }
 
     @Test
@@ -69,7 +53,7 @@ class HistorySimulationTest {
         assertThat(report.violations()).isEmpty();
         assertThat(report.mustHold()).isGreaterThan(1_000);
         assertThat(report.mustLack()).isGreaterThan(1_000);
-        assertThat(scenario.workload.cacheHits()).isPositive();
+        assertThat(scenario.workload.reads.cacheHits()).isPositive();
     }
 
     @Tag("slow")
@@ -133,13 +117,34 @@ class HistorySimulationTest {
         assertThat(report.mustHold()).isGreaterThan(1_000);
     }
 
-    /** In this seed, a partition cuts off a node that still has a record for which it no longer gets heartbeats. */
-    @Test
-    void formerHomeThatIsCutOffKeepsALiveInstance() {
-        replacementOfNodesThatOwnEverythingCausesNoViolation(6);
+    /** A former home keeps a record for which it no longer gets heartbeats. */
+    @Tag("slow")
+    @ParameterizedTest(name = "seed {0}")
+    @ValueSource(longs = {1, 6})
+    void formerHomeThatStuttersCausesNoViolation(long seed) {
+        HistoryScenario scenario = new HistoryScenario(seed, 3);
+        scenario.start();
+
+        scenario.stutterAfterJoin();
+
+        assertThat(scenario.finish().violations()).isEmpty();
     }
 
-    /** In this seed, a write reaches a node that still takes its sender for dead. */
+    /** The partition begins when the former homes have just stopped getting heartbeats. */
+    @Test
+    void formerHomeThatIsCutOffKeepsALiveInstance() {
+        HistoryScenario scenario = new HistoryScenario(6, 3);
+        scenario.start();
+        scenario.join();
+        scenario.awaitRecovery();
+        scenario.cluster.run(Duration.ofSeconds(6));
+
+        scenario.partition();
+
+        assertThat(scenario.finish().violations()).isEmpty();
+    }
+
+    /** A write may reach a node that still takes its sender for dead. */
     @Test
     void writesJustAfterAPartitionCauseNoViolation() {
         HistoryScenario scenario = new HistoryScenario(250, 3);
@@ -186,7 +191,7 @@ class HistorySimulationTest {
         while (leaving.isRunning()) {
             scenario.workload.replaceInstances(scenario.cluster.node("n0"));
             scenario.cluster.run(Duration.ofMillis(30));
-            scenario.workload.lookUp(leaving);
+            scenario.workload.reads.lookUp(leaving);
         }
 
         assertThat(scenario.finish().violations()).isEmpty();

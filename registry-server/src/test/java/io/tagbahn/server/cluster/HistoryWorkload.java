@@ -1,36 +1,21 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.cluster;
 
-import io.tagbahn.concurrent.Futures;
 import io.tagbahn.history.History;
-import io.tagbahn.history.Read;
+import io.tagbahn.history.Shop;
 import io.tagbahn.history.Write;
-import io.tagbahn.model.HostPort;
+import io.tagbahn.model.CallContext;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InstanceStatus;
 import io.tagbahn.model.LeaseRef;
-import io.tagbahn.model.Namespace;
 import io.tagbahn.model.RegisterMode;
 import io.tagbahn.model.RegisterRequest;
-import io.tagbahn.model.Selector;
-import io.tagbahn.model.ServiceName;
 import io.tagbahn.model.Tag;
-import io.tagbahn.model.TagPattern;
-import io.tagbahn.semantics.MatchQuery;
-import io.tagbahn.server.cache.ReadMode;
 import io.tagbahn.server.cluster.SimulatedCluster.SimulatedNode;
-import io.tagbahn.server.inference.Visibility;
-import io.tagbahn.server.node.NodeConfig;
-import io.tagbahn.server.protocol.RegisterCommand;
-import io.tagbahn.server.store.InstanceView;
-import io.tagbahn.server.watch.WatchAnswer;
-import io.tagbahn.server.watch.WatchHub;
-import io.tagbahn.server.watch.WatchTarget;
+import io.tagbahn.server.service.registration.RegistryService;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -40,67 +25,101 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BiFunction;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Simulated clients that write, read and watch through random nodes, and record every operation in a history. */
+/**
+ * Simulated services that write through random nodes, beside {@link HistoryReads} and a {@link HistoryOperator}. Every
+ * operation is recorded in a history.
+ */
 final class HistoryWorkload {
 
     static final Duration LEASE = Duration.ofSeconds(10);
 
-    private static final int INSTANCES = 12;
-    private static final String SERVICE = "service";
-    private static final String TAG_PREFIX = "http://example.org/t#";
-    private static final List<String> TAGS =
+    static final String SERVICE = "service";
+
+    /** Its instances never change, so only a mark can wake its watch. */
+    static final String STEADY_SERVICE = "steady";
+
+    static final String TAG_PREFIX = "http://example.org/t#";
+    static final List<String> TAGS =
             IntStream.range(0, 16).mapToObj(i -> TAG_PREFIX + i).toList();
 
-    /** The first tags are read often, so that the nodes cache their results. */
-    private static final int POPULAR_TAGS = 2;
+    /** Shorter than the repair interval, so that it can end on a former home that still has the record. */
+    private static final Duration STEADY_LEASE = Duration.ofSeconds(3);
 
-    private static final Duration STEP = Duration.ofMillis(50);
-    private static final Duration HEARTBEAT_INTERVAL = Duration.ofSeconds(2);
+    private static final int INSTANCES = 12;
+    private static final int PREVIEW_INSTANCES = 2;
+    private static final int STEADY_INSTANCES = 8;
+    private static final Duration WRITE_INTERVAL = Duration.ofMillis(200);
+    private static final Duration CANARY_INTERVAL = Duration.ofSeconds(1);
+    private static final Duration HEARTBEAT_INTERVAL = Duration.ofSeconds(1);
 
-    private final SimulatedCluster cluster;
+    final HistoryReads reads;
+
+    private final HistoryClients clients;
     private final History history;
     private final SplittableRandom random;
     private final List<Slot> slots = new ArrayList<>();
-    private final Map<SimulatedNode, WatchHub> hubs = new LinkedHashMap<>();
-    private final List<Watcher> watchers = new ArrayList<>();
-    private final Set<SimulatedNode> readers = new HashSet<>();
-    private int nextId;
+    private final Slot canary;
     private boolean writing = true;
+    private boolean renewing = true;
 
     /** One service process. It takes a new id after a write with an unknown outcome. */
-    private static final class Slot {
-        private InstanceId id;
+    private final class Slot {
+        private final String namespace;
+        private final String service;
+        private Instance instance;
         private @Nullable Write registration;
         private long generation;
         private boolean hidden;
         private boolean busy;
 
-        Slot(InstanceId id) {
-            this.id = id;
+        Slot(String namespace, String service) {
+            this.namespace = namespace;
+            this.service = service;
+            this.instance = clients.newInstance(namespace, service);
+        }
+
+        void replaceInstance() {
+            instance = clients.newInstance(namespace, service);
+            registration = null;
+            hidden = false;
+        }
+
+        boolean isSteady() {
+            return service.equals(STEADY_SERVICE);
+        }
+
+        LeaseRef lease() {
+            return new LeaseRef(instance.id(), generation);
         }
     }
 
     HistoryWorkload(SimulatedCluster cluster, History history) {
-        this.cluster = cluster;
+        this.clients = new HistoryClients(cluster, history);
         this.history = history;
-        this.random = cluster.random.split();
-        for (int i = 0; i < INSTANCES; i++) {
-            slots.add(new Slot(newId()));
-        }
+        this.random = clients.random;
+        this.reads = new HistoryReads(clients);
+        this.canary = new Slot(History.DEFAULT_NAMESPACE, "canary-release");
+        IntStream.range(0, INSTANCES).forEach(i -> slots.add(new Slot(History.DEFAULT_NAMESPACE, SERVICE)));
+        IntStream.range(0, PREVIEW_INSTANCES).forEach(i -> slots.add(new Slot(Shop.PREVIEW, SERVICE)));
+        IntStream.range(0, STEADY_INSTANCES)
+                .forEach(i -> slots.add(new Slot(History.DEFAULT_NAMESPACE, STEADY_SERVICE)));
     }
 
     void start() {
-        slots.forEach(this::register);
-        for (String entry : List.of(SERVICE, TAGS.get(0))) {
-            Watcher watcher = new Watcher(entry);
-            watchers.add(watcher);
-            watcher.poll();
-        }
-        step();
-        heartbeat();
+        new HistoryOperator(clients, () -> writing).start().thenRun(() -> {
+            slots.forEach(this::register);
+            reads.start();
+            clients.every(WRITE_INTERVAL, () -> write(slots.get(random.nextInt(INSTANCES + PREVIEW_INSTANCES))));
+            clients.every(CANARY_INTERVAL, this::replaceCanary);
+            clients.every(HEARTBEAT_INTERVAL, () -> Shop.WITH_FALLBACK.forEach(this::heartbeat));
+        });
     }
 
     /** Stops changing instances. Heartbeats and reads go on. */
@@ -108,274 +127,154 @@ final class HistoryWorkload {
         writing = false;
     }
 
-    /** Registers a new instance for each service process. The previous ones expire. */
-    void replaceInstances(SimulatedNode via) {
-        for (Slot slot : slots) {
-            retire(slot);
-            register(slot, via);
-        }
+    /** Stops or resumes all heartbeats, as if the network between the services and the registry had failed. */
+    void renewing(boolean now) {
+        renewing = now;
     }
 
-    private void retire(Slot slot) {
-        slot.id = newId();
-        slot.registration = null;
-        slot.hidden = false;
+    /** Registers a new instance for each service process. The previous ones expire. */
+    void replaceInstances(SimulatedNode via) {
+        for (Slot slot : slots.subList(0, INSTANCES)) {
+            slot.replaceInstance();
+            register(slot, via);
+        }
     }
 
     /** Clears all status overrides, and returns their number. */
     int clearOverrides() {
         List<Slot> hidden = slots.stream().filter(slot -> slot.hidden).toList();
-        hidden.forEach(slot -> override(slot, anyNode().orElseThrow()));
+        hidden.forEach(slot -> override(slot, clients.anyReadyNode().orElseThrow()));
         return hidden.size();
     }
 
-    /** Records the watchers' current values, which may lag by the given time. */
-    void recordWatches(Duration delay) {
-        watchers.forEach(watcher -> history.watchValue(watcher.via, watcher.entry, watcher.value, delay));
-    }
-
-    private InstanceId newId() {
-        return new InstanceId("i" + nextId++);
-    }
-
-    private void step() {
-        if (writing && random.nextInt(3) == 0) {
-            write(slots.get(random.nextInt(INSTANCES)));
-        }
-        anyNode().ifPresent(this::lookUp);
-        anyNode().ifPresent(node -> lookUp(node, List.of(TAGS.get(random.nextInt(POPULAR_TAGS)))));
-        switch (random.nextInt(6)) {
-            case 0 -> anyNode().ifPresent(this::list);
-            case 1 -> anyNode().ifPresent(node -> match(node, TAGS.get(random.nextInt(TAGS.size()))));
-            case 2, 3 -> anyNode().ifPresent(node -> match(node, TAGS.get(0)));
-            default -> {}
-        }
-        cluster.at(STEP, this::step);
-    }
-
-    /** Returns a node that accepts requests, which may be paused. */
-    private Optional<SimulatedNode> anyNode() {
-        List<SimulatedNode> nodes = cluster.running().stream()
-                .filter(node -> node.cluster.isReady())
-                .toList();
-        return nodes.isEmpty() ? Optional.empty() : Optional.of(nodes.get(random.nextInt(nodes.size())));
-    }
-
-    // ------------------------------------------------------------ writes
-
     private void write(Slot slot) {
-        if (slot.busy) {
+        if (!writing || slot.busy) {
             return;
         }
         int choice = random.nextInt(10);
         if (slot.registration == null || choice < 4) {
             register(slot);
         } else if (choice < 6) {
-            anyNode().ifPresent(node -> deregister(slot, node));
+            clients.anyReadyNode().ifPresent(node -> deregister(slot, node));
         } else if (choice < 8 || slot.hidden) {
-            anyNode().ifPresent(node -> override(slot, node));
+            clients.anyReadyNode().ifPresent(node -> override(slot, node));
+        }
+    }
+
+    /** Each canary has a new id, so that no version of its record ever matches a query that excludes canaries. */
+    private void replaceCanary() {
+        if (canary.busy) {
+            return;
+        }
+        if (canary.registration != null) {
+            clients.anyReadyNode().ifPresent(node -> deregister(canary, node));
+        } else if (writing) {
+            canary.replaceInstance();
+            register(canary);
         }
     }
 
     private void register(Slot slot) {
-        anyNode().ifPresent(node -> register(slot, node));
+        clients.anyReadyNode().ifPresent(node -> register(slot, node));
     }
 
     private void register(Slot slot, SimulatedNode node) {
-        Set<String> entries = new TreeSet<>();
-        for (int i = random.nextInt(4); i >= 0; i--) {
-            entries.add(TAGS.get(random.nextInt(TAGS.size())));
+        Set<String> tags = new TreeSet<>(slot == canary ? Shop.canaryTags(random) : Shop.anyTags(random));
+        for (int i = slot.service.equals(SERVICE) ? random.nextInt(4) : -1; i >= 0; i--) {
+            tags.add(TAGS.get(random.nextInt(TAGS.size())));
         }
-        RegisterCommand command = RegisterCommand.of(new RegisterRequest(
-                Instance.of(new ServiceName(SERVICE), HostPort.parse("10.0.0.1:80"))
-                        .withId(slot.id),
-                entries.stream().map(Tag::parse).toList(),
-                Optional.of(LEASE),
+        Duration lease = slot.isSteady() ? STEADY_LEASE : LEASE;
+        RegisterRequest request = new RegisterRequest(
+                slot.instance,
+                tags.stream().map(Tag::parse).toList(),
+                Optional.of(lease),
                 RegisterMode.REPLACE,
-                OptionalLong.empty()));
-        entries.add(SERVICE);
-        Write write = history.register(node.id, slot.id.value(), entries, LEASE);
-        track(
-                slot,
-                write,
-                cluster.call(node, deadline -> node.cluster.coordinator().register(command, deadline))
-                        .thenAccept(written -> {
-                            slot.registration = write;
-                            slot.generation = written.generation();
-                        }));
-    }
-
-    private void deregister(Slot slot, SimulatedNode node) {
-        LeaseRef lease = new LeaseRef(slot.id, random.nextBoolean() ? slot.generation : 0);
-        slot.registration = null;
-        track(
-                slot,
-                history.deregister(node.id, slot.id.value()),
-                cluster.call(node, deadline -> node.cluster.coordinator().deregister(lease, deadline)));
-    }
-
-    private void override(Slot slot, SimulatedNode node) {
-        InstanceId id = slot.id;
-        slot.hidden = !slot.hidden;
-        InstanceStatus status = slot.hidden ? InstanceStatus.OUT_OF_SERVICE : InstanceStatus.UP;
-        track(
-                slot,
-                history.override(node.id, id.value(), slot.hidden),
-                cluster.call(node, deadline -> node.cluster.coordinator().setStatus(id, status, "", deadline)));
-    }
-
-    private void track(Slot slot, Write write, CompletionStage<Void> response) {
-        slot.busy = true;
-        response.whenComplete((done, error) -> {
-            slot.busy = false;
-            if (error == null) {
-                write.acknowledged();
-            } else {
-                history.event(write + ": " + Futures.cause(error));
-                retire(slot);
-            }
+                OptionalLong.empty());
+        Set<String> entries = Stream.concat(tags.stream(), Stream.of(slot.service))
+                .map(entry -> History.inNamespace(slot.namespace, entry))
+                .collect(Collectors.toSet());
+        Write write = history.register(node.id, clients.nameOf(slot.instance), entries, lease);
+        send(slot, node, write, (registry, context) -> registry.register(request, context), grant -> {
+            slot.registration = write;
+            slot.generation = grant.generation();
         });
     }
 
-    private void heartbeat() {
+    private void deregister(Slot slot, SimulatedNode node) {
+        LeaseRef lease = new LeaseRef(slot.instance.id(), random.nextBoolean() ? slot.generation : 0);
+        slot.registration = null;
+        Write write = history.deregister(node.id, clients.nameOf(slot.instance));
+        send(slot, node, write, (registry, context) -> registry.deregister(lease, context), done -> {});
+    }
+
+    private void override(Slot slot, SimulatedNode node) {
+        InstanceId id = slot.instance.id();
+        slot.hidden = !slot.hidden;
+        InstanceStatus status = slot.hidden ? InstanceStatus.OUT_OF_SERVICE : InstanceStatus.UP;
+        send(
+                slot,
+                node,
+                history.override(node.id, clients.nameOf(slot.instance), slot.hidden),
+                (registry, context) -> registry.setStatus(id, status, Optional.empty(), context),
+                done -> {});
+    }
+
+    private <T> void send(
+            Slot slot,
+            SimulatedNode node,
+            Write write,
+            BiFunction<RegistryService, CallContext, CompletionStage<T>> request,
+            Consumer<T> onSuccess) {
+        Instance instance = slot.instance;
+        slot.busy = true;
+        clients.call(node, services -> request.apply(services.registry(), HistoryClients.in(slot.namespace)))
+                .whenComplete((response, error) -> {
+                    if (error == null) {
+                        write.acknowledged();
+                    } else {
+                        clients.expect(error);
+                    }
+                    if (!slot.instance.equals(instance)) {
+                        return;
+                    }
+                    slot.busy = false;
+                    if (error == null) {
+                        onSuccess.accept(response);
+                    } else {
+                        slot.replaceInstance();
+                    }
+                });
+    }
+
+    private void heartbeat(String namespace) {
+        if (!renewing) {
+            return;
+        }
         Map<LeaseRef, Runnable> leases = new LinkedHashMap<>();
-        for (Slot slot : slots) {
+        List<Slot> own =
+                slots.stream().filter(slot -> slot.namespace.equals(namespace)).toList();
+        for (Slot slot : own) {
             if (slot.registration != null) {
-                leases.put(new LeaseRef(slot.id, slot.generation), slot.registration.heartbeat());
+                leases.put(slot.lease(), slot.registration.heartbeat());
+            } else if (slot.isSteady() && !slot.busy && writing) {
+                register(slot);
             }
         }
         List<LeaseRef> sent = List.copyOf(leases.keySet());
-        anyNode()
-                .ifPresent(node -> cluster.call(
-                                node, deadline -> node.cluster.coordinator().heartbeat(sent, deadline))
+        clients.anyReadyNode()
+                .ifPresent(node -> clients.call(
+                                node, services -> services.registry().heartbeat(sent, HistoryClients.in(namespace)))
                         .thenAccept(result -> {
                             result.unknown().forEach(leases::remove);
                             result.superseded().forEach(leases::remove);
                             leases.values().forEach(Runnable::run);
-                            for (Slot slot : slots) {
+                            for (Slot slot : own) {
                                 if (!slot.busy
                                         && slot.registration != null
-                                        && result.unknown().contains(new LeaseRef(slot.id, slot.generation))) {
+                                        && result.unknown().contains(slot.lease())) {
                                     register(slot);
                                 }
                             }
                         }));
-        cluster.at(HEARTBEAT_INTERVAL, this::heartbeat);
-    }
-
-    // ------------------------------------------------------------ reads
-
-    void lookUp(SimulatedNode node) {
-        List<String> entries = new ArrayList<>(List.of(SERVICE));
-        entries.addAll(TAGS);
-        // A long list is marked as a whole if one entry is uncertain, so short ones find more.
-        int from = random.nextInt(entries.size());
-        lookUp(node, random.nextBoolean() ? entries : entries.subList(from, Math.min(from + 3, entries.size())));
-    }
-
-    /** Returns the number of reads that a cache has answered. */
-    long cacheHits() {
-        return readers.stream().mapToLong(node -> node.cache.stats().hits()).sum();
-    }
-
-    private void lookUp(SimulatedNode node, List<String> asked) {
-        readers.add(node);
-        Read read = history.read(node.id);
-        cluster.call(node, deadline -> node.cache.find(Namespace.DEFAULT, asked, ReadMode.CONFIRMED, deadline))
-                .whenComplete((found, error) -> {
-                    if (error != null || found.degraded()) {
-                        read.incomplete();
-                        return;
-                    }
-                    Map<String, List<String>> ids = new HashMap<>();
-                    for (int i = 0; i < asked.size(); i++) {
-                        ids.put(asked.get(i), ids(found.peers().get(i)));
-                    }
-                    read.found(ids);
-                });
-    }
-
-    private void list(SimulatedNode node) {
-        Read read = history.read(node.id);
-        cluster.call(node, deadline -> node.cluster.list(TAG_PREFIX, Optional.empty(), TAGS.size(), deadline))
-                .whenComplete((page, error) -> {
-                    if (error != null || page.degraded()) {
-                        read.incomplete();
-                    } else {
-                        read.listed(TAG_PREFIX, page.entries());
-                    }
-                });
-    }
-
-    private void match(SimulatedNode node, String tag) {
-        Read read = history.read(node.id + " (concept query)");
-        cluster.call(
-                        node,
-                        deadline -> node.inference
-                                .in(ReadMode.CONFIRMED)
-                                .match(MatchQuery.of(TagPattern.parse(tag)), Selector.NONE, Visibility.ALL, deadline))
-                .whenComplete((result, error) -> {
-                    if (error != null || result.degraded()) {
-                        read.incomplete();
-                    } else {
-                        read.found(Map.of(
-                                tag,
-                                result.found().stream()
-                                        .flatMap(found -> ids(found.peers()).stream())
-                                        .toList()));
-                    }
-                });
-    }
-
-    private static List<String> ids(List<InstanceView> peers) {
-        return peers.stream().map(peer -> peer.instance().id().value()).toList();
-    }
-
-    /** A long poll that continues on a random node after each response. */
-    private final class Watcher {
-        private final String entry;
-        private Optional<String> token = Optional.empty();
-        private List<String> value = List.of();
-        private String via = "no node";
-
-        Watcher(String entry) {
-            this.entry = entry;
-        }
-
-        void poll() {
-            Optional<SimulatedNode> any = anyNode();
-            if (any.isEmpty()) {
-                cluster.at(STEP, this::poll);
-                return;
-            }
-            SimulatedNode node = any.get();
-            WatchHub hub = hubs.computeIfAbsent(
-                    node,
-                    at -> new WatchHub(
-                            at.cluster,
-                            at.inference,
-                            at.ontologies,
-                            NodeConfig.defaults().watches(),
-                            cluster::nowNanos,
-                            at::schedule));
-            WatchTarget target = new WatchTarget.Entries(List.of(entry));
-            cluster.call(
-                            node,
-                            deadline -> hub.watch(
-                                    target,
-                                    io.tagbahn.server.watch.Watcher.UNKNOWN,
-                                    token,
-                                    Optional.empty(),
-                                    Duration.ofSeconds(2),
-                                    SimulatedCluster.CLIENT_TIMEOUT))
-                    .whenComplete((update, error) -> {
-                        if (error == null && update.answer().orElse(null) instanceof WatchAnswer.Exact exact) {
-                            token = Optional.of(update.token());
-                            value = ids(exact.found().peers().get(0));
-                            via = node.id;
-                        }
-                        cluster.at(STEP, this::poll);
-                    });
-        }
     }
 }

@@ -2,7 +2,9 @@
 package io.tagbahn.server.cluster;
 
 import io.tagbahn.concurrent.Futures;
+import io.tagbahn.history.Answer;
 import io.tagbahn.history.History;
+import io.tagbahn.history.Query;
 import io.tagbahn.history.Read;
 import io.tagbahn.history.Write;
 import io.tagbahn.model.CallContext;
@@ -226,13 +228,13 @@ final class NamespaceWorkload {
                                     .toList();
                     fallbackResults +=
                             found.stream().anyMatch(each -> !each.namespace().equals(namespace)) ? 1 : 0;
-                    read.foundInFirst(
-                            chain.stream().map(Namespace::name).toList(),
-                            SERVICE,
-                            found.stream()
-                                    .map(each -> History.inNamespace(
-                                            each.namespace().name(), each.id().value()))
-                                    .toList());
+                    Query query = Query.of(SERVICE)
+                            .in(chain.stream().map(Namespace::name).toList());
+                    List<String> names = found.stream()
+                            .map(each -> History.inNamespace(
+                                    each.namespace().name(), each.id().value()))
+                            .toList();
+                    read.answered(Map.of(query, Answer.of(names, Answer.Mark.NONE)));
                 });
     }
 

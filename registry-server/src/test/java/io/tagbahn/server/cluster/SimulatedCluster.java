@@ -39,6 +39,7 @@ import io.tagbahn.server.inference.LocalMatcher;
 import io.tagbahn.server.node.NodeConfig;
 import io.tagbahn.server.ontology.OntologyFiles;
 import io.tagbahn.server.ontology.cluster.OntologyReplicator;
+import io.tagbahn.server.protocol.LeaseEvent;
 import io.tagbahn.server.protocol.PersistentCopy;
 import io.tagbahn.server.ring.RingMember;
 import io.tagbahn.server.sim.SimProcess;
@@ -68,10 +69,12 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -135,6 +138,9 @@ public final class SimulatedCluster {
     /** The longest time that a write waits for the store's writer on nodes started later; 0 to write at once. */
     long writerDelayNanosMax;
 
+    /** The longest time that nodes started later take to load their ontologies; 0 to load them at once. */
+    long loadNanosMax;
+
     /** The nodes whose port refuses connections, because their process was killed. */
     final Set<String> refused = new HashSet<>();
 
@@ -150,6 +156,8 @@ public final class SimulatedCluster {
     /** The persistent registrations on each node's disk. */
     final Map<String, Map<InstanceId, PersistentCopy>> logs = new HashMap<>();
 
+    final Map<String, List<LeaseEvent>> leaseEvents = new HashMap<>();
+    final Map<String, OntologyFiles> ontologyFiles = new HashMap<>();
     final Map<String, InMemoryVoterStore> voterStores = new HashMap<>();
     private final Map<String, SimulatedTokenStore> tokenStores = new HashMap<>();
 
@@ -194,6 +202,7 @@ public final class SimulatedCluster {
         public final String id;
         final int number;
         final SimProcess process;
+        final SimulatedThreads threads = new SimulatedThreads(this::later);
         public final RegistrationStore store;
         public final Cluster cluster;
         final ClusterInference inference;
@@ -216,6 +225,7 @@ public final class SimulatedCluster {
         private final List<InlineWriter> writer = new ArrayList<>();
         private final Set<String> unseen = new HashSet<>();
         private boolean told;
+        private long tickedNanos = nowNanos();
 
         SimulatedNode(int number, SimProcess process, int replicas) {
             this.id = process.id();
@@ -233,12 +243,13 @@ public final class SimulatedCluster {
                     now(),
                     disks.getOrDefault(id, List.of()),
                     this::save);
+            replica.leaseEvents().restore(leaseEvents.getOrDefault(id, List.of()), this::saveLeaseEvents, nowNanos());
             LongSupplier ticker = SimulatedCluster.this::nowNanos;
             InferenceEngine meaning = new InferenceEngine(
                     NodeConfig.defaults().ontologies(),
-                    OntologyFiles.inMemory(),
-                    Runnable::run,
-                    Runnable::run,
+                    ontologyFiles.computeIfAbsent(id, node -> OntologyFiles.inMemory()),
+                    threads.get(SimulatedThreads.Job.MATCHER),
+                    threads.get(SimulatedThreads.Job.ONTOLOGIES),
                     1_000_000,
                     ticker);
             ChangeLogs changeLogs = new ChangeLogs(++starts, Retention.of(1_000, 1 << 20, 1 << 20), ticker);
@@ -250,6 +261,9 @@ public final class SimulatedCluster {
                             log,
                             write -> later(Duration.ofNanos(random.nextLong(10 * MILLI)), write),
                             () -> fullDisks.contains(id)));
+            if (loadNanosMax > 0) {
+                threads.stall(SimulatedThreads.Job.ONTOLOGIES, Duration.ofNanos(random.nextLong(loadNanosMax)));
+            }
             meaning.start();
             ClusterConfig config = new ClusterConfig(
                     "simulated",
@@ -264,7 +278,7 @@ public final class SimulatedCluster {
                     lostNodes);
             PeerConnections<SimulatedLink> links =
                     new PeerConnections<>(member -> new SimulatedLink(SimulatedCluster.this, this, member.id()));
-            Scheduler timer = this::schedule;
+            Scheduler timer = threads.scheduler(SimulatedThreads.Job.TIMER);
             SplittableRandom own = random.split();
             this.cluster = new Cluster(
                     id,
@@ -329,22 +343,33 @@ public final class SimulatedCluster {
             return CompletableFuture.completedFuture(null);
         }
 
+        private CompletionStage<Boolean> saveLeaseEvents(Supplier<List<LeaseEvent>> events) {
+            boolean saves = isRunning() && !fullDisks.contains(id);
+            if (saves) {
+                leaseEvents.put(id, events.get());
+            }
+            return CompletableFuture.completedFuture(saves);
+        }
+
         private void whenWriterRuns(Runnable write) {
+            Executor thread = threads.get(SimulatedThreads.Job.WRITER);
             if (writerDelayNanosMax == 0) {
-                write.run();
+                thread.execute(write);
             } else {
-                later(Duration.ofNanos(random.nextLong(writerDelayNanosMax)), write);
+                later(
+                        Duration.ofNanos(random.nextLong(writerDelayNanosMax)),
+                        () -> thread.execute(() -> {
+                            // As in a real node, an overdue tick runs before the writes that have waited.
+                            if (nowNanos() - tickedNanos > TICK_NANOS) {
+                                tickStore();
+                            }
+                            write.run();
+                        }));
             }
         }
 
         Scheduler.Scheduled schedule(Duration delay, Runnable task) {
-            boolean[] cancelled = new boolean[1];
-            later(delay, () -> {
-                if (!cancelled[0]) {
-                    task.run();
-                }
-            });
-            return () -> cancelled[0] = true;
+            return threads.scheduler(SimulatedThreads.Job.OTHER).after(delay, task);
         }
 
         /** Delivers a probe's result only while the process runs. */
@@ -399,9 +424,16 @@ public final class SimulatedCluster {
             List.copyOf(listeners).forEach(Runnable::run);
         }
 
-        private void tick() {
+        private void tickStore() {
+            tickedNanos = nowNanos();
             writer().tick();
-            later(Duration.ofNanos(TICK_NANOS), this::tick);
+        }
+
+        private void tick() {
+            threads.get(SimulatedThreads.Job.WRITER).execute(() -> {
+                tickStore();
+                later(Duration.ofNanos(TICK_NANOS), this::tick);
+            });
         }
 
         void later(Duration delay, Runnable task) {
