@@ -529,8 +529,8 @@ service Peer {
     throws (1: tagbahn.Unauthorized unauthorized, 2: tagbahn.NotReady notReady, 3: tagbahn.Overloaded overloaded,
             4: tagbahn.InvalidArgument invalidArgument)
 
-  /** Records the deregistration of a lost instance. Returns true once it is on disk, and false if it is only in memory. */
-  bool retire(1: required Caller caller, 2: required LeaseDeregistered event)
+  /** Stores expiries and deregistrations that the receiver lacks, and returns how many of them were new to it. */
+  i32 storeLeaseEvents(1: required Caller caller, 2: required LeaseEvents events)
     throws (1: tagbahn.Unauthorized unauthorized, 2: tagbahn.NotReady notReady, 3: tagbahn.Overloaded overloaded,
             4: tagbahn.InvalidArgument invalidArgument)
 

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.cluster;
 
-import io.tagbahn.concurrent.Futures;
 import io.tagbahn.concurrent.Scheduler;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InstanceSelector;
@@ -45,7 +44,6 @@ import io.tagbahn.server.cluster.view.Membership;
 import io.tagbahn.server.cluster.write.LeaseExpiry;
 import io.tagbahn.server.cluster.write.WriteCoordinator;
 import io.tagbahn.server.protocol.Change;
-import io.tagbahn.server.protocol.LeaseEvent;
 import io.tagbahn.server.protocol.OverridePage;
 import io.tagbahn.server.protocol.PersistentPage;
 import io.tagbahn.server.protocol.ScanCursor;
@@ -318,15 +316,7 @@ public final class Cluster implements AutoCloseable {
 
     /** See {@link LostInstances#read}. */
     public CompletionStage<List<LostInstances.Lost>> lost(Namespace namespace, long deadlineNanos) {
-        return LostInstances.read(view(), peers, namespace, deadlineNanos);
-    }
-
-    /** Records the deregistration of a lost instance on every node that responds in time and has this release. Never fails. */
-    public CompletionStage<Void> retire(LeaseEvent.Deregistered event, long deadlineNanos) {
-        return Futures.all(context.replicas(view()).stream()
-                .filter(node -> !node.isStalled())
-                .map(node -> node.retire(event, context.callDeadline(deadlineNanos)))
-                .toList());
+        return LostInstances.read(context, namespace, deadlineNanos);
     }
 
     /** Counts the registered instances of every namespace that has any. */

@@ -241,8 +241,8 @@ final class InProcessReplica implements Replica {
     }
 
     @Override
-    public CompletionStage<Boolean> retire(LeaseEvent.Deregistered event, long deadlineNanos) {
-        return local.leaseEvents().retire(event);
+    public CompletionStage<Integer> storeLeaseEvents(List<LeaseEvent> events, long deadlineNanos) {
+        return CompletableFuture.completedFuture(local.leaseEvents().merge(events));
     }
 
     @Override

@@ -248,8 +248,8 @@ final class SimulatedLink implements RemoteReplica {
     }
 
     @Override
-    public CompletionStage<Boolean> retire(LeaseEvent.Deregistered event, long deadlineNanos) {
-        return callNewMethod(deadlineNanos, node -> node.retire(event, deadlineNanos));
+    public CompletionStage<Integer> storeLeaseEvents(List<LeaseEvent> events, long deadlineNanos) {
+        return callNewMethod(deadlineNanos, node -> node.storeLeaseEvents(events, deadlineNanos));
     }
 
     @Override

@@ -6,28 +6,38 @@ import io.tagbahn.model.Loss;
 import io.tagbahn.model.Namespace;
 import io.tagbahn.model.ServiceName;
 import io.tagbahn.model.StoreKeys;
+import io.tagbahn.server.cluster.ownership.ClusterContext;
 import io.tagbahn.server.cluster.replica.FeatureSupport;
+import io.tagbahn.server.cluster.replica.LeaseEventLog;
 import io.tagbahn.server.cluster.replica.Replica;
-import io.tagbahn.server.cluster.replica.Replicas;
 import io.tagbahn.server.cluster.view.ClusterView;
 import io.tagbahn.server.protocol.Change;
 import io.tagbahn.server.protocol.LeaseEvent;
+import io.tagbahn.server.replication.BatchLimits;
 import io.tagbahn.server.store.RegistrationStore;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BinaryOperator;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the instances of a namespace that expired recently, by merging the lease events of all nodes. The instances of a
  * service have different homes, and any node may have denied a heartbeat, so no single node knows enough.
+ *
+ * <p>The events that decide a result are written back to the nodes that lack them (read repair), so the result stays the same
+ * when the nodes that saw them fail or leave.
  */
 public final class LostInstances {
 
@@ -38,13 +48,27 @@ public final class LostInstances {
 
     private record Denial(String node, LeaseEvent.Denied event) {}
 
+    /** What an event says. Several homes may log it, each at its own time. */
+    private record Fact(boolean expired, InstanceId id, long generation) {
+
+        static Fact of(LeaseEvent event) {
+            if (event instanceof LeaseEvent.Expired expired) {
+                return new Fact(true, event.id(), expired.record().generation());
+            }
+            return new Fact(false, event.id(), event instanceof LeaseEvent.Deregistered gone ? gone.generation() : -1);
+        }
+    }
+
     private static final Comparator<LeaseEvent> BY_TIME =
             Comparator.<LeaseEvent>comparingLong(LeaseEvent::atMillis).thenComparing(LeaseEvent::id);
 
     private final List<LeaseEvent.Expired> expiries = new ArrayList<>();
-    private final Map<ServiceName, Long> deregisteredMillis = new HashMap<>();
-    private final Map<InstanceId, Long> deregisteredGenerations = new HashMap<>();
+    private final Map<ServiceName, LeaseEvent.Deregistered> deregisteredByService = new HashMap<>();
+    private final Map<InstanceId, LeaseEvent.Deregistered> deregisteredById = new HashMap<>();
     private final Map<InstanceId, Denial> denials = new HashMap<>();
+
+    /** The expiries that are reported, and the deregistrations that cancel the others. */
+    private final Set<LeaseEvent> decisive = new LinkedHashSet<>();
 
     private LostInstances() {}
 
@@ -53,12 +77,42 @@ public final class LostInstances {
      * cancels an expiry. Nodes that do not respond in time, or run an earlier release, are left out.
      */
     public static CompletionStage<List<Lost>> read(
-            ClusterView view, Replicas peers, Namespace namespace, long deadlineNanos) {
+            ClusterContext context, Namespace namespace, long deadlineNanos) {
+        ClusterView view = context.view();
         List<Replica> nodes = view.reachable().keySet().stream()
-                .flatMap(node -> peers.get(node, view).stream())
+                .flatMap(node -> context.peers().get(node, view).stream())
                 .toList();
         return FeatureSupport.ask(nodes, node -> events(node, namespace, 0, new ArrayList<>(), deadlineNanos))
-                .thenApply(answered -> merge(answered.responses()));
+                .thenCompose(answered -> {
+                    Map<String, List<LeaseEvent>> byNode = answered.responses();
+                    LostInstances all = new LostInstances();
+                    new TreeMap<>(byNode).forEach((node, events) -> events.forEach(event -> all.add(node, event)));
+                    List<Lost> lost = all.lost();
+                    return FeatureSupport.ask(nodes, node -> all.repair(context, node, byNode.get(node.id())))
+                            .thenApply(repaired -> lost);
+                });
+    }
+
+    /**
+     * Sends a node as many of the decisive events that it lacks as fit into a message. The next read sends the rest.
+     *
+     * @param known null if the node did not respond
+     */
+    private CompletionStage<Integer> repair(ClusterContext context, Replica node, @Nullable List<LeaseEvent> known) {
+        if (known == null || decisive.isEmpty()) {
+            return CompletableFuture.completedFuture(0);
+        }
+        Set<Fact> facts = known.stream().map(Fact::of).collect(Collectors.toSet());
+        List<LeaseEvent> missing = BatchLimits.first(
+                decisive.stream()
+                        .filter(event -> !facts.contains(Fact.of(event)))
+                        .toList(),
+                Integer.MAX_VALUE,
+                context.config().copyBytesMax(),
+                LeaseEventLog::bytesOf);
+        return missing.isEmpty()
+                ? CompletableFuture.completedFuture(0)
+                : node.storeLeaseEvents(missing, context.callDeadline());
     }
 
     private static CompletionStage<List<LeaseEvent>> events(
@@ -71,18 +125,13 @@ public final class LostInstances {
         });
     }
 
-    private static List<Lost> merge(Map<String, List<LeaseEvent>> byNode) {
-        LostInstances all = new LostInstances();
-        new TreeMap<>(byNode).forEach((node, events) -> events.forEach(event -> all.add(node, event)));
-        return all.lost();
-    }
-
     private void add(String node, LeaseEvent event) {
         if (event instanceof LeaseEvent.Expired expired) {
             expiries.add(expired);
         } else if (event instanceof LeaseEvent.Deregistered gone) {
-            deregisteredMillis.merge(gone.service(), gone.atMillis(), Math::max);
-            deregisteredGenerations.merge(gone.id(), gone.generation(), Math::max);
+            deregisteredByService.merge(gone.service(), gone, BinaryOperator.maxBy(BY_TIME));
+            deregisteredById.merge(
+                    gone.id(), gone, BinaryOperator.maxBy(Comparator.comparingLong(LeaseEvent.Deregistered::generation)));
         } else if (event instanceof LeaseEvent.Denied denied) {
             denials.merge(
                     denied.id(),
@@ -96,8 +145,11 @@ public final class LostInstances {
         Set<Offer> seen = new HashSet<>();
         List<Lost> lost = new ArrayList<>();
         for (LeaseEvent.Expired expired : expiries) {
-            if (!isRetired(expired)
-                    && seen.add(new Offer(expired.service(), expired.record().entries()))) {
+            Optional<LeaseEvent.Deregistered> retirement = retirement(expired);
+            if (retirement.isPresent()) {
+                decisive.add(retirement.get());
+            } else if (seen.add(new Offer(expired.service(), expired.record().entries()))) {
+                decisive.add(expired);
                 lost.add(
                         new Lost(expired.record(), new Loss(Instant.ofEpochMilli(expired.atMillis()), cause(expired))));
             }
@@ -106,10 +158,11 @@ public final class LostInstances {
     }
 
     /** A home that missed a deregistration sees the lease expire afterwards, so the generation counts as well as the time. */
-    private boolean isRetired(LeaseEvent.Expired expired) {
-        return deregisteredMillis.getOrDefault(expired.service(), Long.MIN_VALUE) >= expired.atMillis()
-                || deregisteredGenerations.getOrDefault(expired.id(), 0L)
-                        >= expired.record().generation();
+    private Optional<LeaseEvent.Deregistered> retirement(LeaseEvent.Expired expired) {
+        return Optional.ofNullable(deregisteredByService.get(expired.service()))
+                .filter(gone -> gone.atMillis() >= expired.atMillis())
+                .or(() -> Optional.ofNullable(deregisteredById.get(expired.id()))
+                        .filter(gone -> gone.generation() >= expired.record().generation()));
     }
 
     /** The cause names no token, because everyone who may read the service sees it. */

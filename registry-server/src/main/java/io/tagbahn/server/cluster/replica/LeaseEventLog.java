@@ -27,7 +27,7 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * The lease events of the last hour that this node has seen, from which lost services are derived. Thread-safe.
+ * The lease events of the last hour that this node has seen or been told of, from which lost services are derived. Thread-safe.
  *
  * <p>A tombstone holds only an id and is soon discarded, so it cannot say which service has gone. This log keeps the
  * latest expiry of each service and set of tags, the latest deregistration of each service, and the latest denied
@@ -44,7 +44,7 @@ public final class LeaseEventLog implements DepartureListener {
     /** The maximum number of characters in the entries that are kept of an expired instance. */
     static final int ENTRY_CHARS_MAX = 16_000;
 
-    /** The estimated heap size of an event without its texts. It also exceeds the encoded size. */
+    /** The estimated heap size of an event without its texts. */
     private static final int EVENT_BYTES = 256;
 
     /** The shortest time between two writes in the background. */
@@ -71,6 +71,10 @@ public final class LeaseEventLog implements DepartureListener {
     private LeaseEventStore disk = LeaseEventStore.NONE;
     private boolean unsaved;
     private long savedNanos;
+
+    /** Events up to this time are older than the retention. */
+    private long forgottenMillis = Long.MIN_VALUE;
+
     private long lastPosition;
     private long bytes;
 
@@ -112,29 +116,51 @@ public final class LeaseEventLog implements DepartureListener {
         add(new LeaseEvent.Denied(key, reason, atMillis));
     }
 
-    private void add(LeaseEvent event) {
-        if (event instanceof LeaseEvent.Expired expired) {
-            Offer offer =
-                    new Offer(expired.service(), expired.record().entries().hashCode());
-            add(offer, event, BatchLimits.bytesOf(expired.record()));
-        } else if (event instanceof LeaseEvent.Deregistered gone) {
-            add(
-                    gone.service(),
-                    event,
-                    BatchLimits.bytesOf(gone.id()) + Utf8.length(gone.service().value()));
-        } else {
-            add(event.id(), event, BatchLimits.bytesOf(event.id()));
+    /** Adds those events of other nodes that are later than its own about the same subject, and returns their number. */
+    public synchronized int merge(List<LeaseEvent> events) {
+        int added = 0;
+        for (LeaseEvent event : events) {
+            Partition partition = partitions.get(partitionOf(event));
+            Logged known = partition == null ? null : partition.bySubject.get(subjectOf(event));
+            if (event.atMillis() > (known == null ? forgottenMillis : known.event().atMillis())) {
+                add(event);
+                added++;
+            }
         }
+        flush();
+        return added;
     }
 
-    private synchronized void add(Object subject, LeaseEvent event, long contentBytes) {
-        Partition partition = partitions.computeIfAbsent(
-                new PartitionKey(StoreKeys.namespace(event.id()), event instanceof LeaseEvent.Denied),
-                first -> new Partition());
+    /** Returns the estimated size of an event. It also exceeds the encoded size. */
+    public static long bytesOf(LeaseEvent event) {
+        if (event instanceof LeaseEvent.Expired expired) {
+            return EVENT_BYTES + BatchLimits.bytesOf(expired.record());
+        }
+        return EVENT_BYTES
+                + BatchLimits.bytesOf(event.id())
+                + (event instanceof LeaseEvent.Deregistered gone
+                        ? Utf8.length(gone.service().value())
+                        : 0);
+    }
+
+    private static Object subjectOf(LeaseEvent event) {
+        if (event instanceof LeaseEvent.Expired expired) {
+            return new Offer(expired.service(), expired.record().entries().hashCode());
+        }
+        return event instanceof LeaseEvent.Deregistered gone ? gone.service() : event.id();
+    }
+
+    private static PartitionKey partitionOf(LeaseEvent event) {
+        return new PartitionKey(StoreKeys.namespace(event.id()), event instanceof LeaseEvent.Denied);
+    }
+
+    private synchronized void add(LeaseEvent event) {
+        Object subject = subjectOf(event);
+        Partition partition = partitions.computeIfAbsent(partitionOf(event),                first -> new Partition());
         // Denials are saved with the next expiry. Callers without a token must not be able to cause writes.
         unsaved |= !(event instanceof LeaseEvent.Denied);
         remove(partition, subject);
-        Logged logged = new Logged(++lastPosition, event, EVENT_BYTES + contentBytes);
+        Logged logged = new Logged(++lastPosition, event, bytesOf(event));
         partition.bySubject.put(subject, logged);
         partition.bytes += logged.bytes();
         bytes += logged.bytes();
@@ -154,9 +180,10 @@ public final class LeaseEventLog implements DepartureListener {
 
     /** Discards the events that are older than the retention. */
     synchronized void forget(long nowMillis) {
+        forgottenMillis = nowMillis - RETENTION.toMillis();
         for (Partition partition : partitions.values()) {
             while (!partition.bySubject.isEmpty()
-                    && nowMillis - partition.oldest().getValue().event().atMillis() >= RETENTION.toMillis()) {
+                    && partition.oldest().getValue().event().atMillis() <= forgottenMillis) {
                 remove(partition, partition.oldest().getKey());
             }
         }
@@ -214,6 +241,8 @@ public final class LeaseEventLog implements DepartureListener {
         return Stream.of(new PartitionKey(namespace, false), new PartitionKey(namespace, true))
                 .flatMap(key -> Stream.ofNullable(partitions.get(key)))
                 .flatMap(partition -> partition.bySubject.values().stream())
+                // A merged event may be older than those before it, and is then discarded late.
+                .filter(each -> each.event().atMillis() > forgottenMillis)
                 .toList();
     }
 }

@@ -100,8 +100,8 @@ public interface Replica {
     /** Returns a page of the recent lease events that the node has seen in a namespace. The first page is after 0. */
     CompletionStage<LeaseEventPage> leaseEvents(Namespace namespace, long after, long deadlineNanos);
 
-    /** Records the deregistration of a lost instance. Returns true once it is on disk, and false if the write failed. */
-    CompletionStage<Boolean> retire(LeaseEvent.Deregistered event, long deadlineNanos);
+    /** Stores lease events that other nodes have seen, and returns how many of them were new to the node. */
+    CompletionStage<Integer> storeLeaseEvents(List<LeaseEvent> events, long deadlineNanos);
 
     /**
      * Returns a page of the data that the requesting node should have, for state transfer.

@@ -39,9 +39,11 @@ import io.tagbahn.server.protocol.WriteRequest;
 import io.tagbahn.server.protocol.WriteResponse;
 import io.tagbahn.server.store.InstanceView;
 import io.tagbahn.server.trace.Span;
+import io.tagbahn.thrift.ServicePeer;
 import io.tagbahn.thrift.peer.Caller;
 import io.tagbahn.thrift.peer.Peer;
 import io.tagbahn.wire.WireErrors;
+import io.tagbahn.wire.WireInstance;
 import io.tagbahn.wire.WireInventory;
 import io.tagbahn.wire.WireLease;
 import java.time.Duration;
@@ -287,13 +289,14 @@ public final class PeerClient implements RemoteReplica {
     }
 
     @Override
-    public CompletionStage<Boolean> retire(LeaseEvent.Deregistered event, long deadlineNanos) {
+    public CompletionStage<Integer> storeLeaseEvents(List<LeaseEvent> events, long deadlineNanos) {
         return call(
-                "retire",
+                "storeLeaseEvents",
                 deadlineNanos,
-                from -> new Peer.retire_args(from, WireLeaseEvents.toWire(event)),
-                Peer.retire_result::new,
-                Peer.retire_result::isSuccess);
+                from -> new Peer.storeLeaseEvents_args(
+                        from, WireLeaseEvents.toWire(new LeaseEventPage(events, OptionalLong.empty()))),
+                Peer.storeLeaseEvents_result::new,
+                Peer.storeLeaseEvents_result::getSuccess);
     }
 
     @Override

@@ -12,9 +12,12 @@ import io.tagbahn.server.protocol.CheckStatus;
 import io.tagbahn.server.protocol.DigestScope;
 import io.tagbahn.server.protocol.VoterOffer;
 import io.tagbahn.server.protocol.WriteRequest;
+import io.tagbahn.server.store.InstanceView;
+import io.tagbahn.thrift.ServicePeer;
 import io.tagbahn.thrift.peer.Caller;
 import io.tagbahn.thrift.peer.Looked;
 import io.tagbahn.thrift.peer.Peer;
+import io.tagbahn.wire.EncodedServicePeer;
 import io.tagbahn.wire.WireInventory;
 import io.tagbahn.wire.WireLease;
 import java.time.Duration;
@@ -265,13 +268,14 @@ public final class PeerEdge {
                         .leaseEvents(namespace(arguments.getCaller().getNs()), arguments.getAfter(), deadline)
                         .thenApply(WireLeaseEvents::toWire));
         method(
-                "retire",
-                Peer.retire_args::new,
-                Peer.retire_args::getCaller,
-                Peer.retire_result::new,
-                (result, saved) -> result.setSuccess(saved),
-                (local, arguments, deadline) ->
-                        local.replica().retire(WireLeaseEvents.fromWire(arguments.getEvent()), deadline));
+                "storeLeaseEvents",
+                Peer.storeLeaseEvents_args::new,
+                Peer.storeLeaseEvents_args::getCaller,
+                Peer.storeLeaseEvents_result::new,
+                (result, stored) -> result.setSuccess(stored),
+                (local, arguments, deadline) -> local.replica()
+                        .storeLeaseEvents(
+                                WireLeaseEvents.fromWire(arguments.getEvents()).events(), deadline));
         method(
                 "countNamespaces",
                 Peer.countNamespaces_args::new,

@@ -52,7 +52,8 @@ public final class WireLeaseEvents {
             if (event instanceof LeaseEvent.Expired expired) {
                 wire.addToExpired(new LeaseExpired(WireChange.record(expired.record()), event.atMillis()));
             } else if (event instanceof LeaseEvent.Deregistered gone) {
-                wire.addToDeregistered(toWire(gone));
+                wire.addToDeregistered(new LeaseDeregistered(
+                        gone.id().value(), gone.service().value(), gone.generation(), event.atMillis()));
             } else if (event instanceof LeaseEvent.Denied denied) {
                 wire.addToDenied(
                         new LeaseDenied(denied.id().value(), WireErrors.toWire(denied.reason()), event.atMillis()));
@@ -62,25 +63,17 @@ public final class WireLeaseEvents {
         return wire;
     }
 
-    static LeaseDeregistered toWire(LeaseEvent.Deregistered gone) {
-        return new LeaseDeregistered(gone.id().value(), gone.service().value(), gone.generation(), gone.atMillis());
-    }
-
-    static LeaseEvent.Deregistered fromWire(LeaseDeregistered gone) {
-        return new LeaseEvent.Deregistered(
-                new InstanceId(gone.getInstanceId()),
-                new ServiceName(gone.getServiceName()),
-                gone.getGeneration(),
-                gone.getAtMillis());
-    }
-
     static LeaseEventPage fromWire(LeaseEvents wire) {
         List<LeaseEvent> events = new ArrayList<>();
         for (LeaseExpired expired : wire.getExpired()) {
             events.add(new LeaseEvent.Expired(WireChange.record(expired.getRecord()), expired.getAtMillis()));
         }
         for (LeaseDeregistered gone : wire.getDeregistered()) {
-            events.add(fromWire(gone));
+            events.add(new LeaseEvent.Deregistered(
+                    new InstanceId(gone.getInstanceId()),
+                    new ServiceName(gone.getServiceName()),
+                    gone.getGeneration(),
+                    gone.getAtMillis()));
         }
         for (LeaseDenied denied : wire.getDenied()) {
             events.add(new LeaseEvent.Denied(

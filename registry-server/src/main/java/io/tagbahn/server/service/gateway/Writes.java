@@ -128,15 +128,21 @@ public final class Writes {
     /** Records the deregistration of an instance if it is lost, so that its service is no longer listed. */
     private CompletionStage<Void> retire(InstanceId key, long deadlineNanos) {
         NodeData data = guard.data();
-        return data.cluster()
-                .lost(caller.namespace(), guard.preliminaryDeadline(deadlineNanos))
-                .thenCompose(all -> Futures.all(all.stream()
-                        .map(LostInstances.Lost::record)
-                        .filter(record -> record.id().equals(key) && mayModify(record.plain()))
-                        .map(record -> new LeaseEvent.Deregistered(
-                                key, record.instance().serviceName(), record.generation(), data.hybridMillis()))
-                        .map(event -> data.cluster().retire(event, deadlineNanos))
-                        .toList()));
+        Supplier<CompletionStage<List<LostInstances.Lost>>> read =
+                () -> data.cluster().lost(caller.namespace(), guard.preliminaryDeadline(deadlineNanos));
+        return read.get().thenCompose(all -> {
+            List<CompletionStage<Boolean>> retired = all.stream()
+                    .map(LostInstances.Lost::record)
+                    .filter(record -> record.id().equals(key) && mayModify(record.plain()))
+                    .map(record -> new LeaseEvent.Deregistered(
+                            key, record.instance().serviceName(), record.generation(), data.hybridMillis()))
+                    .map(event -> data.store().leaseEvents().retire(event))
+                    .toList();
+            // Reading again copies the retirement to the other nodes.
+            return retired.isEmpty()
+                    ? CompletableFuture.completedFuture(null)
+                    : Futures.all(retired).thenCompose(saved -> read.get()).thenAccept(rest -> {});
+        });
     }
 
     private boolean mayModify(Change.RecordCopy plain) {
