@@ -73,7 +73,14 @@ final class ChaosIT {
         JsonObject row = rows.get(0);
         assertThat(row.has("broken")).as(row.toString()).isFalse();
         assertThat(row.get("violations").getAsLong()).as(row.toString()).isZero();
-        for (String figure : List.of("killFaults", "registrations", "tagLookups", "watchValues")) {
+        for (String figure : List.of(
+                "killFaults",
+                "registrations",
+                "tagLookups",
+                "combinedQueries",
+                "dnsLookups",
+                "canaries",
+                "watchValues")) {
             assertThat(row.get(figure).getAsLong()).as(figure + " in " + row).isPositive();
         }
     }

@@ -3,7 +3,6 @@ package io.tagbahn.history;
 
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -132,11 +131,6 @@ public final class History {
      */
     public Watch watch(Query query, Duration delay) {
         return new Watch(this, query, delay);
-    }
-
-    /** Records the current value of a watch of one entry, which may lag behind by a delay. */
-    public void watchValue(String via, String entry, Collection<String> instances, Duration delay) {
-        watch(queryOf(entry), delay).delivered(via, Answer.of(instances, Answer.Mark.NONE));
     }
 
     /** Returns the same object for each entry, because a long history holds it thousands of times. */

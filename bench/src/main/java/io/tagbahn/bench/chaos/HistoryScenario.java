@@ -134,6 +134,7 @@ final class HistoryScenario implements Scenario {
                 .with("readsIncomplete", report.incompleteReads())
                 .with("checkedPresent", report.mustHold())
                 .with("checkedAbsent", report.mustLack())
+                .with("checkedExcluded", report.excluded())
                 .with("violations", report.violationCount());
         findings.add(Finding.of(
                 name(),

@@ -111,8 +111,8 @@ final class BenchChaosCommand implements Callable<Integer> {
             names = "--fault",
             paramLabel = "KIND",
             description =
-                    "Inject this fault in the history scenario: kill, wipe, downtime, restart, pause, join, leave, "
-                            + "partition, skew or disk. Repeatable. Default: all.")
+                    "Inject this fault in the history scenario: kill, wipe, downtime, restart, pause, stutter, stall, "
+                            + "join, leave, partition, skew or disk. Repeatable. Default: all.")
     private List<String> faults = new ArrayList<>();
 
     @Option(

@@ -80,10 +80,11 @@ final class HistoryReads {
     void start() {
         watchers.add(new Watcher(Form.ENTRY, Query.of(HistoryWorkload.SERVICE)));
         watchers.add(new Watcher(Form.ENTRY, Query.of(HistoryWorkload.STEADY_SERVICE)));
+        watchers.add(new Watcher(Form.COMBINATION, Shop.PAYMENTS_WITHOUT_CANARIES));
         watchers.add(
                 random.nextBoolean()
                         ? new Watcher(Form.CONCEPT, Shop.anyConcept(random))
-                        : new Watcher(Form.FIRST, Shop.anyConcept(random)));
+                        : new Watcher(Form.FIRST, Shop.anyCombination(random)));
         watchers.forEach(Watcher::poll);
         clients.every(Duration.ofSeconds(1), () -> watchers.forEach(Watcher::compare));
         clients.every(STEP, () -> clients.anyNode().ifPresent(this::readAnything));
@@ -113,7 +114,7 @@ final class HistoryReads {
             case 8 ->
                 ask(node, Form.CONCEPT, Query.of(tags.get(random.nextBoolean() ? 0 : random.nextInt(tags.size()))));
             case 9, 10 -> ask(node, Form.CONCEPT, Shop.anyConcept(random));
-            case 11, 12 -> ask(node, Form.COMBINATION, Shop.anyConcept(random));
+            case 11, 12 -> ask(node, Form.COMBINATION, Shop.anyCombination(random));
             case 13 -> ask(node, Form.ENTRY, Query.of(HistoryWorkload.SERVICE).in(Shop.WITH_FALLBACK));
             case 14 -> resolve(node, Shop.anyConcept(random), "concept");
             default -> resolve(node, Query.of(HistoryWorkload.SERVICE), "service");

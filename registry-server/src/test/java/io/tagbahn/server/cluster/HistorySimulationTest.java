@@ -53,6 +53,7 @@ class HistorySimulationTest {
         assertThat(report.violations()).isEmpty();
         assertThat(report.mustHold()).isGreaterThan(1_000);
         assertThat(report.mustLack()).isGreaterThan(1_000);
+        assertThat(report.excluded()).isPositive();
         assertThat(scenario.workload.reads.cacheHits()).isPositive();
     }
 
@@ -120,7 +121,7 @@ class HistorySimulationTest {
     /** A former home keeps a record for which it no longer gets heartbeats. */
     @Tag("slow")
     @ParameterizedTest(name = "seed {0}")
-    @ValueSource(longs = {1, 6})
+    @ValueSource(longs = {1, 7})
     void formerHomeThatStuttersCausesNoViolation(long seed) {
         HistoryScenario scenario = new HistoryScenario(seed, 3);
         scenario.start();

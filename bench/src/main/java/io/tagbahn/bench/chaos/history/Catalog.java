@@ -4,6 +4,8 @@ package io.tagbahn.bench.chaos.history;
 import io.tagbahn.bench.chaos.fixture.Fleet;
 import io.tagbahn.client.OntologyFile;
 import io.tagbahn.client.RegistryClient;
+import io.tagbahn.history.History;
+import io.tagbahn.model.HostPort;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.Iri;
@@ -55,6 +57,9 @@ final class Catalog {
     private final List<Item> retired = new ArrayList<>();
     private int created;
 
+    /** The name in the history of each instance, by the last three bytes of its address. */
+    private final List<String> names = new ArrayList<>();
+
     /** The number of classes in the last ontology that was acknowledged. */
     private volatile int classes;
 
@@ -70,12 +75,24 @@ final class Catalog {
         classes = count;
     }
 
+    /** Returns an instance with an id and an address of its own. */
+    synchronized Instance newInstance(String namespace, String service) {
+        int number = names.size();
+        String id = "i" + number;
+        names.add(History.inNamespace(namespace, id));
+        String address = "10." + (number >> 16) + "." + ((number >> 8) & 0xFF) + "." + (number & 0xFF) + ":8080";
+        return Instance.of(Fleet.service(service), HostPort.parse(address)).withId(new InstanceId(id));
+    }
+
+    /** Returns the name in the history of the instance at an IPv4 address. */
+    synchronized String nameAt(int address) {
+        return names.get(address & 0xFF_FFFF);
+    }
+
     synchronized Item create() {
         int number = created++;
         int service = number / INSTANCES_PER_SERVICE;
-        Instance instance = Instance.of(
-                        Fleet.service(String.format(Locale.ROOT, "shop-%06d", service)), Fleet.address(number % 60_000))
-                .withId(new InstanceId("i" + number));
+        Instance instance = newInstance(History.DEFAULT_NAMESPACE, String.format(Locale.ROOT, "shop-%06d", service));
         List<String> tags = IntStream.range(0, TAGS_EACH)
                 .mapToObj(i -> "urn:tag:" + (number + i))
                 .toList();

@@ -11,6 +11,8 @@ import io.tagbahn.history.Partition;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;
+import java.util.EnumSet;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -30,6 +32,13 @@ public final class FaultInjector {
     /** A node that resumes repeats its state transfer, but does not report when that is done. */
     private static final Duration CATCH_UP = Duration.ofSeconds(6);
 
+    /** The threads that stall, in turn. */
+    private static final List<String> THREADS =
+            List.of("registry-writer", "cluster-timer", "watches", "gossip", "ontologies");
+
+    private static final Duration STUTTER_PAUSE = Duration.ofMillis(500);
+    private static final Duration STUTTER_RUN = Duration.ofMillis(100);
+
     private static final Set<FaultKind> CRASHES = Set.of(FaultKind.KILL, FaultKind.WIPE, FaultKind.DOWNTIME);
 
     private final Testbed testbed;
@@ -37,6 +46,7 @@ public final class FaultInjector {
     private final Workload workload;
     private final Consumer<String> log;
     private final Map<FaultKind, Integer> injected = new EnumMap<>(FaultKind.class);
+    private final Map<Host, SuspendedThread> suspended = new HashMap<>();
     private Optional<Partition> partition = Optional.empty();
 
     public FaultInjector(Testbed testbed, History history, Workload workload, Consumer<String> log) {
@@ -65,21 +75,40 @@ public final class FaultInjector {
         round.faults().forEach(this::begin);
         hosts(round, Set.of(FaultKind.JOIN)).forEach(host -> testbed.start(host, testbed.serving()));
         workload.stir();
-        Waiting.pause(round.length());
+        endure(round);
         recover(round);
+    }
+
+    /** Lets the length of a round pass, in which some nodes may stutter. */
+    private void endure(Round round) {
+        List<Host> stuttering = hosts(round, Set.of(FaultKind.STUTTER));
+        long endNanos = System.nanoTime() + round.length().toNanos();
+        while (!stuttering.isEmpty() && endNanos - System.nanoTime() > STUTTER_PAUSE.toNanos()) {
+            stuttering.forEach(Host::pause);
+            Waiting.pause(STUTTER_PAUSE);
+            stuttering.forEach(Host::resume);
+            Waiting.pause(STUTTER_RUN);
+        }
+        Waiting.pause(Duration.ofNanos(Math.max(0, endNanos - System.nanoTime())));
     }
 
     private void begin(Fault fault) {
         injected.merge(fault.kind(), 1, Integer::sum);
         Host host = testbed.host(fault.hosts().get(0));
         switch (fault.kind()) {
-            case KILL, DOWNTIME, JOIN, DISK -> {}
+            case KILL, DOWNTIME, STUTTER, JOIN, DISK -> {}
             case WIPE -> testbed.wipe(host);
             case RESTART, LEAVE -> {
                 host.serving(false);
                 host.node().terminate();
             }
             case PAUSE -> host.pause();
+            case STALL -> {
+                String thread = THREADS.get((injected(FaultKind.STALL) - 1) % THREADS.size());
+                note("suspend the thread " + thread + " of " + host.node().id());
+                host.pausing(true);
+                suspended.put(host, new SuspendedThread(host.debugger, thread));
+            }
             case PARTITION -> {
                 workload.partitioned(true);
                 partition = Optional.of(history.partition(describe(fault)));
@@ -95,6 +124,12 @@ public final class FaultInjector {
             note("resume " + host.node().id());
             host.resume();
         }
+        suspended.forEach((host, thread) -> {
+            note("resume the thread of " + host.node().id());
+            thread.close();
+            host.pausing(false);
+        });
+        suspended.clear();
         hosts(round, Set.of(FaultKind.RESTART, FaultKind.LEAVE))
                 .forEach(host -> host.node().awaitEnd());
         List<Host> starting = new ArrayList<>(hosts(round, Set.of(FaultKind.JOIN)));
@@ -118,7 +153,8 @@ public final class FaultInjector {
             partition = Optional.empty();
             Waiting.pause(CONVERGENCE);
             workload.partitioned(false);
-        } else if (round.has(FaultKind.PAUSE)) {
+        } else if (!hosts(round, EnumSet.range(FaultKind.PAUSE, FaultKind.STALL))
+                .isEmpty()) {
             Waiting.pause(CATCH_UP);
         }
         note("recovered");

@@ -15,6 +15,10 @@ public enum FaultKind {
     RESTART,
     /** {@code SIGSTOP} and {@code SIGCONT}. */
     PAUSE,
+    /** {@code SIGSTOP} for fractions of a second, again and again. */
+    STUTTER,
+    /** One thread of a node is suspended, while the others run. */
+    STALL,
     /** A new node joins. */
     JOIN,
     /** A node leaves for good. */

@@ -95,9 +95,12 @@ public final class FaultSchedule {
         } else {
             addNodeFaults(first, healthy, faults);
         }
-        Duration length = first == FaultKind.DOWNTIME
-                ? TOMBSTONE.plus(between(8, 12))
-                : first == FaultKind.PARTITION ? between(2, 12) : between(1, 8);
+        Duration length = switch (first) {
+            case DOWNTIME -> TOMBSTONE.plus(between(8, 12));
+            case PARTITION -> between(2, 12);
+            case STUTTER -> between(12, 16); // long enough for a lease to end on a former home
+            default -> between(1, 8);
+        };
         // Half of the rounds begin while the ownership changes of the last one are still settling.
         return new Round(faults, length, random.nextInt(3) > 0, random.nextBoolean() ? between(0, 2) : between(5, 8));
     }

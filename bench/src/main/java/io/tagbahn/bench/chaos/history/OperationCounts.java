@@ -18,10 +18,22 @@ public final class OperationCounts {
         sent.merge(type, 1L, Long::sum);
     }
 
-    synchronized void failed(String type, RegistryException error) {
+    synchronized void failed(String type, Exception error) {
         String key = type + " failed with " + error.getClass().getSimpleName();
         errors.merge(key, 1L, Long::sum);
         lastMessages.put(key, String.valueOf(error.getMessage()));
+    }
+
+    /** Makes a call, counts it, and returns whether it succeeded. */
+    boolean succeeds(String type, Runnable call) {
+        sent(type);
+        try {
+            call.run();
+            return true;
+        } catch (RegistryException e) {
+            failed(type, e);
+            return false;
+        }
     }
 
     public synchronized void addTo(Figures figures) {

@@ -3,23 +3,25 @@ package io.tagbahn.bench.chaos.history;
 
 import io.tagbahn.bench.chaos.history.Catalog.Item;
 import io.tagbahn.bench.chaos.history.Testbed.Host;
-import io.tagbahn.client.SemanticAnswer;
 import io.tagbahn.client.ServicePeers;
+import io.tagbahn.history.Answer;
 import io.tagbahn.history.History;
+import io.tagbahn.history.Query;
 import io.tagbahn.history.Read;
-import io.tagbahn.model.Degradable;
-import io.tagbahn.model.Instance;
+import io.tagbahn.history.Shop;
+import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.NamesPage;
 import io.tagbahn.model.NoPeersAvailable;
 import io.tagbahn.model.RegistryException;
-import io.tagbahn.model.TagPeers;
+import java.io.IOException;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /** Makes reads of each type and records them in a history. Thread-safe. */
 final class RecordedReads {
@@ -27,41 +29,50 @@ final class RecordedReads {
     /** Small, so that a listing has several pages. */
     private static final int PAGE_SIZE = 4;
 
+    private final Catalog catalog;
     private final History history;
     private final OperationCounts counts;
 
-    RecordedReads(History history, OperationCounts counts) {
+    RecordedReads(Catalog catalog, History history, OperationCounts counts) {
+        this.catalog = catalog;
         this.history = history;
         this.counts = counts;
     }
 
+    /** Returns the answers, or none if the lookup failed. */
+    <R> Map<Query, Answer> ask(Host host, Question<R> question) {
+        return record(question.type(), host, question.queries(), () -> {
+            R result = question.lookup().apply(question.client(host));
+            return query -> question.answer().apply(result, query);
+        });
+    }
+
     void byName(Host host, Item item) {
-        record("nameLookups", host, List.of(item.name()), read -> {
+        record("nameLookups", host, List.of(Query.of(item.name())), () -> {
             ServicePeers found = host.client.discover(item.name());
-            complete(read, found, Map.of(item.name(), ids(found.instances())));
+            return query -> Question.answer(found.instances(), found);
         });
     }
 
-    void byTags(Host host, List<String> entries) {
-        record("tagLookups", host, entries, read -> {
-            TagPeers found = host.client.tagDiscover(entries);
-            complete(read, found, ids(entries, found.instances()));
-        });
-    }
-
-    void byConcept(Host host, Item item) {
-        record("conceptQueries", host, List.of(item.statement()), read -> {
-            SemanticAnswer answer = host.client.semanticDiscover(item.pattern());
-            Map<String, List<String>> found = ids(List.of(item.statement()), Map.of());
-            answer.matches().forEach(match -> found.put(match.tag(), ids(match.instances())));
-            complete(read, answer, found);
-        });
+    /** @param kind {@code service} or {@code concept} */
+    void byDns(Host host, Query query, String kind) {
+        counts.sent("dnsLookups");
+        Read read = history.read(host.node().id() + " (DNS)");
+        try {
+            DnsLookup.addresses(host.dns, Shop.dnsName(query, kind))
+                    .map(found -> Answer.of(found.stream().map(catalog::nameAt).toList(), Answer.Mark.NONE))
+                    .ifPresentOrElse(answer -> read.answered(Map.of(query, answer)), read::incomplete);
+        } catch (IOException e) {
+            counts.failed("dnsLookups", e);
+            read.incomplete();
+        }
     }
 
     /** Lists the ten service names around the item's. */
     void listing(Host host, Item item) {
         String prefix = item.name().substring(0, item.name().length() - 1);
-        record("listings", host, List.of(), read -> {
+        Read read = history.read(host.node().id());
+        boolean succeeded = counts.succeeds("listings", () -> {
             List<String> names = new ArrayList<>();
             Optional<String> cursor = Optional.empty();
             do {
@@ -75,40 +86,28 @@ final class RecordedReads {
             } while (cursor.isPresent());
             read.listed(prefix, names);
         });
+        if (!succeeded) {
+            read.incomplete();
+        }
     }
 
-    private void record(String type, Host host, List<String> entries, Consumer<Read> call) {
+    private Map<Query, Answer> record(
+            String type, Host host, List<Query> queries, Supplier<Function<Query, Answer>> call) {
         counts.sent(type);
         Read read = history.read(host.node().id());
+        Function<Query, Answer> answer;
         try {
-            call.accept(read);
-        } catch (NoPeersAvailable e) {
-            read.found(ids(entries, Map.of()));
+            answer = call.get();
+        } catch (NoPeersAvailable | InvalidArgument e) {
+            // The requests are valid, so the node denies that the instances or the concept exist.
+            answer = query -> Answer.NONE;
         } catch (RegistryException e) {
             counts.failed("reads", e);
             read.incomplete();
+            return Map.of();
         }
-    }
-
-    private static void complete(Read read, Degradable result, Map<String, List<String>> found) {
-        if (result.mayBeIncomplete()) {
-            read.incomplete();
-        } else {
-            read.found(found);
-        }
-    }
-
-    /** Returns the instance ids for each of the entries, also for those that have none. */
-    static Map<String, List<String>> ids(List<String> entries, Map<String, List<Instance>> found) {
-        Map<String, List<String>> ids = new HashMap<>();
-        entries.forEach(entry -> ids.put(entry, ids(found.getOrDefault(entry, List.of()))));
-        return ids;
-    }
-
-    /** The ids are interned, because a long history holds each of them thousands of times. */
-    private static List<String> ids(List<Instance> instances) {
-        return instances.stream()
-                .map(instance -> instance.id().value().intern())
-                .toList();
+        Map<Query, Answer> answers = queries.stream().collect(Collectors.toMap(query -> query, answer));
+        read.answered(answers);
+        return answers;
     }
 }

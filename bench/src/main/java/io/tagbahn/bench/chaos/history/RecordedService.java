@@ -4,6 +4,7 @@ package io.tagbahn.bench.chaos.history;
 import io.tagbahn.bench.chaos.history.Catalog.Item;
 import io.tagbahn.bench.chaos.history.Testbed.Host;
 import io.tagbahn.history.History;
+import io.tagbahn.history.Shop;
 import io.tagbahn.history.Write;
 import io.tagbahn.model.InstanceStatus;
 import io.tagbahn.model.LeaseGrant;
@@ -149,6 +150,7 @@ public final class RecordedService {
     private void register(Host host, boolean explicit) {
         List<String> tags = new ArrayList<>(List.of(item.statement()));
         item.tags().stream().filter(tag -> random.nextInt(3) > 0).forEach(tags::add);
+        tags.addAll(Shop.anyTags(random));
         Set<String> entries = new HashSet<>(tags);
         entries.add(item.name());
         RegisterRequest request = new RegisterRequest(

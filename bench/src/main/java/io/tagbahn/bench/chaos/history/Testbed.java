@@ -38,6 +38,8 @@ public final class Testbed implements AutoCloseable {
     static final class Host {
         final int number;
         final HostPort address;
+        final HostPort dns;
+        final HostPort debugger;
         final RegistryClient client;
 
         private final List<String> within;
@@ -47,9 +49,12 @@ public final class Testbed implements AutoCloseable {
         private volatile boolean paused;
         private volatile long resumedNanos = System.nanoTime();
 
-        private Host(int number, HostPort address, List<String> within) {
+        /** @param sparePort the first of two more free ports */
+        private Host(int number, HostPort address, int sparePort, List<String> within) {
             this.number = number;
             this.address = address;
+            this.dns = new HostPort(address.host(), sparePort);
+            this.debugger = new HostPort(address.host(), sparePort + 1);
             this.within = within;
             this.client = NodeClients.of(address);
         }
@@ -75,16 +80,20 @@ public final class Testbed implements AutoCloseable {
         }
 
         void pause() {
-            serving(false);
-            paused = true;
+            pausing(true);
             node().freeze();
         }
 
         void resume() {
             node().thaw();
+            pausing(false);
+        }
+
+        /** Notes that the scenario begins or ends holding up the node, or one of its threads. */
+        void pausing(boolean now) {
             resumedNanos = System.nanoTime();
-            paused = false;
-            serving(true);
+            paused = now;
+            serving(!now);
         }
 
         boolean wasPausedSince(long nanos) {
@@ -103,6 +112,7 @@ public final class Testbed implements AutoCloseable {
     private final Map<FaultKind, String> leftOut = new EnumMap<>(FaultKind.class);
     private final Optional<FakeClocks> clocks;
     private final Optional<NetworkLab> lab;
+    private final Launcher launcher;
     private final LocalCluster cluster;
     private final List<String> options;
 
@@ -116,7 +126,11 @@ public final class Testbed implements AutoCloseable {
         if (!Commands.isInstalled("prlimit")) {
             leaveOut(FaultKind.DISK, "needs the command prlimit");
         }
-        List<Integer> ports = Ports.free(hostCount);
+        if (ModuleLayer.boot().findModule("jdk.jdi").isEmpty()) {
+            leaveOut(FaultKind.STALL, "needs a JDK, for its debugger");
+        }
+        this.launcher = launcher;
+        List<Integer> ports = Ports.free(2 * hostCount);
         lab = wanted.contains(FaultKind.PARTITION) ? openLab(hostCount) : Optional.empty();
         cluster = new LocalCluster(launcher, folder, List.of(), List.of());
         options = new ArrayList<>();
@@ -134,7 +148,7 @@ public final class Testbed implements AutoCloseable {
             if (clocks.isPresent()) {
                 within.addAll(clocks.get().on(number));
             }
-            hosts.add(new Host(number, HostPort.parse(address), within));
+            hosts.add(new Host(number, HostPort.parse(address), ports.get(hostCount + number - 1), within));
         }
     }
 
@@ -202,10 +216,16 @@ public final class Testbed implements AutoCloseable {
     void install(Host host) {
         clocks.ifPresent(each -> each.set(host.number, Duration.ZERO));
         host.node = cluster.add(host.address, host.within);
+        if (faults.contains(FaultKind.STALL)) {
+            List<String> jvm = new ArrayList<>(launcher.jvm());
+            jvm.add("-agentlib:jdwp=transport=dt_socket,server=y,suspend=n,quiet=y,address=" + host.debugger);
+            host.node().build(launcher.withJvm(jvm));
+        }
     }
 
     public void start(Host host, List<Host> seeds) {
         List<String> all = new ArrayList<>(options);
+        all.addAll(List.of("--set", "dns.listen=" + host.dns));
         seeds.forEach(seed -> all.addAll(List.of("--seed", seed.address.toString())));
         host.node().options(all);
         host.node().start();

@@ -7,7 +7,10 @@ import io.tagbahn.bench.chaos.history.RecordedService.Lease;
 import io.tagbahn.bench.chaos.history.Testbed.Host;
 import io.tagbahn.bench.process.Waiting;
 import io.tagbahn.history.History;
+import io.tagbahn.history.Query;
+import io.tagbahn.history.Shop;
 import io.tagbahn.model.HeartbeatResult;
+import io.tagbahn.model.InstanceQuery;
 import io.tagbahn.model.RegistryException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -17,10 +20,11 @@ import java.util.SplittableRandom;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * The clients of the {@code history} scenario. Writes and heartbeats go to random serving nodes. Each host has a reader
- * and a watch, which also ask a node that is starting, stopping or paused.
+ * and some watches, which also ask a node that is starting, stopping or paused.
  */
 public final class Workload implements AutoCloseable {
 
@@ -37,6 +41,9 @@ public final class Workload implements AutoCloseable {
     private static final int ITEMS_PER_LOOKUP = 4;
     private static final Duration WATCH_LIFETIME = Duration.ofSeconds(45);
     private static final Duration WATCH_SAMPLE_INTERVAL = Duration.ofSeconds(2);
+    private static final Duration OPERATOR_INTERVAL = Duration.ofSeconds(1);
+    private static final int CANARY_LANES = 4;
+    private static final Duration CANARY_LIFETIME = Duration.ofMillis(120);
     private static final Duration WARM_UP = Duration.ofSeconds(2);
     private static final Duration WAIT_MAX = Duration.ofMinutes(1);
 
@@ -45,10 +52,11 @@ public final class Workload implements AutoCloseable {
     private final OperationCounts counts;
     private final SplittableRandom random;
     private final RecordedReads reads;
+    private final Operator operator;
     private final Catalog catalog = new Catalog();
     private final List<RecordedService> services = new ArrayList<>();
-    private final Map<Host, RecordedWatch> watches = new ConcurrentHashMap<>();
-    private final Lanes writers = new Lanes("chaos-writer", WRITERS);
+    private final Map<Host, List<RecordedWatch>> watches = new ConcurrentHashMap<>();
+    private final Lanes writers = new Lanes("chaos-writer", WRITERS + CANARY_LANES + 1);
     private final Lanes others;
     private final AtomicInteger stirs = new AtomicInteger();
     private volatile boolean partitioned;
@@ -60,13 +68,20 @@ public final class Workload implements AutoCloseable {
         this.history = history;
         this.counts = counts;
         this.random = random;
-        this.reads = new RecordedReads(history, counts);
+        this.reads = new RecordedReads(catalog, history, counts);
+        this.operator = newOperator();
         this.others = new Lanes("chaos-client", testbed.hosts().size() + 1);
+    }
+
+    private Operator newOperator() {
+        SplittableRandom own = random.split();
+        return new Operator(() -> anyServing(own), catalog, history, counts, own);
     }
 
     /** Starts the clients, and waits until most services have registered and some have an override. */
     public void start() {
         Waiting.orFail("the ontology to be accepted", this::extendOntology, WAIT_MAX);
+        Waiting.orFail("the namespace and the taxonomy to be accepted", operator::prepare, WAIT_MAX);
         for (int i = 0; i < WRITERS * SERVICES_PER_WRITER; i++) {
             services.add(new RecordedService(catalog, history, counts, random.split(), PACES.get(i % PACES.size())));
         }
@@ -74,6 +89,11 @@ public final class Workload implements AutoCloseable {
             List<RecordedService> share = services.subList(i, i + SERVICES_PER_WRITER);
             SplittableRandom own = random.split();
             writers.begin(() -> write(share, own));
+        }
+        writers.begin(() -> repeat(operator::act, OPERATOR_INTERVAL));
+        for (int i = 0; i < CANARY_LANES; i++) {
+            Operator releaser = newOperator();
+            writers.begin(() -> repeat(() -> releaser.releaseCanary(CANARY_LIFETIME), CANARY_LIFETIME));
         }
         for (Host host : testbed.hosts()) {
             SplittableRandom own = random.split();
@@ -90,13 +110,13 @@ public final class Workload implements AutoCloseable {
 
     /** Adds a class to the ontology, and returns whether that was acknowledged. */
     boolean extendOntology() {
-        counts.sent("ontologyWrites");
-        try {
-            catalog.extendOntology(anyServing(random).client);
-            return true;
-        } catch (RegistryException e) {
-            counts.failed("ontologyWrites", e);
-            return false;
+        return counts.succeeds("ontologyWrites", () -> catalog.extendOntology(anyServing(random).client));
+    }
+
+    private void repeat(Runnable write, Duration pause) {
+        while (writing) {
+            write.run();
+            Waiting.pause(pause);
         }
     }
 
@@ -120,7 +140,7 @@ public final class Workload implements AutoCloseable {
                 if (writing && service.isDue()) {
                     Item item = service.item();
                     service.act(anyServing(own), partitioned);
-                    reads.byTags(anyServing(own), item.entries());
+                    reads.ask(anyServing(own), Question.entries(item.entries()));
                 }
             }
             Waiting.pause(WRITER_POLL);
@@ -171,26 +191,67 @@ public final class Workload implements AutoCloseable {
             if (!host.isRunning()) {
                 continue;
             }
-            switch (own.nextInt(8)) {
-                case 0 -> reads.byName(host, catalog.any(own));
-                case 1 -> reads.listing(host, catalog.any(own));
-                case 2, 3 -> reads.byConcept(host, catalog.any(own));
-                default -> reads.byTags(host, someEntries(own));
-            }
+            readAnything(host, own);
             long nowNanos = System.nanoTime();
             if (writing && nowNanos - renewWatchNanos >= 0) {
                 renewWatchNanos = nowNanos + WATCH_LIFETIME.toNanos();
-                RecordedWatch replaced = watches.put(host, new RecordedWatch(host, someEntries(own)));
+                List<RecordedWatch> replaced = watches.put(host, startWatches(host, own));
                 if (replaced != null) {
-                    replaced.close();
+                    replaced.forEach(RecordedWatch::close);
                 }
             }
-            RecordedWatch watch = watches.get(host);
-            if (watch != null && nowNanos - sampleNanos >= 0 && watch.sample(history)) {
-                sampleNanos = nowNanos + WATCH_SAMPLE_INTERVAL.toNanos();
-                counts.sent("watchValues");
+            if (nowNanos - sampleNanos >= 0) {
+                compareWatches(host);
+                sampleNanos = System.nanoTime() + WATCH_SAMPLE_INTERVAL.toNanos();
             }
         }
+    }
+
+    private void readAnything(Host host, SplittableRandom own) {
+        Item item = catalog.any(own);
+        switch (own.nextInt(16)) {
+            case 0 -> reads.byName(host, item);
+            case 1 -> reads.listing(host, item);
+            case 2, 3 -> reads.ask(host, Question.concept(Query.of(item.statement()), item.pattern()));
+            case 4, 5 -> reads.ask(host, concept(Shop.anyConcept(own), own));
+            case 6, 7, 8, 9 -> reads.ask(host, combination(Shop.anyCombination(own), InstanceQuery.LIMIT_DEFAULT, own));
+            case 10 -> reads.byDns(host, Shop.anyConcept(own), "concept");
+            case 11 -> {
+                if (own.nextInt(4) == 0) {
+                    operator.listLostServices(host);
+                } else {
+                    reads.byDns(host, Query.of(item.name()), "service");
+                }
+            }
+            default -> reads.ask(host, Question.entries(someEntries(own)));
+        }
+    }
+
+    private static Question<?> concept(Query query, SplittableRandom own) {
+        return Question.concept(query, Shop.anySpelling(query, own).all().get(0));
+    }
+
+    private static Question<?> combination(Query query, int limit, SplittableRandom own) {
+        return Question.combination(query, Shop.anySpelling(query, own), limit);
+    }
+
+    private List<RecordedWatch> startWatches(Host host, SplittableRandom own) {
+        return Stream.of(
+                        Question.entries(someEntries(own)),
+                        concept(Shop.SHIPMENTS.in(Shop.WITH_FALLBACK), own),
+                        combination(Shop.PAYMENTS_WITHOUT_CANARIES, InstanceQuery.LIMIT_DEFAULT, own),
+                        combination(Shop.anyCombination(own), 1, own))
+                .map(question -> new RecordedWatch(history, counts, host, question))
+                .toList();
+    }
+
+    /** Returns true if each watch of a host has the complete result of a lookup. */
+    private boolean compareWatches(Host host) {
+        boolean settled = true;
+        for (RecordedWatch watch : watches.getOrDefault(host, List.of())) {
+            settled &= watch.compare(reads);
+        }
+        return settled;
     }
 
     private List<String> someEntries(SplittableRandom own) {
@@ -210,13 +271,15 @@ public final class Workload implements AutoCloseable {
     public void finish() {
         writing = false;
         writers.await();
-        for (Host host : testbed.serving()) {
-            RecordedWatch watch = watches.get(host);
-            if (watch != null) {
-                watch.recordFinalValue(history, WAIT_MAX);
-                counts.sent("watchValues");
-            }
-        }
+        List<Host> unsettled = new ArrayList<>(testbed.serving());
+        Waiting.until(
+                () -> {
+                    Waiting.pause(WRITER_POLL);
+                    unsettled.removeIf(this::compareWatches);
+                    return unsettled.isEmpty();
+                },
+                WAIT_MAX);
+        testbed.serving().forEach(host -> watches.getOrDefault(host, List.of()).forEach(RecordedWatch::finish));
         running = false;
         others.await();
     }
@@ -227,7 +290,7 @@ public final class Workload implements AutoCloseable {
         running = false;
         try (writers;
                 others) {
-            watches.values().forEach(RecordedWatch::close);
+            watches.values().forEach(all -> all.forEach(RecordedWatch::close));
         }
     }
 }

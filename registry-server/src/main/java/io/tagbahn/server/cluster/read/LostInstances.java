@@ -76,8 +76,7 @@ public final class LostInstances {
      * Returns the latest expiry of each service and set of tags, newest first. A later deregistration in the same service
      * cancels an expiry. Nodes that do not respond in time, or run an earlier release, are left out.
      */
-    public static CompletionStage<List<Lost>> read(
-            ClusterContext context, Namespace namespace, long deadlineNanos) {
+    public static CompletionStage<List<Lost>> read(ClusterContext context, Namespace namespace, long deadlineNanos) {
         ClusterView view = context.view();
         List<Replica> nodes = view.reachable().keySet().stream()
                 .flatMap(node -> context.peers().get(node, view).stream())
@@ -131,7 +130,9 @@ public final class LostInstances {
         } else if (event instanceof LeaseEvent.Deregistered gone) {
             deregisteredByService.merge(gone.service(), gone, BinaryOperator.maxBy(BY_TIME));
             deregisteredById.merge(
-                    gone.id(), gone, BinaryOperator.maxBy(Comparator.comparingLong(LeaseEvent.Deregistered::generation)));
+                    gone.id(),
+                    gone,
+                    BinaryOperator.maxBy(Comparator.comparingLong(LeaseEvent.Deregistered::generation)));
         } else if (event instanceof LeaseEvent.Denied denied) {
             denials.merge(
                     denied.id(),

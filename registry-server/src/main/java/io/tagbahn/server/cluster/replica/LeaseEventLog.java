@@ -122,7 +122,8 @@ public final class LeaseEventLog implements DepartureListener {
         for (LeaseEvent event : events) {
             Partition partition = partitions.get(partitionOf(event));
             Logged known = partition == null ? null : partition.bySubject.get(subjectOf(event));
-            if (event.atMillis() > (known == null ? forgottenMillis : known.event().atMillis())) {
+            if (event.atMillis()
+                    > (known == null ? forgottenMillis : known.event().atMillis())) {
                 add(event);
                 added++;
             }
@@ -156,7 +157,7 @@ public final class LeaseEventLog implements DepartureListener {
 
     private synchronized void add(LeaseEvent event) {
         Object subject = subjectOf(event);
-        Partition partition = partitions.computeIfAbsent(partitionOf(event),                first -> new Partition());
+        Partition partition = partitions.computeIfAbsent(partitionOf(event), first -> new Partition());
         // Denials are saved with the next expiry. Callers without a token must not be able to cause writes.
         unsaved |= !(event instanceof LeaseEvent.Denied);
         remove(partition, subject);
