@@ -91,15 +91,11 @@ public final class RegistrationStore {
         InstanceId id = command.instance().id();
         StoredInstance known = state.find(id);
         state.checkAhead("generation", id, command.generation().orElse(0), now);
-        if (known != null && WriteCommands.isRepeated(command, known)) {
-            int leaseMillis =
-                    command.mode() == RegisterMode.REPLACE || command.lease().isPresent()
-                            ? state.leaseLimits.clampedMillis(command.lease())
-                            : known.leaseMillis();
+        if (known != null && WriteCommands.isRepeated(command, known, state.leaseLimits)) {
             // The first attempt may not have reached the owners of the tags that it removed.
             List<String> removed =
                     command.mode() == RegisterMode.REMOVE ? WriteCommands.removable(command, known) : List.of();
-            return grantLease(known, known.generation(), leaseMillis, removed, now);
+            return grantLease(known, known.generation(), known.leaseMillis(), removed, now);
         }
         if (command.mode() == RegisterMode.REPLACE) {
             long newest = state.newest(id, now);

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.store;
 
+import io.tagbahn.model.RegisterMode;
 import io.tagbahn.model.StoreKeys;
 import io.tagbahn.server.protocol.RegisterCommand;
 import java.util.Arrays;
@@ -13,8 +14,13 @@ final class WriteCommands {
     private WriteCommands() {}
 
     /** Returns true if the stored generation is already the result of this command, so that it only renews the lease. */
-    static boolean isRepeated(RegisterCommand command, StoredInstance known) {
+    static boolean isRepeated(RegisterCommand command, StoredInstance known, LeaseTerms leases) {
         if (!known.hasLease() || !command.generation().equals(OptionalLong.of(known.generation()))) {
+            return false;
+        }
+        boolean setsLease =
+                command.mode() == RegisterMode.REPLACE || command.lease().isPresent();
+        if (setsLease && leases.clampedMillis(command.lease()) != known.leaseMillis()) {
             return false;
         }
         List<String> entries = Arrays.asList(known.entries());

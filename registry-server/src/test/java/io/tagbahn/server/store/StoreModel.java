@@ -80,16 +80,23 @@ final class StoreModel {
         }
         entry.tags.add(entry.instance.serviceName().value());
         entry.generation = generation;
-        if (request.mode() == RegisterMode.REPLACE || request.lease().isPresent()) {
-            long asked = request.lease().orElse(terms.leaseDefault()).toMillis();
-            entry.leaseMillis = Math.max(
-                    terms.leaseMin().toMillis(), Math.min(terms.leaseMax().toMillis(), asked));
-        }
+        entry.leaseMillis = leaseMillis(request, entry);
         entry.expiresNanos = now.nanos() + entry.leaseMillis * 1_000_000;
         return generation;
     }
 
-    private static boolean isRepeated(RegisterRequest request, Set<String> tags, Entry entry) {
+    private long leaseMillis(RegisterRequest request, Entry entry) {
+        if (request.mode() != RegisterMode.REPLACE && request.lease().isEmpty()) {
+            return entry.leaseMillis;
+        }
+        long asked = request.lease().orElse(terms.leaseDefault()).toMillis();
+        return Math.max(terms.leaseMin().toMillis(), Math.min(terms.leaseMax().toMillis(), asked));
+    }
+
+    private boolean isRepeated(RegisterRequest request, Set<String> tags, Entry entry) {
+        if (leaseMillis(request, entry) != entry.leaseMillis) {
+            return false;
+        }
         String name = entry.instance.serviceName().value();
         return request.mode() == RegisterMode.REPLACE
                 ? entry.instance.equals(request.instance())
