@@ -18,6 +18,15 @@ public interface OntologyFiles {
      */
     List<OntologyHead> load() throws IOException;
 
+    /**
+     * Returns the documents that {@link #load} has set aside, now or at an earlier start, and that nothing has replaced.
+     *
+     * @return a description of each for an operator, by the {@link Sha256} of its IRI, because the IRI may be unreadable too
+     */
+    default Map<String, String> damaged() throws IOException {
+        return Map.of();
+    }
+
     /** Atomically replaces the stored version of an IRI with a document or a tombstone. */
     void write(OntologyHead head, byte[] document) throws IOException;
 

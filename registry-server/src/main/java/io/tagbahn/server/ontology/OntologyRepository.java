@@ -40,6 +40,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
+import java.util.concurrent.ConcurrentHashMap;
 import org.slf4j.LoggerFactory;
 
 /**
@@ -62,6 +63,9 @@ public final class OntologyRepository {
 
     /** The changes that another node has recorded in the history. Confined to the executor. */
     private Set<OntologyHead> recordedElsewhere = Set.of();
+
+    /** A description of each stored document that could not be loaded, by the hash of its IRI. */
+    private final Map<String, String> unreadable = new ConcurrentHashMap<>();
 
     private volatile OntologySet active;
     private volatile Consumer<Closure> listener = closure -> {};
@@ -109,9 +113,18 @@ public final class OntologyRepository {
         return loaded.minimalCompletionStage();
     }
 
+    /** Describes the stored documents that the active set lacks, until each is replaced or removed. */
+    public List<String> unreadable() {
+        return unreadable.isEmpty() ? List.of() : unreadable.values().stream().sorted().toList();
+    }
+
+    public boolean isUnreadable(Iri iri) {
+        return unreadable.containsKey(Sha256.of(iri.value()));
+    }
+
     /**
      * Loads the persisted ontologies. A document that cannot be read, that this version rejects, or that does not fit
-     * into the heap is logged and skipped. Its file stays.
+     * into the heap is {@linkplain #unreadable unreadable}. Its file stays.
      *
      * @throws UncheckedIOException immediately, if the stored documents cannot be listed
      */
@@ -119,6 +132,7 @@ public final class OntologyRepository {
         List<OntologyHead> stored;
         try {
             stored = files.load();
+            unreadable.putAll(files.damaged());
         } catch (IOException e) {
             throw new UncheckedIOException("cannot read the stored ontologies: " + Causes.describe(e), e);
         }
@@ -147,6 +161,7 @@ public final class OntologyRepository {
                     read.put(head, ontology);
                 } catch (RegistryException e) {
                     log.warn("skipping ontology {}: {}", head.iri(), Causes.describe(e));
+                    unreadable.put(Sha256.of(head.iri()), head.iri());
                 }
             }
             if (!read.isEmpty()) {
@@ -353,6 +368,7 @@ public final class OntologyRepository {
             listener.accept(next.closure());
         }
         active = next;
+        changes.forEach(head -> unreadable.remove(Sha256.of(head.iri())));
         changes.forEach(head -> log.info(
                 "ontology {} is {} at version {}; ontology set version is now {}",
                 head.iri(),

@@ -312,10 +312,11 @@ class InferenceTest {
         bytes[bytes.length - 5] ^= 1;
         Files.write(document, bytes);
         cluster.start("n1");
+        assertThat(documents()).hasSize(1);
+        cluster.at("n1").putOntology(OBRAS, caseStudy());
         assertThat(cluster.at("n1").listOntologies())
                 .extracting(OntologyInfo::getIri)
-                .containsExactly(EX + "more");
-        assertThat(documents()).hasSize(1);
+                .containsExactlyInAnyOrder(OBRAS, EX + "more");
     }
 
     private List<Path> documents() throws IOException {

@@ -23,13 +23,15 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
+import java.io.InputStream;
+import java.util.HashMap;
 import org.slf4j.LoggerFactory;
 
 /**
  * Stores ontology documents in a directory, one file per IRI. A file has seven header lines followed by the document:
  * the format marker, IRI, version, content hash, media type, document length, and the SHA-256 of the preceding lines.
  *
- * <p>Files are replaced atomically. A damaged file is renamed and logged, and does not affect the others.
+ * <p>Files are replaced atomically. A damaged file is renamed, and is reported until its IRI has a file again.
  */
 public final class OntologyFolder implements OntologyFiles {
 
@@ -38,11 +40,15 @@ public final class OntologyFolder implements OntologyFiles {
     private static final Logger log = LoggerFactory.getLogger(OntologyFolder.class);
     private static final String TITLE = "tagbahn ontology 1";
     private static final String SUFFIX = ".ontology";
+    private static final String DAMAGED = ".damaged";
 
     /** Outside the folder, because a node may start without it. */
     private static final String HISTORY = "concept-history.gz";
 
     private static final int HEADER_LINES = 7;
+
+    /** How much of a damaged file is searched for its IRI. */
+    private static final int HEADER_BYTES_MAX = 64 << 10;
 
     /** Documents may be larger than the heap, so only this many bytes are kept to restore a lost file. */
     private static final long COPY_BYTES_MAX = CacheBudget.ONTOLOGY_FILES.bytesMax();
@@ -90,22 +96,8 @@ public final class OntologyFolder implements OntologyFiles {
 
     @Override
     public List<OntologyHead> load() throws IOException {
-        if (Files.notExists(folder)) {
-            return List.of();
-        }
-        if (!Files.isDirectory(folder)) {
-            throw new NotDirectoryException(folder.toString());
-        }
-        List<Path> files;
-        try (Stream<Path> all = Files.list(folder)) {
-            files = all.filter(file -> file.toString().endsWith(SUFFIX))
-                    .sorted()
-                    .toList();
-        } catch (UncheckedIOException e) {
-            throw e.getCause();
-        }
         List<OntologyHead> heads = new ArrayList<>();
-        for (Path file : files) {
+        for (Path file : list(SUFFIX)) {
             try {
                 byte[] content = Files.readAllBytes(file);
                 StoredDocument stored = parse(content);
@@ -123,8 +115,48 @@ public final class OntologyFolder implements OntologyFiles {
         return heads;
     }
 
+    private List<Path> list(String suffix) throws IOException {
+        if (Files.notExists(folder)) {
+            return List.of();
+        }
+        if (!Files.isDirectory(folder)) {
+            throw new NotDirectoryException(folder.toString());
+        }
+        try (Stream<Path> all = Files.list(folder)) {
+            return all.filter(file -> file.toString().endsWith(suffix)).sorted().toList();
+        } catch (UncheckedIOException e) {
+            throw e.getCause();
+        }
+    }
+
+    @Override
+    public Map<String, String> damaged() throws IOException {
+        Map<String, String> damaged = new HashMap<>();
+        for (Path file : list(SUFFIX + DAMAGED)) {
+            String name = file.getFileName().toString();
+            String hash = name.substring(0, name.length() - (SUFFIX + DAMAGED).length());
+            if (Files.notExists(folder.resolve(hash + SUFFIX))) {
+                damaged.put(hash, iriIn(file, hash).orElse("in the file " + NAME + "/" + name));
+            }
+        }
+        return damaged;
+    }
+
+    /** Returns the IRI in the header of a damaged file, if the file's name confirms it. */
+    private static Optional<String> iriIn(Path file, String hash) {
+        try (InputStream in = Files.newInputStream(file)) {
+            return new String(in.readNBytes(HEADER_BYTES_MAX), StandardCharsets.UTF_8)
+                    .lines()
+                    .limit(HEADER_LINES)
+                    .filter(line -> Sha256.of(line).equals(hash))
+                    .findFirst();
+        } catch (IOException e) {
+            return Optional.empty();
+        }
+    }
+
     private static void setAside(Path file, IOException reason) throws IOException {
-        Path damaged = file.resolveSibling(file.getFileName() + ".damaged");
+        Path damaged = file.resolveSibling(file.getFileName() + DAMAGED);
         DurableFiles.rename(file, damaged);
         log.warn(
                 "cannot read ontology file {}: {}; moved it to {}. Upload the ontology again, unless another node has it",

@@ -100,7 +100,7 @@ public final class OntologyReplicator implements OntologyPeer {
         this.context = context;
         this.peers = peers;
         this.sync = new TableSync("ontologies", context, this::pull);
-        this.waiting = new WaitingRequests(context, this::isCaughtUp);
+        this.waiting = new WaitingRequests(context, this::acceptsChanges);
     }
 
     public void start() {
@@ -120,13 +120,21 @@ public final class OntologyReplicator implements OntologyPeer {
 
     /**
      * Returns true if this node may answer requests from its ontologies. It may not while it starts, after a pause, or while
-     * it knows of a change that it lacks. A node that cannot reach a majority answers, as on one side of a partition.
+     * it lacks a change that it knows of or a document that it has stored. A node that cannot reach a majority answers, as
+     * on one side of a partition.
      */
     public boolean isCaughtUp() {
+        return acceptsChanges() && repository.unreadable().isEmpty();
+    }
+
+    private boolean acceptsChanges() {
         return !sync.freshness().isCatchingUp() && hasKnownChanges();
     }
 
-    /** Returns true if requests that need the ontologies are answered, at once or after the short wait that follows a pause. */
+    /**
+     * Returns true if this node has all that the other nodes can give it, or will after the short wait that follows a pause. An
+     * unreadable document that no other node has does not count: plain lookups and the upload that repairs it need a ready node.
+     */
     public boolean isAvailable() {
         return (context.freshness().isHolding() || !sync.freshness().isCatchingUp()) && hasKnownChanges();
     }
@@ -140,7 +148,19 @@ public final class OntologyReplicator implements OntologyPeer {
 
     /** @throws NotReady unless this node {@linkplain #isCaughtUp has caught up} */
     public void checkCaughtUp() {
-        if (!isCaughtUp()) {
+        checkAcceptsChanges();
+        List<String> unreadable = repository.unreadable();
+        if (!unreadable.isEmpty()) {
+            throw new NotReady(
+                    "this node could not load the stored ontology " + String.join(", nor ", unreadable)
+                            + "; upload it again, or remove it",
+                    Optional.empty());
+        }
+    }
+
+    /** Like {@link #checkCaughtUp}, but an unreadable document does not prevent the upload or removal that repairs it. */
+    public void checkAcceptsChanges() {
+        if (!acceptsChanges()) {
             throw new NotReady(isReady() ? BEHIND : LOADING, Optional.of(RETRY));
         }
     }
@@ -163,7 +183,7 @@ public final class OntologyReplicator implements OntologyPeer {
      * healed. It then starts to catch up.
      */
     public boolean isCurrent() {
-        return !sync.isCatchingUp() && missed.isEmpty(repository.active(), context.view(), context.ticker());
+        return !sync.isCatchingUp() && repository.unreadable().isEmpty() && missed.isEmpty(repository.active(), context.view(), context.ticker());
     }
 
     /** Returns this node's repository. It may lack active documents until {@link #isReady}. */

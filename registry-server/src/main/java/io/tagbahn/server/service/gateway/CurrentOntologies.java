@@ -34,6 +34,13 @@ final class CurrentOntologies implements Supplier<Closure> {
         return replicator;
     }
 
+    /** See {@link OntologyReplicator#checkAcceptsChanges}. */
+    OntologyReplicator replicatorForChange() {
+        OntologyReplicator replicator = data.ontologies();
+        replicator.checkAcceptsChanges();
+        return replicator;
+    }
+
     /** Returns the closure, or empty unless it is current. */
     Optional<Closure> ifCurrent() {
         OntologyReplicator replicator = data.ontologies();

@@ -64,6 +64,11 @@ public final class Gateway {
         return new Ontologies(guard.ontologies().replicator());
     }
 
+    /** Like {@link #ontologies}, for an upload or a removal, which may be the repair of an unreadable document. */
+    public Ontologies ontologiesToChange() {
+        return new Ontologies(guard.ontologies().replicatorForChange());
+    }
+
     /** Returns the reads of the durable state, for backups. */
     public Exports exports() {
         return new Exports(guard, caller);

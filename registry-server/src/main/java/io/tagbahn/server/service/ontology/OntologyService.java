@@ -127,7 +127,7 @@ public final class OntologyService {
                 guard.admitted(context, permission(options), PUT_DEADLINE_DEFAULT, (deadlineNanos, gateway) -> {
                     Compression.check(put.contentEncoding());
                     SourceFormat.ofMediaType(put.mediaType()); // rejects an unknown type before it takes a permit
-                    Ontologies ontologies = gateway.ontologies();
+                    Ontologies ontologies = gateway.ontologiesToChange();
                     check(ontologies.repository(), put.iri(), condition); // also here, to save parsing the document
                     return drafting(
                             ontologies.repository(),
@@ -363,7 +363,7 @@ public final class OntologyService {
         Map<String, String> details = new ConcurrentHashMap<>(Map.of("ontology", iri.value()));
         CompletionStage<Void> done = guard.admitted(
                 context, Permissions.CHANGE_ONTOLOGIES, PUT_DEADLINE_DEFAULT, (deadlineNanos, gateway) -> {
-                    Ontologies ontologies = gateway.ontologies();
+                    Ontologies ontologies = gateway.ontologiesToChange();
                     checkRemovable(ontologies.repository(), iri);
                     String active = ontologies.repository().active().closure().version();
                     return withVersion(
@@ -390,7 +390,7 @@ public final class OntologyService {
         Map<String, String> details = new ConcurrentHashMap<>(Map.of("ontology", iri.value()));
         CompletionStage<OntologyReceipt> done =
                 guard.admitted(context, permission(options), PUT_DEADLINE_DEFAULT, (deadlineNanos, gateway) -> {
-                    Ontologies ontologies = gateway.ontologies();
+                    Ontologies ontologies = gateway.ontologiesToChange();
                     checkRemovable(ontologies.repository(), iri);
                     check(ontologies.repository(), iri, condition);
                     return drafting(
@@ -404,9 +404,9 @@ public final class OntologyService {
         return audited("removeOntology", options, details, context, done);
     }
 
-    /** A removal that is not on disk yet may be repeated. */
+    /** A removal that is not on disk yet may be repeated, and a document that could not be loaded may be removed. */
     private static void checkRemovable(OntologyRepository repository, Iri iri) {
-        if (repository.isSaved(iri.value())) {
+        if (repository.isSaved(iri.value()) && !repository.isUnreadable(iri)) {
             head(repository, iri);
         }
     }
