@@ -13,6 +13,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import io.tagbahn.server.protocol.RecordFingerprint;
 import java.util.function.Predicate;
 
 /** Derives from an instance's record the copy that each node should store. */
@@ -162,9 +163,13 @@ public final class ExpectedCopies {
         return List.copyOf(owners.homes(id));
     }
 
-    /** Returns whether a node has the record if and only if it is a home, and has no posting that it does not own. */
+    /**
+     * Returns whether a node has the record if and only if it is a home, has no posting that it does not own, and knows the
+     * record's fingerprint.
+     */
     boolean isInPlace(String node, InstanceSnapshot stored) {
         return stored.home() == isHome(node, stored.id())
+                && !stored.fingerprint().equals(RecordFingerprint.UNKNOWN)
                 && ownedBy(node, stored.posted()).size() == stored.posted().size();
     }
 

@@ -134,7 +134,11 @@ final class ReplicaMerge {
     }
 
     private static RecordFingerprint merged(@Nullable StoredInstance known, Order order, RecordFingerprint received) {
-        return known != null && order == Order.SAME ? known.fingerprint().later(received) : received;
+        if (known == null || order != Order.SAME) {
+            return received;
+        }
+        // A node of an earlier release may have added tags. Anti-entropy then gets the fingerprint from a home.
+        return received.equals(RecordFingerprint.UNKNOWN) && !known.isHome() ? received : known.fingerprint().later(received);
     }
 
     private void checkLimits(InstanceId id, @Nullable StoredInstance known, PostingDiff diff) {

@@ -28,6 +28,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import io.tagbahn.server.protocol.Change;
+import io.tagbahn.server.protocol.RecordFingerprint;
+import io.tagbahn.server.store.InstanceView;
 import java.util.OptionalLong;
 
 /** Queries over several terms, while the postings of an instance have reached only some of their owners. */
@@ -133,6 +136,39 @@ class RecordVersionsTest {
         }
 
         assertAllRight();
+    }
+
+    @Seeds(count = 2)
+    void postingsFromAnEarlierReleaseLoseTheirFingerprintUntilTheNextRepair(long seed) {
+        start(seed, 3);
+        write("stable", RegisterMode.REPLACE, OptionalLong.empty(), CARD, WALLET, "eu", "uk", "pci");
+        cluster.run(Duration.ofSeconds(1));
+        cluster.lateAt.clear();
+        InstanceId id = new InstanceId("stable");
+        var read = anyNode().cluster.record(id, cluster.deadline()).toCompletableFuture();
+        cluster.run(Duration.ofMillis(200));
+        Change.RecordCopy record = read.join().orElseThrow();
+
+        anyNode().cluster.view().byWriteOwner(record.entries()).forEach((owner, entries) -> {
+            cluster.node(owner).cluster.context().local()
+                    .merge(List.of(record.posted(entries, RecordFingerprint.UNKNOWN)), cluster.deadline());
+        });
+        cluster.run(Duration.ofMillis(1));
+
+        assertThat(postings(record)).anyMatch(view -> !view.hasFingerprint());
+        expect(InstanceQuery.builder().all(PAYMENT, "eu").not(PREVIEW), "stable");
+        expect(InstanceQuery.builder().all(PAYMENT).not("pci"));
+        cluster.run(anyNode().cluster.context().config().repairInterval().multipliedBy(3));
+        assertThat(postings(record)).allMatch(InstanceView::hasFingerprint);
+        assertAllRight();
+    }
+
+    private List<InstanceView> postings(Change.RecordCopy record) {
+        List<InstanceView> views = new ArrayList<>();
+        for (SimulatedNode node : cluster.running()) {
+            record.entries().forEach(entry -> node.cluster.context().local().forEachInstance(entry, views::add));
+        }
+        return views;
     }
 
     private void write(String id, RegisterMode mode, OptionalLong generation, String... tags) {

@@ -37,6 +37,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.slf4j.Logger;
+import io.tagbahn.server.protocol.RecordFingerprint;
 import org.slf4j.LoggerFactory;
 
 /**
@@ -69,6 +70,9 @@ public final class AntiEntropy {
         private final List<InstanceSnapshot> misplaced = new ArrayList<>();
         /** Instances posted under entries that this node does not own, by messages that arrived after a ring change. */
         private final List<InstanceId> strays = new ArrayList<>();
+
+        /** Instances whose postings came from a node of an earlier release. The digests do not cover fingerprints. */
+        private final List<InstanceId> withoutFingerprint = new ArrayList<>();
 
         long[] digest(String node) {
             return digests.computeIfAbsent(node, unused -> new long[Buckets.COUNT]);
@@ -127,6 +131,7 @@ public final class AntiEntropy {
                         }
                     }
                     repairs.add(resolve(view, self, findings.orphans, deadlineNanos));
+                    repairs.add(fetchFingerprints(view, findings.withoutFingerprint, deadlineNanos));
                     repairs.add(moveHome(view, findings.misplaced, deadlineNanos));
                     repairs.add(context.local().write(deadlineNanos, (store, now) -> {
                         findings.strays.forEach(id -> store.releasePosted(id, now));
@@ -139,6 +144,11 @@ public final class AntiEntropy {
     private static void inspect(Findings findings, ClusterView view, int rank, InstanceSnapshot stored) {
         if (rank == 0 && !stored.posted().stream().allMatch(view::ownsForWrites)) {
             findings.strays.add(stored.id());
+        }
+        if (rank == 0
+                && stored.fingerprint().equals(RecordFingerprint.UNKNOWN)
+                && findings.withoutFingerprint.size() < PER_NODE_MAX) {
+            findings.withoutFingerprint.add(stored.id());
         }
         boolean first = view.expectedCopies().isHome(view.self(), rank, stored.id());
         if (first && !stored.home() && findings.orphans.size() < PER_NODE_MAX) {
@@ -222,6 +232,23 @@ public final class AntiEntropy {
     /** Fetches a node's copies of instances and merges them into the local store. */
     private CompletionStage<Void> fetch(ClusterView view, Replica peer, List<InstanceId> ids, long deadlineNanos) {
         return transfer.fetch(peer, view.self(), ids, deadlineNanos, copies -> merge(copies, deadlineNanos));
+    }
+
+    /**
+     * Fetches postings again from their first homes, which add the fingerprint once they are upgraded. Without it, every query
+     * over several terms must read the record. This does not count as a repair, because the copies were right.
+     */
+    private CompletionStage<Integer> fetchFingerprints(ClusterView view, List<InstanceId> ids, long deadlineNanos) {
+        Map<String, List<InstanceId>> byHome = new LinkedHashMap<>();
+        for (InstanceId id : ids) {
+            byHome.computeIfAbsent(view.pendingHomes(id).iterator().next(), home -> new ArrayList<>()).add(id);
+        }
+        List<CompletionStage<?>> fetches = new ArrayList<>();
+        byHome.forEach((home, ofHome) -> context.peers()
+                .get(home, view)
+                .filter(peer -> !home.equals(view.self()) && !peer.isStalled())
+                .ifPresent(peer -> fetches.add(fetch(view, peer, ofHome, deadlineNanos))));
+        return Futures.all(fetches).thenApply(done -> 0);
     }
 
     private CompletionStage<Void> merge(CopyPage copies, long deadlineNanos) {
