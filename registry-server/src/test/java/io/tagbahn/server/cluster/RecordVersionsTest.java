@@ -171,6 +171,26 @@ class RecordVersionsTest {
         return views;
     }
 
+    @Seeds(count = 4)
+    void instanceStaysWhileItAddsOneMatchingTagAndLaterDropsAnother(long seed) {
+        start(seed, 1);
+        write("stable", RegisterMode.REPLACE, OptionalLong.empty(), CARD);
+        cluster.run(Duration.ofSeconds(1));
+        Runnable reads = () -> {
+            expect(InstanceQuery.builder().all(PAYMENT), "stable");
+            expect(InstanceQuery.builder().any(CARD, WALLET), "stable");
+        };
+
+        for (int i = 0; i < 6; i++) {
+            write("stable", RegisterMode.REPLACE, OptionalLong.empty(), CARD, WALLET);
+            duringWrite(reads);
+            write("stable", RegisterMode.REPLACE, OptionalLong.empty(), i % 2 == 0 ? WALLET : CARD);
+            duringWrite(reads);
+        }
+
+        assertAllRight();
+    }
+
     private void write(String id, RegisterMode mode, OptionalLong generation, String... tags) {
         Instance instance = Instance.of(new ServiceName("pay"), HostPort.parse("10.0.0.1:80"))
                 .withId(new InstanceId(id));
