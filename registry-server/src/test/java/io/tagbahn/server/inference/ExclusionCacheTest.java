@@ -1,0 +1,50 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.server.inference;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tagbahn.model.InstanceQuery;
+import io.tagbahn.semantics.Closure;
+import org.junit.jupiter.api.Test;
+
+final class ExclusionCacheTest {
+
+    private final Closure closure = Closure.empty();
+    private final ExclusionCache cache = new ExclusionCache();
+
+    private ExclusionCache.Passed excluding(String term) {
+        InstanceQuery query = InstanceQuery.builder().all("cards").not(term).build();
+        return cache.of(QueryPlan.of(query, closure, MeaningSince.NOW), Visibility.ALL);
+    }
+
+    @Test
+    void fullCacheIsEmptiedButARunningQueryKeepsItsFingerprints() {
+        ExclusionCache.Passed running = excluding("canary");
+        long fingerprint = 1;
+        while (fingerprint < ExclusionCache.FINGERPRINTS_MAX - 100) {
+            running.add(fingerprint++);
+        }
+        assertThat(excluding("canary").contains(1)).isTrue();
+
+        while (fingerprint <= ExclusionCache.FINGERPRINTS_MAX) {
+            running.add(fingerprint++);
+        }
+
+        assertThat(running.contains(1)).isTrue();
+        assertThat(excluding("canary").contains(1)).isFalse();
+        excluding("canary").add(1);
+        assertThat(excluding("canary").contains(1)).isTrue();
+    }
+
+    @Test
+    void queriesWithoutFingerprintsCountTowardsTheLimit() {
+        excluding("canary").add(1);
+        assertThat(excluding("beta").contains(1)).isFalse();
+
+        for (int i = 0; i < ExclusionCache.FINGERPRINTS_MAX / 32; i++) {
+            excluding("build-" + i);
+        }
+
+        assertThat(excluding("canary").contains(1)).isFalse();
+    }
+}
