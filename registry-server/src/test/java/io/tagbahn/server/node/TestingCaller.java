@@ -277,10 +277,12 @@ final class TestingCaller implements AutoCloseable {
                 Discovery.semanticDiscover_result::getSuccess);
     }
 
+    /** Sends the deadline, because a busy machine can exceed the node's default of one second. */
     io.tagbahn.model.QueryResult query(io.tagbahn.model.InstanceQuery query) {
+        CallContext context = new CallContext().setDeadlineMillis(Math.toIntExact(deadline.toMillis()));
         return WireQuery.fromWire(call(
                 "query",
-                new Discovery.query_args(WireQuery.toWire(query)),
+                new Discovery.query_args(WireQuery.toWire(query).setContext(context)),
                 Discovery.query_result::new,
                 Discovery.query_result::getSuccess));
     }
