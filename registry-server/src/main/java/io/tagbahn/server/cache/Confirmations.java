@@ -200,7 +200,7 @@ final class Confirmations {
     private boolean confirms(LoggedChanges page) {
         ReplicaStatus node = page.node();
         return page.atEnd()
-                && page.ontologyVersion().equals(ontologyVersion)
+                && page.ontologyVersion().agreesWith(ontologyVersion)
                 && !node.selfPreserving()
                 && node.layout().equals(OptionalLong.of(view.layout()))
                 && node.completeRings().contains(view.listableRings().get(0).hash());

@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.LongSupplier;
+import io.tagbahn.server.protocol.OntologyVersion;
 import java.util.function.Supplier;
 
 /** Serves long polls on this node's change logs. */
@@ -26,7 +27,7 @@ final class ChangeLogServer {
     private final Scheduler timer;
     private final LongSupplier ticker;
     private final ThrottledTask wake;
-    private volatile Supplier<String> ontologyVersion = () -> "";
+    private volatile Supplier<OntologyVersion> ontologyVersion = () -> OntologyVersion.UNKNOWN;
 
     ChangeLogServer(ChangeLogs changes, Ownership ownership, Scheduler timer, LongSupplier ticker) {
         this.changes = changes;
@@ -36,7 +37,7 @@ final class ChangeLogServer {
         this.wake = new ThrottledTask(timer, ticker, WAKE_INTERVAL, changes::wake);
     }
 
-    void reportOntologyVersion(Supplier<String> version) {
+    void reportOntologyVersion(Supplier<OntologyVersion> version) {
         ontologyVersion = version;
     }
 
@@ -62,7 +63,7 @@ final class ChangeLogServer {
     private LoggedChanges read(ChangeLogs.Log log, Optional<LogPosition> since, int limit) {
         // Read the status before the log. Otherwise data that state transfer adds in between would be missing.
         ReplicaStatus node = ownership.status();
-        String version = ontologyVersion.get();
+        OntologyVersion version = ontologyVersion.get();
         ChangeLogs.Read read = changes.read(log, since, limit);
         return new LoggedChanges(node, read.next(), read.reset(), read.changes(), read.atEnd(), version);
     }

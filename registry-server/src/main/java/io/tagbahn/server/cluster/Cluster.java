@@ -63,6 +63,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import io.tagbahn.server.protocol.OntologyVersion;
 import java.util.random.RandomGenerator;
 
 /**
@@ -257,7 +258,7 @@ public final class Cluster implements AutoCloseable {
     }
 
     /** Sets the source of the ontology version that each page of a change log reports. It must not block. */
-    public void reportOntologyVersion(Supplier<String> version) {
+    public void reportOntologyVersion(Supplier<OntologyVersion> version) {
         logServer.reportOntologyVersion(version);
     }
 

@@ -4,7 +4,6 @@ package io.tagbahn.server.inference;
 import io.tagbahn.model.Match;
 import io.tagbahn.model.NotReady;
 import io.tagbahn.model.StoreKeys;
-import io.tagbahn.semantics.Closure;
 import io.tagbahn.semantics.MatchResult;
 import io.tagbahn.semantics.TagIndex;
 import io.tagbahn.server.cluster.ownership.Ownership;
@@ -22,6 +21,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import io.tagbahn.server.protocol.OntologyVersion;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -81,13 +81,8 @@ public final class LocalMatcher implements InferencePeer {
     }
 
     /** Returns the set of ontologies that a response would report now. */
-    public String ontologyVersion() {
-        return version(engine.closure(), ontologiesReady.getAsBoolean() && ontologiesCurrent.getAsBoolean());
-    }
-
-    /** No coordinator has an outdated version. It therefore retries, and then marks the result as degraded. */
-    private static String version(Closure closure, boolean isCurrent) {
-        return isCurrent ? closure.version() : closure.version() + "-outdated";
+    public OntologyVersion ontologyVersion() {
+        return new OntologyVersion(engine.closure().version(), ontologiesReady.getAsBoolean() && ontologiesCurrent.getAsBoolean());
     }
 
     /** @param briefly whether to give up, and return empty, if the query proves expensive */
@@ -100,7 +95,7 @@ public final class LocalMatcher implements InferencePeer {
         if (index.isEmpty()) {
             return Optional.empty();
         }
-        String version = version(index.get().closure(), isCurrent);
+        OntologyVersion version = new OntologyVersion(index.get().closure().version(), isCurrent);
         if (!request.accepts(version)) {
             return Optional.of(new MatchResponse<>(scope.status(), version, List.of(), List.of(), List.of(), true));
         }

@@ -67,7 +67,7 @@ record MatchRead(Namespace namespace, MatchQuery query, boolean exhaustive) impl
         long bytes = CacheableRead.bytesOf(query.pattern().spelling());
         for (MatchResponse<InstanceView> response : result.byNode().values()) {
             bytes += RESPONSE_BYTES
-                    + CacheableRead.bytesOf(response.ontologyVersion())
+                    + CacheableRead.bytesOf(response.ontologyVersion().closure())
                     + bytes(response.diagnostics())
                     + bytes(response.nearMisses());
             for (MatchResponse.Found<InstanceView> found : response.found()) {

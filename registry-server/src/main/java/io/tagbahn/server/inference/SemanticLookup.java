@@ -93,7 +93,7 @@ final class SemanticLookup {
         String version = engine.closure().version();
         return ask(version, known).thenCompose(responses -> {
             Collection<MatchResponse<InstanceView>> all = responses.byNode().values();
-            if (all.stream().allMatch(response -> response.ontologyVersion().equals(version))) {
+            if (all.stream().allMatch(response -> response.ontologyVersion().agreesWith(version))) {
                 return CompletableFuture.completedFuture(merged(responses, version, false));
             }
             if (ticker.getAsLong() - retryUntilNanos < 0) {

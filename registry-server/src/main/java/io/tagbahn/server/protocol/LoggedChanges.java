@@ -10,7 +10,7 @@ import java.util.List;
  * @param reset true if the log no longer has the requested position, so that changes may be missing
  * @param changes in order; empty after a reset
  * @param atEnd true if the log had no further changes; always false from nodes of earlier releases
- * @param ontologyVersion the set of ontologies that the node matches with; empty from nodes of earlier releases
+ * @param ontologyVersion the set of ontologies that the node matches with; unknown from nodes of earlier releases
  */
 public record LoggedChanges(
         ReplicaStatus node,
@@ -18,4 +18,10 @@ public record LoggedChanges(
         boolean reset,
         List<LoggedChange> changes,
         boolean atEnd,
-        String ontologyVersion) {}
+        OntologyVersion ontologyVersion) {
+
+    /** Creates the changes of a node whose ontologies are current. */
+    public LoggedChanges(ReplicaStatus node, LogPosition next, boolean reset, List<LoggedChange> changes, boolean atEnd, String closure) {
+        this(node, next, reset, changes, atEnd, new OntologyVersion(closure, true));
+    }
+}

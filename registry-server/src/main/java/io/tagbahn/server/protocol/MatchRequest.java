@@ -14,7 +14,7 @@ import io.tagbahn.semantics.MatchQuery;
 public record MatchRequest(Namespace namespace, MatchQuery query, String ontologyVersion, boolean exhaustive) {
 
     /** Returns true if a node with this set of ontologies may answer. */
-    public boolean accepts(String version) {
-        return ontologyVersion.isEmpty() || ontologyVersion.equals(version);
+    public boolean accepts(OntologyVersion version) {
+        return ontologyVersion.isEmpty() || version.agreesWith(ontologyVersion);
     }
 }

@@ -16,7 +16,7 @@ import java.util.List;
  */
 public record MatchResponse<P>(
         ReplicaStatus node,
-        String ontologyVersion,
+        OntologyVersion ontologyVersion,
         List<Found<P>> found,
         List<String> diagnostics,
         List<String> nearMisses,

@@ -7,6 +7,7 @@ import io.tagbahn.server.cluster.ownership.ClusterContext;
 import io.tagbahn.server.cluster.view.ClusterView;
 import io.tagbahn.server.protocol.ReplicaStatus;
 import java.time.Duration;
+import io.tagbahn.server.protocol.OntologyVersion;
 import java.util.Set;
 
 /**
@@ -72,7 +73,7 @@ public final class ChangeFeed implements AutoCloseable {
     public boolean mayDegrade(String ontologyVersion) {
         return mayDegrade(context.ownership().status())
                 || follower.anyReports((status, version) ->
-                        mayDegrade(status) || !(version.isEmpty() || version.equals(ontologyVersion)));
+                        mayDegrade(status) || !(version.equals(OntologyVersion.UNKNOWN) || version.agreesWith(ontologyVersion)));
     }
 
     private static boolean mayDegrade(ReplicaStatus status) {

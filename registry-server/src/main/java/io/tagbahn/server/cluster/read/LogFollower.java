@@ -20,6 +20,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.Executor;
 import java.util.function.BiPredicate;
+import io.tagbahn.server.protocol.OntologyVersion;
 import org.jspecify.annotations.Nullable;
 
 /** Long-polls one change log on each of a set of nodes. Only one thread at a time may call {@link #follow}. */
@@ -80,7 +81,7 @@ public final class LogFollower {
     }
 
     /** Returns true if the latest response of any followed node meets a condition. */
-    boolean anyReports(BiPredicate<ReplicaStatus, String> condition) {
+    boolean anyReports(BiPredicate<ReplicaStatus, OntologyVersion> condition) {
         return sources.values().stream()
                 .map(source -> source.report)
                 .anyMatch(report -> report != null && condition.test(report.status(), report.ontologyVersion()));
@@ -115,7 +116,7 @@ public final class LogFollower {
     }
 
     /** What a node has said about itself. */
-    private record Report(ReplicaStatus status, String ontologyVersion) {}
+    private record Report(ReplicaStatus status, OntologyVersion ontologyVersion) {}
 
     /** One node's log. It has at most one poll in flight. */
     private final class Source {

@@ -36,7 +36,7 @@ public final class WireLog {
                 .setEntries(entries)
                 .setKinds(kinds)
                 .setAtEnd(changes.atEnd())
-                .setOntologyVersion(changes.ontologyVersion());
+                .setOntologyVersion(WireMatch.toWire(changes.ontologyVersion()));
     }
 
     private static byte toWire(LoggedChange.Kind kind) {
@@ -72,6 +72,6 @@ public final class WireLog {
                 wire.isReset(),
                 changes,
                 wire.isAtEnd(),
-                Objects.requireNonNullElse(wire.getOntologyVersion(), ""));
+                WireMatch.ontologyVersion(Objects.requireNonNullElse(wire.getOntologyVersion(), "")));
     }
 }

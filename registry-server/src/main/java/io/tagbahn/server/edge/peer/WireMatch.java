@@ -10,12 +10,26 @@ import io.tagbahn.server.store.InstanceView;
 import io.tagbahn.thrift.peer.TagMatch;
 import io.tagbahn.wire.WireSemantics;
 import java.util.ArrayList;
+import io.tagbahn.server.protocol.OntologyVersion;
 import java.util.List;
 
 /** Maps semantic match requests and responses between nodes to and from their Thrift types. */
 final class WireMatch {
 
+    /** Every release takes a version with this suffix for another set of ontologies. */
+    private static final String OUTDATED = "-outdated";
+
     private WireMatch() {}
+
+    static String toWire(OntologyVersion version) {
+        return version.isCurrent() ? version.closure() : version.closure() + OUTDATED;
+    }
+
+    static OntologyVersion ontologyVersion(String wire) {
+        return wire.endsWith(OUTDATED)
+                ? new OntologyVersion(wire.substring(0, wire.length() - OUTDATED.length()), false)
+                : new OntologyVersion(wire, true);
+    }
 
     static io.tagbahn.thrift.peer.MatchQuestion toWire(MatchRequest request) {
         return new io.tagbahn.thrift.peer.MatchQuestion(
@@ -41,7 +55,7 @@ final class WireMatch {
         }
         return new io.tagbahn.thrift.peer.Matched(
                         WirePeer.toWire(response.node()),
-                        response.ontologyVersion(),
+                        toWire(response.ontologyVersion()),
                         views.peers(),
                         matches,
                         response.diagnostics(),
@@ -69,7 +83,7 @@ final class WireMatch {
         }
         return new MatchResponse<>(
                 WirePeer.fromWire(wire.getNode()),
-                wire.getOntologyVersion(),
+                ontologyVersion(wire.getOntologyVersion()),
                 found,
                 wire.getDiagnostics(),
                 wire.getNearMisses(),

@@ -1,0 +1,19 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.server.protocol;
+
+/**
+ * The set of ontologies with which a node matches.
+ *
+ * @param closure the version of the node's closure
+ * @param isCurrent false if the node may lack a change
+ */
+public record OntologyVersion(String closure, boolean isCurrent) {
+
+    /** What a node of an earlier release reports with its change log. */
+    public static final OntologyVersion UNKNOWN = new OntologyVersion("", true);
+
+    /** Returns true if a coordinator with this closure can use the node's matches. Otherwise it retries, and then marks its result. */
+    public boolean agreesWith(String coordinatorClosure) {
+        return isCurrent && closure.equals(coordinatorClosure);
+    }
+}
