@@ -17,6 +17,13 @@ public final class InvalidArgument extends RegistryException {
         this.reason = reason;
     }
 
+    /** Creates an error with a cause, which {@link #at} and {@link #within} keep. */
+    public InvalidArgument(String field, String reason, Throwable cause) {
+        super(field + ": " + reason, cause);
+        this.field = field;
+        this.reason = reason;
+    }
+
     public String field() {
         return field;
     }
@@ -27,11 +34,12 @@ public final class InvalidArgument extends RegistryException {
 
     /** Returns the same error for another field path, for example {@code serviceTags[3]} instead of {@code tag}. */
     public InvalidArgument at(String path) {
-        return new InvalidArgument(path, reason);
+        Throwable cause = getCause();
+        return cause == null ? new InvalidArgument(path, reason) : new InvalidArgument(path, reason, cause);
     }
 
     /** Returns the same error with {@code parent} prepended to the field path. */
     public InvalidArgument within(String parent) {
-        return new InvalidArgument(parent + "." + field, reason);
+        return at(parent + "." + field);
     }
 }

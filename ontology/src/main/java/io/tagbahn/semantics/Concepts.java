@@ -268,13 +268,13 @@ public final class Concepts {
     /**
      * Resolves a concept that is given by its short name, as {@code prefix:name}, or by an IRI that an ontology knows.
      *
-     * @throws InvalidArgument if it is unknown or ambiguous; the reason lists the closest candidates
+     * @throws InvalidArgument if it is unknown or ambiguous; {@link UnknownName#explain} adds the closest candidates
      */
     public Iri require(String text) {
         if (TagPattern.parseQuery(text) instanceof TagPattern.Concept given && closure.knows(given.concept())) {
             return given.concept();
         }
-        return find(text).orElseThrow(() -> unknown(text));
+        return find(text).orElseThrow(() -> unknownBriefly(text));
     }
 
     String ambiguity(String name, List<Iri> candidates) {
@@ -290,28 +290,34 @@ public final class Concepts {
 
     /** Returns the error for a name that no concept has, with field {@code pattern}. */
     public InvalidArgument unknown(String name) {
-        return unknown("concept", name, closest(name).stream());
+        return UnknownName.explain(unknownBriefly(name));
     }
 
-    private static InvalidArgument unknown(String kind, String name, Stream<String> closest) {
-        String meant = closest.distinct().limit(SUGGESTIONS_MAX).collect(Collectors.joining("' or '"));
-        return new InvalidArgument(
-                "pattern",
-                "no " + kind + " is named '" + name + "'; "
-                        + (meant.isEmpty()
-                                ? "load an ontology that defines it, or use an absolute IRI"
-                                : "did you mean '" + meant + "'?"));
+    private InvalidArgument unknownBriefly(String name) {
+        return UnknownName.error("concept", name, () -> closest(name));
+    }
+
+    /** Returns true if {@link #meaningless} needs no search for this term. */
+    public boolean hasSuggestionsFor(String term) {
+        String local = localPart(term);
+        return local.length() > ConceptNotes.TEXT_CHARS_MAX || suggestions.containsKey(local);
+    }
+
+    private static String localPart(String term) {
+        return term.substring(Vocabulary.namespace(term).length());
     }
 
     /** Returns the warning for a term of a query that is not a concept, and that no instance has. */
     public String meaningless(String term) {
-        if (suggestions.size() >= SUGGESTIONS_CACHED_MAX) {
-            suggestions.clear();
+        String local = localPart(term);
+        List<String> closest = local.length() > ConceptNotes.TEXT_CHARS_MAX ? List.of() : suggestions.get(local);
+        if (closest == null) {
+            closest = closest(local); // outside the map's lock, for which an event loop must not wait
+            if (suggestions.size() >= SUGGESTIONS_CACHED_MAX) {
+                suggestions.clear();
+            }
+            suggestions.put(local, closest);
         }
-        String local = term.substring(Vocabulary.namespace(term).length());
-        List<String> closest = local.length() > ConceptNotes.TEXT_CHARS_MAX
-                ? List.of()
-                : suggestions.computeIfAbsent(local, this::closest);
         return TermWarnings.about(
                 term,
                 "is not a concept, and no available instance has it as its name or as a tag"
@@ -355,13 +361,20 @@ public final class Concepts {
             throw new InvalidArgument(
                     "pattern", "no loaded ontology declares the prefix of '" + name + "'; write the full IRI in <>");
         } else if (named.isEmpty()) {
-            Stream<String> terms = inEachNamespace(name)
-                    .limit(SUGGESTED_NAMESPACES_MAX)
-                    .flatMap(term -> closure.probablyMeant(term).stream())
-                    .map(Concepts::shortName);
-            throw unknown("term", name, Stream.concat(closest(name).stream(), terms));
+            throw UnknownName.error("term", name, () -> closestTerms(name));
         }
         return named.get(0);
+    }
+
+    private List<String> closestTerms(String name) {
+        Stream<String> terms = inEachNamespace(name)
+                .limit(SUGGESTED_NAMESPACES_MAX)
+                .flatMap(term -> closure.probablyMeant(term).stream())
+                .map(Concepts::shortName);
+        return Stream.concat(closest(name).stream(), terms)
+                .distinct()
+                .limit(SUGGESTIONS_MAX)
+                .toList();
     }
 
     private Stream<Iri> inEachNamespace(String name) {
@@ -390,8 +403,17 @@ public final class Concepts {
      * @throws InvalidArgument with field {@code pattern} if a short name is unknown or ambiguous
      */
     public List<TagPattern> resolve(TagPattern pattern) {
+        try {
+            return resolveBriefly(pattern);
+        } catch (InvalidArgument e) {
+            throw UnknownName.explain(e);
+        }
+    }
+
+    /** Like {@link #resolve}, for an event loop. It leaves the search for suggestions to {@link UnknownName#explain}. */
+    public List<TagPattern> resolveBriefly(TagPattern pattern) {
         if (pattern instanceof TagPattern.Name name) {
-            return List.of(new TagPattern.Concept(find(name.name()).orElseThrow(() -> unknown(name.name()))));
+            return List.of(new TagPattern.Concept(find(name.name()).orElseThrow(() -> unknownBriefly(name.name()))));
         } else if (pattern instanceof TagPattern.NamedShape shape) {
             return List.of(shape.resolved(this::term));
         }
@@ -406,7 +428,7 @@ public final class Concepts {
     public List<TagPattern> resolveOrNothing(TagPattern pattern) {
         if (pattern instanceof TagPattern.NamedShape) {
             try {
-                return resolve(pattern);
+                return resolveBriefly(pattern);
             } catch (InvalidArgument e) {
                 return List.of();
             }

@@ -46,8 +46,10 @@ public final class RuleWarnings {
         for (Iri concept : limits.concepts()) {
             closure.concepts().deprecation(concept).ifPresent(warnings::add);
             // The limits hold prefix:name beside its expansion, and only the expansion has to be known.
-            boolean isExpanded =
-                    closure.concepts().resolve(new TagPattern.Concept(concept)).size() > 1;
+            boolean isExpanded = closure.concepts()
+                            .resolveBriefly(new TagPattern.Concept(concept))
+                            .size()
+                    > 1;
             if (!isExpanded && !closure.knows(concept)) {
                 warnings.add("no ontology knows the concept " + Permissions.abbreviate(concept.value())
                         + ", so the limit covers only a tag of exactly that spelling"

@@ -7,13 +7,13 @@ import io.tagbahn.server.changes.ChangeLogs;
 import io.tagbahn.server.cluster.ownership.Ownership;
 import io.tagbahn.server.protocol.LogPosition;
 import io.tagbahn.server.protocol.LoggedChanges;
+import io.tagbahn.server.protocol.OntologyVersion;
 import io.tagbahn.server.protocol.ReplicaStatus;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.LongSupplier;
-import io.tagbahn.server.protocol.OntologyVersion;
 import java.util.function.Supplier;
 
 /** Serves long polls on this node's change logs. */

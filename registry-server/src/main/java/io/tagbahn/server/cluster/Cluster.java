@@ -44,6 +44,7 @@ import io.tagbahn.server.cluster.view.Membership;
 import io.tagbahn.server.cluster.write.LeaseExpiry;
 import io.tagbahn.server.cluster.write.WriteCoordinator;
 import io.tagbahn.server.protocol.Change;
+import io.tagbahn.server.protocol.OntologyVersion;
 import io.tagbahn.server.protocol.OverridePage;
 import io.tagbahn.server.protocol.PersistentPage;
 import io.tagbahn.server.protocol.ScanCursor;
@@ -63,7 +64,6 @@ import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
-import io.tagbahn.server.protocol.OntologyVersion;
 import java.util.random.RandomGenerator;
 
 /**

@@ -172,21 +172,24 @@ public final class ClusterInference {
             if (!closure().version().equals(closure.version())) {
                 return match(query, selector, since, visibility, deadlineNanos); // the concept may just have gone
             }
-            return CompletableFuture.completedFuture(last.map(LastMeaning::warning)
-                    .or(() -> meaningless(query.pattern(), found, closure))
-                    .map(found::withDiagnostic)
-                    .orElse(found));
+            if (last.isPresent() || !isMeaningless(query.pattern(), found, closure)) {
+                return CompletableFuture.completedFuture(last.map(LastMeaning::warning)
+                        .map(found::withDiagnostic)
+                        .orElse(found));
+            }
+            return engine.submit(
+                    deadlineNanos,
+                    () -> found.withDiagnostic(
+                            closure.concepts().meaningless(query.pattern().spelling())));
         });
     }
 
-    private static Optional<String> meaningless(TagPattern pattern, SemanticLookupResult found, Closure closure) {
+    private static boolean isMeaningless(TagPattern pattern, SemanticLookupResult found, Closure closure) {
         return found.found().isEmpty()
-                        && !found.mayBeIncomplete()
-                        && pattern instanceof TagPattern.Concept concept
-                        && !closure.knows(concept.concept())
-                        && closure.concepts().candidates(pattern.spelling()).isEmpty()
-                ? Optional.of(closure.concepts().meaningless(pattern.spelling()))
-                : Optional.empty();
+                && !found.mayBeIncomplete()
+                && pattern instanceof TagPattern.Concept concept
+                && !closure.knows(concept.concept())
+                && closure.concepts().candidates(pattern.spelling()).isEmpty();
     }
 
     /** Matches the terms that were under a removed concept. No axiom explains these matches any longer. */
@@ -391,13 +394,18 @@ public final class ClusterInference {
             Concepts concepts = closure.concepts();
             TagPattern resolved;
             try {
-                resolved = concepts.resolve(pattern).get(0);
+                resolved = concepts.resolveBriefly(pattern).get(0);
             } catch (InvalidArgument e) {
                 boolean isAmbiguous = concepts.candidates(pattern.spelling()).size() > 1;
                 return isAmbiguous
                         ? CompletableFuture.failedFuture(e)
-                        : CompletableFuture.completedFuture(new SemanticLookupResult(
-                                List.of(), closure.version(), DegradedReason.NONE, List.of(e.reason()), Set.of()));
+                        : engine.withSuggestions(e)
+                                .thenApply(unknown -> new SemanticLookupResult(
+                                        List.of(),
+                                        closure.version(),
+                                        DegradedReason.NONE,
+                                        List.of(unknown.reason()),
+                                        Set.of()));
             }
             return lookUp(namespace, query.withPattern(resolved), exhaustive, deadlineNanos);
         }

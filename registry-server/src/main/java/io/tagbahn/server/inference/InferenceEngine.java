@@ -10,6 +10,7 @@ import io.tagbahn.model.RegistryFault;
 import io.tagbahn.model.Signal;
 import io.tagbahn.semantics.Closure;
 import io.tagbahn.semantics.TagIndex;
+import io.tagbahn.semantics.UnknownName;
 import io.tagbahn.server.ontology.OntologyFiles;
 import io.tagbahn.server.ontology.OntologyRepository;
 import io.tagbahn.server.ontology.OntologyTerms;
@@ -226,6 +227,16 @@ public final class InferenceEngine implements AutoCloseable {
             }
             return work.get();
         });
+    }
+
+    /**
+     * Adds suggestions to an error about an unknown name. The search for them runs on the matching threads, so that a caller who
+     * keeps misspelling a name delays no other lookup. If their queue is full, the error stays as it is.
+     */
+    public CompletionStage<InvalidArgument> withSuggestions(InvalidArgument error) {
+        return UnknownName.caused(error)
+                ? submit(() -> UnknownName.explain(error)).exceptionally(shed -> error)
+                : CompletableFuture.completedFuture(error);
     }
 
     /** Returns a namespace's index, with all earlier writes applied. */

@@ -11,6 +11,7 @@ import io.tagbahn.server.cluster.ownership.ScanScope;
 import io.tagbahn.server.cluster.replica.LocalStore;
 import io.tagbahn.server.protocol.MatchRequest;
 import io.tagbahn.server.protocol.MatchResponse;
+import io.tagbahn.server.protocol.OntologyVersion;
 import io.tagbahn.server.store.InstanceView;
 import io.tagbahn.server.store.Utf8;
 import java.time.Duration;
@@ -21,7 +22,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import io.tagbahn.server.protocol.OntologyVersion;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -82,7 +82,8 @@ public final class LocalMatcher implements InferencePeer {
 
     /** Returns the set of ontologies that a response would report now. */
     public OntologyVersion ontologyVersion() {
-        return new OntologyVersion(engine.closure().version(), ontologiesReady.getAsBoolean() && ontologiesCurrent.getAsBoolean());
+        return new OntologyVersion(
+                engine.closure().version(), ontologiesReady.getAsBoolean() && ontologiesCurrent.getAsBoolean());
     }
 
     /** @param briefly whether to give up, and return empty, if the query proves expensive */

@@ -104,7 +104,19 @@ final class QueryLookup {
                 .thenCompose(rows -> rows.isEmpty() ? afterNoMatch() : CompletableFuture.completedFuture(rows))
                 .thenCompose(rows -> reads.isOutdated() || exclusionReads.isOutdated()
                         ? CompletableFuture.completedFuture(Optional.empty())
-                        : compute(rows.size(), () -> Optional.of(result(rows))));
+                        : conclude(rows));
+    }
+
+    private CompletionStage<Optional<QueryLookupResult>> conclude(List<QueryJoin.Row> rows) {
+        Supplier<Optional<QueryLookupResult>> work = () -> Optional.of(result(rows));
+        return needsSuggestions() ? engine.submit(deadlineNanos, work) : compute(rows.size(), work);
+    }
+
+    /** The search for similar names takes too long for an event loop. */
+    private boolean needsSuggestions() {
+        return plan.writtenTerms()
+                .anyMatch(term ->
+                        isMeaningless(term) && !plan.closure().concepts().hasSuggestionsFor(term.text()));
     }
 
     private CompletionStage<List<QueryJoin.Row>> join() {
@@ -309,15 +321,18 @@ final class QueryLookup {
 
     /** Returns the warning for a term that has lost its concept, or that means nothing. */
     private Optional<String> warning(ResolvedTerm term) {
-        boolean isMeaningless = term.isUnknown(plan.closure())
+        return isMeaningless(term)
+                ? Optional.of(plan.closure().concepts().meaningless(term.text()))
+                : term.kept().map(LastMeaning::warning);
+    }
+
+    private boolean isMeaningless(ResolvedTerm term) {
+        return term.isUnknown(plan.closure())
                 && reads.degradedReason() != DegradedReason.INCOMPLETE
                 && Stream.concat(hits.stream().flatMap(List::stream), excluded.stream())
                         .filter(hit -> !hit.peers().isEmpty())
                         .noneMatch(hit -> hit.match().tag().equals(term.text())
                                 || hit.query().filter(term.queries()::contains).isPresent());
-        return isMeaningless
-                ? Optional.of(plan.closure().concepts().meaningless(term.text()))
-                : term.kept().map(LastMeaning::warning);
     }
 
     /** A hit of a term. It is compared by identity, because a hit can list very many instances. */

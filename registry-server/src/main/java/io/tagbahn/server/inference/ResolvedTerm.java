@@ -85,7 +85,7 @@ public record ResolvedTerm(
         if (InstanceQuery.plainName(text).isEmpty()) {
             TagPattern given = TagPattern.parseQuery(text);
             TagPattern pattern = given instanceof TagPattern.NamedShape
-                    ? closure.concepts().resolve(given).get(0)
+                    ? closure.concepts().resolveBriefly(given).get(0)
                     : given;
             Optional<Iri> written =
                     pattern instanceof TagPattern.Concept concept ? Optional.of(concept.concept()) : Optional.empty();
@@ -118,9 +118,10 @@ public record ResolvedTerm(
 
     /** Returns the pattern of a semantic query as a term. */
     public static ResolvedTerm of(MatchQuery query, Closure closure) {
-        Optional<Iri> concept = closure.concepts().resolve(query.pattern()).get(0) instanceof TagPattern.Concept meant
-                ? Optional.of(meant.concept())
-                : Optional.empty();
+        Optional<Iri> concept =
+                closure.concepts().resolveBriefly(query.pattern()).get(0) instanceof TagPattern.Concept meant
+                        ? Optional.of(meant.concept())
+                        : Optional.empty();
         MatchQuery unexplained = new MatchQuery(query.pattern(), query.mode(), query.subjects(), false, query.limit());
         return new ResolvedTerm(
                 "pattern",

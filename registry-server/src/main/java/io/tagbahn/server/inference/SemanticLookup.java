@@ -138,7 +138,7 @@ final class SemanticLookup {
             return false;
         }
         Closure closure = engine.closure();
-        return closure.concepts().resolve(query.pattern()).size() > 1
+        return closure.concepts().resolveBriefly(query.pattern()).size() > 1
                 || TagIndex.empty(closure).withNames(name -> true).hasMatch(query);
     }
 

@@ -34,13 +34,13 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
-import java.util.concurrent.ConcurrentHashMap;
 import org.slf4j.LoggerFactory;
 
 /**
@@ -115,7 +115,9 @@ public final class OntologyRepository {
 
     /** Describes the stored documents that the active set lacks, until each is replaced or removed. */
     public List<String> unreadable() {
-        return unreadable.isEmpty() ? List.of() : unreadable.values().stream().sorted().toList();
+        return unreadable.isEmpty()
+                ? List.of()
+                : unreadable.values().stream().sorted().toList();
     }
 
     public boolean isUnreadable(Iri iri) {

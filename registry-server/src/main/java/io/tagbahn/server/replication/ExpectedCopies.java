@@ -4,6 +4,7 @@ package io.tagbahn.server.replication;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.server.protocol.Change;
 import io.tagbahn.server.protocol.InstanceDigest;
+import io.tagbahn.server.protocol.RecordFingerprint;
 import io.tagbahn.server.store.ContentHash;
 import io.tagbahn.server.store.InstanceSnapshot;
 import io.tagbahn.server.store.Tombstone;
@@ -13,7 +14,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import io.tagbahn.server.protocol.RecordFingerprint;
 import java.util.function.Predicate;
 
 /** Derives from an instance's record the copy that each node should store. */

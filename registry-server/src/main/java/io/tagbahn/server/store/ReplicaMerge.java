@@ -138,7 +138,9 @@ final class ReplicaMerge {
             return received;
         }
         // A node of an earlier release may have added tags. Anti-entropy then gets the fingerprint from a home.
-        return received.equals(RecordFingerprint.UNKNOWN) && !known.isHome() ? received : known.fingerprint().later(received);
+        return received.equals(RecordFingerprint.UNKNOWN) && !known.isHome()
+                ? received
+                : known.fingerprint().later(received);
     }
 
     private void checkLimits(InstanceId id, @Nullable StoredInstance known, PostingDiff diff) {

@@ -20,17 +20,17 @@ import io.tagbahn.server.cluster.SimulatedCluster.SimulatedNode;
 import io.tagbahn.server.inference.ClusterInference;
 import io.tagbahn.server.inference.Visibility;
 import io.tagbahn.server.ontology.Sha256;
+import io.tagbahn.server.protocol.Change;
 import io.tagbahn.server.protocol.OntologyHead;
+import io.tagbahn.server.protocol.RecordFingerprint;
 import io.tagbahn.server.protocol.RegisterCommand;
 import io.tagbahn.server.sim.Seeds;
+import io.tagbahn.server.store.InstanceView;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import io.tagbahn.server.protocol.Change;
-import io.tagbahn.server.protocol.RecordFingerprint;
-import io.tagbahn.server.store.InstanceView;
 import java.util.OptionalLong;
 
 /** Queries over several terms, while the postings of an instance have reached only some of their owners. */
@@ -150,7 +150,10 @@ class RecordVersionsTest {
         Change.RecordCopy record = read.join().orElseThrow();
 
         anyNode().cluster.view().byWriteOwner(record.entries()).forEach((owner, entries) -> {
-            cluster.node(owner).cluster.context().local()
+            cluster.node(owner)
+                    .cluster
+                    .context()
+                    .local()
                     .merge(List.of(record.posted(entries, RecordFingerprint.UNKNOWN)), cluster.deadline());
         });
         cluster.run(Duration.ofMillis(1));

@@ -142,6 +142,31 @@ final class QueryTest {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "/v1/matches?concept=walet, wallet",
+        "/v1/watch?concept=walet, wallet",
+        "/v1/sd?concept=walet, wallet",
+        "/v1/concepts?parent=walet, wallet",
+        "/v1/query?all=invoyce, invoice"
+    })
+    void suggestionsForAMisspelledConceptComeFromTheMatchingThreads(String path, String meant) {
+        double before = matcherTasks();
+
+        assertThat(send(path, "").response().body()).contains("did you mean '" + meant + "'?");
+        assertThat(matcherTasks()).isGreaterThan(before);
+    }
+
+    private static double matcherTasks() {
+        return web.get("/metrics")
+                .response()
+                .body()
+                .lines()
+                .filter(line -> line.startsWith("tagbahn_inference_questions_total"))
+                .mapToDouble(line -> Double.parseDouble(line.substring(line.lastIndexOf(' '))))
+                .sum();
+    }
+
     @Test
     void resultIsRankedAndExplained() {
         JsonNode result = json(

@@ -99,7 +99,8 @@ final class UnreadableOntologyTest {
 
     private void assertRefused(String name) {
         cluster.at("n1").register(instance("i1", "cards", "10.0.0.1", 80), SHOP + "#card");
-        for (String path : List.of(EXCLUDING, "/v1/matches?concept=payment", "/v1/watch?all=payment", "/v1/ontologies")) {
+        for (String path :
+                List.of(EXCLUDING, "/v1/matches?concept=payment", "/v1/watch?all=payment", "/v1/ontologies")) {
             TestingWeb.Answer answer = web().get(path);
             assertThat(answer.status()).as(path).isEqualTo(503);
             assertThat(answer.response().body()).contains(name, "upload it again, or remove it");
@@ -110,7 +111,9 @@ final class UnreadableOntologyTest {
 
     private void remove() {
         TestingWeb web = web();
-        TestingWeb.Answer answer = web.send(web.request("/v1/ontologies/" + URLEncoder.encode(SHOP, StandardCharsets.UTF_8)).DELETE());
+        TestingWeb.Answer answer =
+                web.send(web.request("/v1/ontologies/" + URLEncoder.encode(SHOP, StandardCharsets.UTF_8))
+                        .DELETE());
         assertThat(answer.status()).as(answer.response().body()).isBetween(200, 204);
     }
 

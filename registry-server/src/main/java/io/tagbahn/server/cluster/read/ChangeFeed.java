@@ -5,9 +5,9 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.tagbahn.server.changes.ChangeLogs;
 import io.tagbahn.server.cluster.ownership.ClusterContext;
 import io.tagbahn.server.cluster.view.ClusterView;
+import io.tagbahn.server.protocol.OntologyVersion;
 import io.tagbahn.server.protocol.ReplicaStatus;
 import java.time.Duration;
-import io.tagbahn.server.protocol.OntologyVersion;
 import java.util.Set;
 
 /**
@@ -72,8 +72,8 @@ public final class ChangeFeed implements AutoCloseable {
      */
     public boolean mayDegrade(String ontologyVersion) {
         return mayDegrade(context.ownership().status())
-                || follower.anyReports((status, version) ->
-                        mayDegrade(status) || !(version.equals(OntologyVersion.UNKNOWN) || version.agreesWith(ontologyVersion)));
+                || follower.anyReports((status, version) -> mayDegrade(status)
+                        || !(version.equals(OntologyVersion.UNKNOWN) || version.agreesWith(ontologyVersion)));
     }
 
     private static boolean mayDegrade(ReplicaStatus status) {

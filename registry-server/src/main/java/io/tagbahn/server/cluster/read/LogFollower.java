@@ -8,6 +8,7 @@ import io.tagbahn.server.cluster.ownership.ClusterContext;
 import io.tagbahn.server.protocol.LogPosition;
 import io.tagbahn.server.protocol.LoggedChange;
 import io.tagbahn.server.protocol.LoggedChanges;
+import io.tagbahn.server.protocol.OntologyVersion;
 import io.tagbahn.server.protocol.ReplicaStatus;
 import java.time.Duration;
 import java.util.List;
@@ -20,7 +21,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.Executor;
 import java.util.function.BiPredicate;
-import io.tagbahn.server.protocol.OntologyVersion;
 import org.jspecify.annotations.Nullable;
 
 /** Long-polls one change log on each of a set of nodes. Only one thread at a time may call {@link #follow}. */

@@ -13,6 +13,7 @@ import io.tagbahn.server.protocol.Change;
 import io.tagbahn.server.protocol.CompareResponse;
 import io.tagbahn.server.protocol.CopyPage;
 import io.tagbahn.server.protocol.InstanceDigest;
+import io.tagbahn.server.protocol.RecordFingerprint;
 import io.tagbahn.server.replication.BatchLimits;
 import io.tagbahn.server.replication.Digests;
 import io.tagbahn.server.replication.ExpectedCopies;
@@ -37,7 +38,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.slf4j.Logger;
-import io.tagbahn.server.protocol.RecordFingerprint;
 import org.slf4j.LoggerFactory;
 
 /**
@@ -241,7 +241,8 @@ public final class AntiEntropy {
     private CompletionStage<Integer> fetchFingerprints(ClusterView view, List<InstanceId> ids, long deadlineNanos) {
         Map<String, List<InstanceId>> byHome = new LinkedHashMap<>();
         for (InstanceId id : ids) {
-            byHome.computeIfAbsent(view.pendingHomes(id).iterator().next(), home -> new ArrayList<>()).add(id);
+            byHome.computeIfAbsent(view.pendingHomes(id).iterator().next(), home -> new ArrayList<>())
+                    .add(id);
         }
         List<CompletionStage<?>> fetches = new ArrayList<>();
         byHome.forEach((home, ofHome) -> context.peers()

@@ -6,11 +6,11 @@ import io.tagbahn.model.Match;
 import io.tagbahn.model.Namespace;
 import io.tagbahn.server.protocol.MatchRequest;
 import io.tagbahn.server.protocol.MatchResponse;
+import io.tagbahn.server.protocol.OntologyVersion;
 import io.tagbahn.server.store.InstanceView;
 import io.tagbahn.thrift.peer.TagMatch;
 import io.tagbahn.wire.WireSemantics;
 import java.util.ArrayList;
-import io.tagbahn.server.protocol.OntologyVersion;
 import java.util.List;
 
 /** Maps semantic match requests and responses between nodes to and from their Thrift types. */

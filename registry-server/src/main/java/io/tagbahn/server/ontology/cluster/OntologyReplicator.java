@@ -183,7 +183,9 @@ public final class OntologyReplicator implements OntologyPeer {
      * healed. It then starts to catch up.
      */
     public boolean isCurrent() {
-        return !sync.isCatchingUp() && repository.unreadable().isEmpty() && missed.isEmpty(repository.active(), context.view(), context.ticker());
+        return !sync.isCatchingUp()
+                && repository.unreadable().isEmpty()
+                && missed.isEmpty(repository.active(), context.view(), context.ticker());
     }
 
     /** Returns this node's repository. It may lack active documents until {@link #isReady}. */

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.service.gateway;
 
+import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Member;
 import io.tagbahn.server.cache.ReadCache;
 import io.tagbahn.server.cluster.Cluster;
@@ -12,6 +13,7 @@ import io.tagbahn.server.ontology.cluster.OntologyReplicator;
 import io.tagbahn.server.watch.WatchHub;
 import io.tagbahn.server.watch.WatchPeer;
 import java.util.List;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
 /**
@@ -65,6 +67,11 @@ public final class NodeData {
     ClusterInference inference() {
         ontologies().checkCaughtUp();
         return inference.get();
+    }
+
+    /** See {@link io.tagbahn.server.inference.InferenceEngine#withSuggestions}. */
+    CompletionStage<InvalidArgument> withSuggestions(InvalidArgument error) {
+        return inference.get().engine().withSuggestions(error);
     }
 
     /** Requests reach the ontologies through {@link CurrentOntologies}. */

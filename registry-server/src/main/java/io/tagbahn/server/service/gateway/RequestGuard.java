@@ -16,6 +16,7 @@ import io.tagbahn.model.StoreKeys;
 import io.tagbahn.model.TagPattern;
 import io.tagbahn.model.Unauthorized;
 import io.tagbahn.semantics.Closure;
+import io.tagbahn.semantics.UnknownName;
 import io.tagbahn.server.access.Access;
 import io.tagbahn.server.access.AccessMode;
 import io.tagbahn.server.access.Permission;
@@ -283,9 +284,16 @@ public final class RequestGuard {
         if (context.deadline().isPresent() && context.deadline().get().compareTo(Duration.ZERO) <= 0) {
             throw deadlineExceeded();
         }
-        return call.start(
-                ticker.getAsLong() + nanos(context.deadline().orElse(defaultTimeout)),
-                new Gateway(this, caller, context));
+        try {
+            return call.start(
+                    ticker.getAsLong() + nanos(context.deadline().orElse(defaultTimeout)),
+                    new Gateway(this, caller, context));
+        } catch (InvalidArgument e) {
+            if (!UnknownName.caused(e)) {
+                throw e;
+            }
+            return data.withSuggestions(e).thenCompose(CompletableFuture::failedFuture);
+        }
     }
 
     private void checkPhase() {
@@ -485,7 +493,7 @@ public final class RequestGuard {
 
     /** Returns the patterns that a pattern stands for, or throws like {@link #checkResolves}. */
     public List<TagPattern> resolve(TagPattern pattern) {
-        return closure.get().concepts().resolve(pattern);
+        return closure.get().concepts().resolveBriefly(pattern);
     }
 
     /** Returns what the caller may see in a lookup, which includes the fallback unless the request turns it off. */

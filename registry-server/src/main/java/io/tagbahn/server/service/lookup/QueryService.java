@@ -50,7 +50,7 @@ public final class QueryService {
                 Permissions.readPattern(query.pattern()).and(Permissions.selectByTags(selector.entries()));
         return guard.read(context, permission, (deadlineNanos, gateway) -> {
             Concepts concepts = guard.closure().concepts();
-            concepts.resolve(query.pattern());
+            concepts.resolveBriefly(query.pattern());
             return gateway.lookups().match(query, selector, deadlineNanos).thenApply(found -> {
                 if (found.found().isEmpty()) {
                     // An ambiguous prefix is an error only now, because a tag may have that very spelling.
