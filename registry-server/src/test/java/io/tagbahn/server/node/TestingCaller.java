@@ -279,7 +279,7 @@ final class TestingCaller implements AutoCloseable {
 
     /** Sends the deadline, because a busy machine can exceed the node's default of one second. */
     io.tagbahn.model.QueryResult query(io.tagbahn.model.InstanceQuery query) {
-        CallContext context = new CallContext().setDeadlineMillis(Math.toIntExact(deadline.toMillis()));
+        CallContext context = new CallContext().setDeadlineMillis(deadline.toMillis());
         return WireQuery.fromWire(call(
                 "query",
                 new Discovery.query_args(WireQuery.toWire(query).setContext(context)),
