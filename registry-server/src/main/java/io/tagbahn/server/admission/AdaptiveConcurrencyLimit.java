@@ -28,6 +28,9 @@ public final class AdaptiveConcurrencyLimit {
     private final int limitMax;
     private final long fastNanos;
     private double limit;
+    /** The limit, rounded down. Volatile because metrics read it without the lock. */
+    private volatile int wholeLimit;
+
     private int waiting;
     /** The fraction of the limit in use. Volatile because every call reads it without the lock. */
     private volatile double used;
@@ -52,6 +55,7 @@ public final class AdaptiveConcurrencyLimit {
         this.limitMax = limitMax;
         this.fastNanos = fast.toNanos();
         this.limit = Math.min(limitMax, LIMIT_INITIAL);
+        this.wholeLimit = (int) limit;
     }
 
     /** Returns whether there is capacity for another call of this criticality. */
@@ -96,6 +100,7 @@ public final class AdaptiveConcurrencyLimit {
             limit += meanNanos <= toleratedNanos / 4 ? limit / 2 : Math.sqrt(limit);
         }
         limit = Math.max(Math.min(LIMIT_MIN, limitMax), Math.min(limitMax, limit));
+        wholeLimit = (int) limit;
         windowNanos = nowNanos;
         latencySumNanos = 0;
         ended = 0;
@@ -103,8 +108,8 @@ public final class AdaptiveConcurrencyLimit {
     }
 
     /** Returns the current limit. */
-    public synchronized int limit() {
-        return (int) limit;
+    public int limit() {
+        return wholeLimit;
     }
 
     /** Returns the number of calls that are waiting. */

@@ -8,6 +8,7 @@ import io.tagbahn.model.Member;
 import io.tagbahn.model.MemberState;
 import io.tagbahn.model.Namespace;
 import io.tagbahn.model.NamespaceInfo;
+import io.tagbahn.model.NodeStatus;
 import io.tagbahn.model.Signal;
 import io.tagbahn.model.Unauthorized;
 import io.tagbahn.rpc.CloseReason;
@@ -47,7 +48,12 @@ import java.util.function.ToDoubleFunction;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 
-/** Declares the node's metrics and their sources. */
+/**
+ * Declares the node's metrics and their sources.
+ *
+ * <p>A scrape must report a stalled thread, so reading a series takes no lock that another thread may hold. Such a value is
+ * either published by its owner or fetched by {@link #refresh}.
+ */
 final class NodeMetrics {
 
     /**
@@ -83,10 +89,11 @@ final class NodeMetrics {
     private final Parts parts;
     private volatile Map<SwimCounter, Long> gossip = Map.of();
     private volatile WatchStats watches = WatchStats.NONE;
+    private volatile Optional<NodeStatus> lastStatus = Optional.empty();
 
     NodeMetrics(Parts parts, Watchdog watchdog) {
         this.parts = parts;
-        addNode();
+        addNode(watchdog);
         metrics.gauge("tagbahn_threads_stalled", Watchdog.STALLED_HELP, watchdog::stalledCount);
         metrics.counter("tagbahn_log_lines_dropped", NonBlockingOutput.DROPPED_HELP, NonBlockingOutput::droppedLines);
         addData();
@@ -112,6 +119,7 @@ final class NodeMetrics {
 
     /** Fetches the values that are owned by other threads. */
     CompletionStage<?> refresh() {
+        lastStatus = Optional.of(parts.services().registry().status());
         CompletableFuture<?> counted = parts.gossip().get().thenAccept(counts -> gossip = counts);
         CompletableFuture<?> watched = parts.watches()
                 .get()
@@ -133,20 +141,25 @@ final class NodeMetrics {
         return value ? 1 : 0;
     }
 
-    private void addNode() {
+    /** Readiness may need a lock, but not once a stall has been noticed. */
+    private NodeStatus status() {
+        return lastStatus.orElseGet(parts.services().registry()::status);
+    }
+
+    private void addNode(Watchdog watchdog) {
         metrics.gauge(
                 "tagbahn_ready",
                 "1 if the node accepts requests and has finished state transfer.",
-                () -> flag(parts.services().registry().status().ready()));
+                () -> flag(watchdog.stalledCount() == 0 && status().ready()));
         metrics.gauge(
                 "tagbahn_uptime_seconds",
                 "Time since the node started.",
-                () -> parts.services().registry().status().uptime().toMillis() / 1e3);
+                () -> status().uptime().toMillis() / 1e3);
         metrics.info(
                 "tagbahn_node",
                 "The node's version.",
                 "version",
-                () -> parts.services().registry().status().version());
+                () -> status().version());
     }
 
     private void addData() {
@@ -246,7 +259,7 @@ final class NodeMetrics {
     }
 
     private HealthStats health() {
-        return parts.health().get().map(HealthChecker::stats).orElse(HealthStats.NONE);
+        return parts.health().get().map(HealthChecker::lastStats).orElse(HealthStats.NONE);
     }
 
     private void healthGauge(String name, String help, ToLongFunction<HealthStats> value) {

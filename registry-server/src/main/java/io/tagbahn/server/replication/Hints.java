@@ -28,6 +28,7 @@ public final class Hints {
     private final long entriesPerNodeMax;
     private final long ttlNanos;
     private final Map<String, NodeHints> byNode = new LinkedHashMap<>();
+    private volatile int count;
 
     private record Hint(Change change, long sinceNanos) {}
 
@@ -83,6 +84,7 @@ public final class Hints {
         while (of.hints.size() > perNodeMax || (of.entries > entriesPerNodeMax && of.hints.size() > 1)) {
             of.removeOldest();
         }
+        recount();
     }
 
     /**
@@ -155,6 +157,7 @@ public final class Hints {
         if (of.hints.isEmpty()) {
             byNode.remove(node);
         }
+        recount();
         return taken;
     }
 
@@ -165,9 +168,15 @@ public final class Hints {
     /** Drops the hints of all nodes except these. */
     public synchronized void keepOnly(Set<String> nodes) {
         byNode.keySet().retainAll(nodes);
+        recount();
     }
 
-    public synchronized int count() {
-        return byNode.values().stream().mapToInt(of -> of.hints.size()).sum();
+    /** Returns the number of hints. Takes no lock. */
+    public int count() {
+        return count;
+    }
+
+    private void recount() {
+        count = byNode.values().stream().mapToInt(of -> of.hints.size()).sum();
     }
 }

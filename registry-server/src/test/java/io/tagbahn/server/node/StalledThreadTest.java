@@ -8,6 +8,7 @@ import static org.awaitility.Awaitility.await;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -46,9 +47,15 @@ final class StalledThreadTest {
                         "300ms",
                         "http.listen",
                         ANY_PORT,
+                        "compat.consul",
+                        "true",
+                        "compat.eureka",
+                        "true",
+                        "compat.eureka-warm-up",
+                        "0s",
                         "dns.listen",
                         ANY_PORT)),
-                new Node.Sources(this::nanoTime, InstantSource.system(), new SecureRandom()));
+                new Node.Sources(this::nanoTime, this::instant, new SecureRandom()));
         web = new TestingWeb(node.httpAddress().orElseThrow());
         eventually(
                 () -> web.put("/v1/instances/kept", "{'service':'cards','host':'127.0.0.1','port':2,'persistent':true}")
@@ -57,10 +64,36 @@ final class StalledThreadTest {
     }
 
     private long nanoTime() {
+        hangIfChosen();
+        return System.nanoTime();
+    }
+
+    private Instant instant() {
+        hangIfChosen();
+        return Instant.now();
+    }
+
+    private void hangIfChosen() {
         if (Thread.currentThread().getName().startsWith(hanging)) {
             released.join();
         }
-        return System.nanoTime();
+    }
+
+    /** Gives work to a thread that does not read the clock while it is idle. The requests may never return. */
+    private void occupy(String thread) {
+        Runnable work = switch (thread) {
+            case "health-" ->
+                () -> web.put(
+                        "/v1/instances/checked",
+                        "{'service':'checked','host':'127.0.0.1','port':%d,'check':{'kind':'TCP','intervalMillis':500}}"
+                                .formatted(node.advertised().port()));
+            case "gossip-news" -> () -> others.start("b", node.advertised().toString());
+            case "watches" -> () -> web.get("/v1/watch?tag=cards");
+            case "mirror", "consul-queries" -> () -> web.get("/v1/catalog/service/cards?index=1&wait=1s");
+            case "eureka-fetches" -> () -> web.get("/eureka/apps");
+            default -> () -> {};
+        };
+        CompletableFuture<?> unused = CompletableFuture.runAsync(work, task -> new Thread(task).start());
     }
 
     @AfterEach
@@ -75,18 +108,34 @@ final class StalledThreadTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"registry-writer", "rpc-", "dns-", "gossip-", "cluster-timer"})
+    @ValueSource(strings = {"registry-writer", "rpc-", "dns-", "gossip-", "gossip-news", "cluster-timer", "health-", "watches", "mirror", "consul-queries", "eureka-fetches"})
     void nodeRefusesReadsAndIsNotReadyUntilTheThreadRunsAgain(String thread) {
         awaitStatus(CARDS, 200);
 
         hanging = thread;
+        occupy(thread);
         awaitStatus("/health/ready", 503);
         assertThat(web.get(CARDS).problem()).isEqualTo("not-ready");
         assertThat(web.get("/health/live").status()).isEqualTo(200);
+        assertThat(web.get("/metrics").response().body())
+                .containsPattern("\ntagbahn_threads_stalled [1-9]")
+                .contains("\ntagbahn_ready 0");
 
         released.complete(null);
         awaitStatus("/health/ready", 200);
         awaitStatus(CARDS, 200);
+    }
+
+    /** The port cannot report the stall of its own loop. A scrape fails instead, for which there is an alert too. */
+    @Test
+    void nodeIsNotReadyWhileAnHttpLoopHasStalled() {
+        awaitStatus(CARDS, 200);
+
+        hanging = "http-";
+        eventually(() -> !node.status().ready());
+
+        released.complete(null);
+        awaitStatus("/health/ready", 200);
     }
 
     @Test

@@ -60,6 +60,10 @@ public final class MetricsResource implements WebResource, AutoCloseable {
     private final ThreadPoolExecutor writer = new ThreadPoolExecutor(
             1, 1, IDLE_SECONDS, TimeUnit.SECONDS, new ArrayBlockingQueue<>(WAITING_MAX), Threads.daemon("metrics"));
 
+    /** A refresh may wait for the lock of a stalled thread. One that is discarded times out like any other. */
+    private final ThreadPoolExecutor refresher = new ThreadPoolExecutor(
+            1, 1, IDLE_SECONDS, TimeUnit.SECONDS, new ArrayBlockingQueue<>(WAITING_MAX), Threads.daemon("metrics-refresh"), new ThreadPoolExecutor.DiscardPolicy());
+
     /** The size of the previous response. Confined to the writer thread. */
     private int lastBytes;
 
@@ -80,6 +84,7 @@ public final class MetricsResource implements WebResource, AutoCloseable {
         this.authorizer = authorizer;
         this.refresh = refresh;
         writer.allowCoreThreadTimeOut(true);
+        refresher.allowCoreThreadTimeOut(true);
     }
 
     @Override
@@ -113,10 +118,8 @@ public final class MetricsResource implements WebResource, AutoCloseable {
         boolean readsAllNamespaces = authorizer.test(request.context());
         Predicate<String> includesName = name -> readsAllNamespaces || !name.startsWith(PER_NAMESPACE);
         String type = Accepted.lists(request.header("accept").orElse(""), OPEN_METRICS) ? OPEN_METRICS_TYPE : TEXT_TYPE;
-        CompletableFuture<?> fresh = refresh.get()
-                .handle((known, error) -> true)
-                .toCompletableFuture()
-                .copy()
+        CompletableFuture<?> fresh = CompletableFuture.supplyAsync(refresh, refresher)
+                .thenCompose(started -> started.handle((known, error) -> true))
                 .completeOnTimeout(true, REFRESH_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
         return fresh.thenCompose(known -> scrape(type, includesName));
     }
@@ -156,6 +159,7 @@ public final class MetricsResource implements WebResource, AutoCloseable {
 
     @Override
     public void close() {
+        refresher.shutdownNow();
         writer.shutdownNow();
         metrics.close();
     }

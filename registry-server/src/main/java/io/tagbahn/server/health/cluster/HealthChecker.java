@@ -72,6 +72,7 @@ public final class HealthChecker implements HealthPeer, AutoCloseable {
     private long seenVersion = -1;
     private long warnedOfWithheld;
     private long warnedNanos;
+    private volatile HealthStats lastStats = HealthStats.NONE;
     private volatile boolean closed;
 
     /** @param peers the other nodes, without the stalled ones */
@@ -100,6 +101,11 @@ public final class HealthChecker implements HealthPeer, AutoCloseable {
         }
     }
 
+    /** Returns the statistics as of the last {@linkplain #SYNC refresh}. Takes no lock. */
+    public HealthStats lastStats() {
+        return lastStats;
+    }
+
     @Override
     public void close() {
         closed = true;
@@ -114,6 +120,7 @@ public final class HealthChecker implements HealthPeer, AutoCloseable {
         if (closed) {
             return;
         }
+        lastStats = stats();
         warnOfMassFailure();
         named.tick();
         ClusterView view = context.view();
@@ -137,7 +144,7 @@ public final class HealthChecker implements HealthPeer, AutoCloseable {
     }
 
     private void warnOfMassFailure() {
-        long withheld = stats().heldByWave();
+        long withheld = lastStats.heldByWave();
         long nowNanos = context.nowNanos();
         if (withheld > warnedOfWithheld
                 && (warnedOfWithheld == 0 || nowNanos - warnedNanos >= MASS_FAILURE_WARNING.toNanos())) {

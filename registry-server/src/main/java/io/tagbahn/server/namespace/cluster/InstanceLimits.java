@@ -36,8 +36,8 @@ final class InstanceLimits {
     private final Cluster cluster;
     private final ClusterContext context;
 
-    @GuardedBy("this")
-    private Map<Namespace, Integer> counts = Map.of();
+    /** Written under the lock. Volatile because metrics read it without the lock. */
+    private volatile Map<Namespace, Integer> counts = Map.of();
 
     @GuardedBy("this")
     private long countedNanos;
@@ -118,7 +118,7 @@ final class InstanceLimits {
     }
 
     /** Returns the result of the last count. */
-    synchronized Map<Namespace, Integer> lastCounts() {
+    Map<Namespace, Integer> lastCounts() {
         return counts;
     }
 
