@@ -22,6 +22,7 @@ public final class ImportStatus {
     private final Progress progress = Progress.ofLoop("import");
     private final LongSupplier nanos;
     private final Duration staleAfter;
+    private final Watchdog watchdog;
     private volatile long currentNanos;
     private volatile boolean copied;
     private volatile int copies;
@@ -30,6 +31,7 @@ public final class ImportStatus {
     public ImportStatus(LongSupplier nanos, Duration staleAfter, Watchdog watchdog) {
         this.nanos = nanos;
         this.staleAfter = staleAfter;
+        this.watchdog = watchdog;
         this.currentNanos = nanos.getAsLong();
         gauge(
                 "age.seconds",
@@ -70,6 +72,10 @@ public final class ImportStatus {
     /** Returns the progress of the thread that runs the import. Only that thread may advance it. */
     public Progress progress() {
         return progress;
+    }
+
+    Watchdog watchdog() {
+        return watchdog;
     }
 
     /** Counts a change. Call it on the thread that runs the import. */

@@ -160,7 +160,7 @@ public final class LeasedImport {
      */
     public void run(Source source, BooleanSupplier isStopped) throws InterruptedException {
         Feed feed = new Feed(nanos);
-        source.start(feed);
+        source.start(feed, status.watchdog());
         Timer tick = new Timer(TICK);
         Timer blocked = new Timer(BLOCKED_INTERVAL);
         Timer audit = new Timer(AUDIT_INTERVAL);

@@ -17,6 +17,7 @@ import io.tagbahn.importer.kubernetes.KubernetesSource;
 import io.tagbahn.importer.remote.ClusterSource;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.Namespace;
+import io.tagbahn.model.RegistryException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
@@ -63,7 +64,18 @@ final class WatchedImport implements LeasedImport.Listener {
                 into,
                 options.interval(),
                 environment::printWarning)) {
+            if (options.follow) {
+                environment.stop().onReload(() -> reload(source));
+            }
             copy(source, registry);
+        }
+    }
+
+    private void reload(KubernetesSource source) {
+        try {
+            source.reload();
+        } catch (RegistryException e) {
+            environment.printWarning("keeping the current kubeconfig: " + e.getMessage());
         }
     }
 

@@ -65,17 +65,28 @@ final class ApiServer implements AutoCloseable {
         }
     }
 
-    private final ApiServerConfig config;
-    private final ApiServerTls tls;
+    /** The settings that one request uses together. */
+    private record Access(ApiServerConfig config, ApiServerTls tls) {
+
+        Access(ApiServerConfig config) {
+            this(config, new ApiServerTls(config));
+        }
+    }
+
+    private volatile Access access;
     private final Duration patience;
     private final Map<String, Integer> patienceFactors = new ConcurrentHashMap<>();
     private final Set<HttpGet> open = ConcurrentHashMap.newKeySet();
 
     /** @param patience how long the server may be silent when a response is due */
     ApiServer(ApiServerConfig config, Duration patience) {
-        this.config = config;
-        this.tls = new ApiServerTls(config);
+        this.access = new Access(config);
         this.patience = patience;
+    }
+
+    /** Replaces the configuration. Open requests keep the previous one. */
+    void use(ApiServerConfig config) {
+        access = new Access(config);
     }
 
     Duration patience() {
@@ -92,6 +103,8 @@ final class ApiServer implements AutoCloseable {
      * @throws RegistryException if there is no response, or the credentials are rejected
      */
     <T> T get(String kind, String target, Reader<T> reader) throws Refusal, InterruptedException {
+        Access used = access;
+        ApiServerConfig config = used.config();
         int factor = patienceFactors.getOrDefault(kind, 1);
         Duration allowed = patience.multipliedBy(factor);
         for (boolean isRetry = false; ; isRetry = true) {
@@ -104,7 +117,7 @@ final class ApiServer implements AutoCloseable {
             ended.thenRun(request::close); // when the request is complete or overdue
             try {
                 long startNanos = System.nanoTime();
-                HttpResponse response = request.send(target, headers(credentials), tls.sockets(credentials));
+                HttpResponse response = request.send(target, headers(config, credentials), used.tls().sockets(credentials));
                 if (System.nanoTime() - startNanos < patience.toNanos()) {
                     patienceFactors.remove(kind);
                 }
@@ -147,7 +160,7 @@ final class ApiServer implements AutoCloseable {
         }
     }
 
-    private List<Map.Entry<String, String>> headers(Credentials credentials) {
+    private static List<Map.Entry<String, String>> headers(ApiServerConfig config, Credentials credentials) {
         List<Map.Entry<String, String>> headers = new ArrayList<>(config.headers());
         headers.addAll(List.of(Map.entry("Accept", "application/json"), Map.entry("User-Agent", "tagbahn-import")));
         credentials.authorization().ifPresent(value -> headers.add(Map.entry("Authorization", value)));
@@ -187,7 +200,7 @@ final class ApiServer implements AutoCloseable {
         return unreachable(
                 Causes.reason(error),
                 "check the address, and that the "
-                        + (config.proxy().isPresent() ? "proxy lets the importer through" : "API server is running"));
+                        + (access.config().proxy().isPresent() ? "proxy lets the importer through" : "API server is running"));
     }
 
     NotReady unreachable(String cause, String nextStep) {
@@ -195,6 +208,7 @@ final class ApiServer implements AutoCloseable {
     }
 
     private String where() {
+        ApiServerConfig config = access.config();
         return config.base()
                 + config.proxy()
                         .map(proxy -> " through the proxy " + HttpGet.authority(proxy))

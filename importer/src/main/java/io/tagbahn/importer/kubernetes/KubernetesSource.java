@@ -5,7 +5,9 @@ import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.api.model.ServiceList;
 import io.fabric8.kubernetes.api.model.discovery.v1.EndpointSlice;
 import io.fabric8.kubernetes.api.model.discovery.v1.EndpointSliceList;
+import io.tagbahn.concurrent.Progress;
 import io.tagbahn.concurrent.Threads;
+import io.tagbahn.concurrent.Watchdog;
 import io.tagbahn.importer.Feed;
 import io.tagbahn.importer.Origin;
 import io.tagbahn.importer.Source;
@@ -37,6 +39,12 @@ public final class KubernetesSource implements Source {
     /** How long the API server may be silent when a response is due. It leaves time to report the failure within 15 seconds. */
     private static final Duration PATIENCE = Duration.ofSeconds(10);
 
+    /** A thread has stalled if one request takes this multiple of the patience, which is longer than its timeouts. */
+    private static final int STALL_FACTOR = 30;
+
+    private static final String PROBE_THREAD = "import-probe";
+
+    private final Supplier<ApiServerConfig> configs;
     private final ApiServerConfig config;
     private final ApiServer server;
     private final Set<String> namespaces;
@@ -44,6 +52,8 @@ public final class KubernetesSource implements Source {
     private final Duration interval;
     private final List<Thread> threads = new ArrayList<>();
     private final Semaphore watchesOpened = new Semaphore(0);
+
+    private final Progress probeProgress = Progress.ofLoop(PROBE_THREAD);
 
     /** Empty until the first contact. */
     private volatile Optional<Origin> origin = Optional.empty();
@@ -65,7 +75,7 @@ public final class KubernetesSource implements Source {
             Duration interval,
             Consumer<String> warnings) {
         this(
-                kubeconfig
+                () -> kubeconfig
                         .map(file -> Kubeconfig.read(file, variables, warnings))
                         .orElseGet(() -> ApiServerConfig.ofPod(variables)),
                 namespaces,
@@ -75,7 +85,7 @@ public final class KubernetesSource implements Source {
     }
 
     KubernetesSource(
-            ApiServerConfig config,
+            Supplier<ApiServerConfig> configs,
             Set<String> namespaces,
             Optional<Namespace> into,
             Duration interval,
@@ -85,11 +95,26 @@ public final class KubernetesSource implements Source {
                     "--source-namespace",
                     "can be given at most " + NAMESPACES_MAX + " times; omit it to import all namespaces");
         }
-        this.config = config;
+        this.configs = configs;
+        this.config = configs.get();
         this.server = new ApiServer(config, patience);
         this.namespaces = new TreeSet<>(namespaces);
         this.into = into;
         this.interval = interval;
+    }
+
+    /**
+     * Reads the kubeconfig again, for the requests that follow.
+     *
+     * @throws InvalidArgument if it is unusable or names another server; the previous one then stays in use
+     */
+    public void reload() {
+        ApiServerConfig loaded = configs.get();
+        if (!loaded.base().equals(config.base())) {
+            throw new InvalidArgument(
+                    "--kubeconfig", "now names the server " + loaded.base() + "; restart the importer to change servers");
+        }
+        server.use(loaded);
     }
 
     @Override
@@ -108,7 +133,7 @@ public final class KubernetesSource implements Source {
     }
 
     @Override
-    public void start(Feed feed) {
+    public void start(Feed feed, Watchdog watchdog) {
         ServiceCatalog catalog = new ServiceCatalog(into, feed);
         ListWatch.Kind<Service, ServiceSettings> services = new ListWatch.Kind<>(
                 "/api/v1",
@@ -139,19 +164,23 @@ public final class KubernetesSource implements Source {
             watches.add(watch);
             watches.add(new ListWatch<>(slices, scope, server, endpointCount));
         }
+        Duration stallLimit = server.patience().multipliedBy(STALL_FACTOR).plus(interval);
+        watches.forEach(watch -> watchdog.watch(watch.progress(), stallLimit));
+        watchdog.watch(probeProgress, stallLimit);
         watches.forEach(watch -> run(
-                "import-watch",
+                ListWatch.THREAD,
                 () -> watch.follow(watchesOpened::release, error -> {
                     if (!isSetAside(watch)) {
                         feed.failed(error);
                     }
                 })));
-        run("import-probe", () -> probe(watches, servicesByNamespace, feed));
+        run(PROBE_THREAD, () -> probe(watches, servicesByNamespace, feed));
     }
 
     private void probe(List<ListWatch<?, ?>> watches, Map<String, ListWatch<?, ?>> servicesByNamespace, Feed feed)
             throws InterruptedException {
         while (true) {
+            probeProgress.advance();
             if (watchesOpened.tryAcquire(interval.toNanos(), TimeUnit.NANOSECONDS)) {
                 watchesOpened.drainPermits();
             }

@@ -4,6 +4,7 @@ package io.tagbahn.importer.kubernetes;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.KubernetesResourceList;
+import io.tagbahn.concurrent.Progress;
 import io.tagbahn.importer.Source;
 import io.tagbahn.model.Backoff;
 import io.tagbahn.model.InvalidArgument;
@@ -39,6 +40,8 @@ final class ListWatch<R extends HasMetadata, T> {
 
     /** The most objects of one kind, counting an EndpointSlice once for each endpoint. Dual stack lists each pod twice. */
     static final int SIZE_MAX = 2 * Source.INSTANCES_MAX;
+
+    static final String THREAD = "import-watch";
 
     private static final long PAGE_SIZE = 200;
     private static final int EVENT_BYTES_MAX = 16 << 20;
@@ -76,7 +79,11 @@ final class ListWatch<R extends HasMetadata, T> {
     @GuardedBy("this")
     private String version = "";
 
+    private final Progress progress = Progress.ofLoop(THREAD);
     private volatile boolean current;
+    /** When the thread last opened a watch or applied an event. */
+    private volatile long heardNanos;
+
     private volatile Optional<InvalidArgument> denial = Optional.empty();
 
     /** @param totalSize shared by the namespaces of one kind */
@@ -87,9 +94,26 @@ final class ListWatch<R extends HasMetadata, T> {
         this.totalSize = totalSize;
     }
 
-    /** Returns true if the objects have been listed and a watch is open. */
+    /**
+     * Returns true if the objects have been listed and a watch is open. A thread that has stalled cannot report that its watch
+     * has ended, so the silence is measured here too.
+     */
     boolean isCurrent() {
-        return current;
+        return current && System.nanoTime() - heardNanos < silenceMax().toNanos();
+    }
+
+    private Duration silenceMax() {
+        return server.patience().multipliedBy(WATCH_DURATION_FACTOR + 1);
+    }
+
+    /** Returns the progress of the thread that runs {@link #follow}. */
+    Progress progress() {
+        return progress;
+    }
+
+    private void heard() {
+        progress.advance();
+        heardNanos = System.nanoTime();
     }
 
     synchronized boolean isEmpty() {
@@ -148,6 +172,7 @@ final class ListWatch<R extends HasMetadata, T> {
         KubernetesResourceList<R> page;
         String next = null;
         do {
+            progress.advance();
             page = list("limit=" + PAGE_SIZE + (next == null ? "" : "&continue=" + ApiServer.encoded(next)));
             for (R object : Objects.requireNonNullElse(page.getItems(), List.<R>of())) {
                 T summary = kind.summary().apply(object);
@@ -198,8 +223,9 @@ final class ListWatch<R extends HasMetadata, T> {
         String query = "watch=true&allowWatchBookmarks=true&timeoutSeconds=" + Math.max(1, duration.toSeconds())
                 + "&resourceVersion=" + ApiServer.encoded(version());
         boolean continues = get("watch", query, (response, request) -> {
-            request.allowSilence(duration.plus(server.patience()));
+            request.allowSilence(silenceMax());
             denial = Optional.empty();
+            heard();
             current = true;
             onCurrent.run();
             return readEvents(new BufferedInputStream(response));
@@ -233,6 +259,7 @@ final class ListWatch<R extends HasMetadata, T> {
             String type = event.path("type").asString("");
             if (List.of("ADDED", "MODIFIED", "DELETED", "BOOKMARK").contains(type)) {
                 apply(type, ApiServer.JSON.treeToValue(event.path("object"), kind.type()));
+                heard();
             } else if (!event.isMissingNode()) {
                 return false;
             }

@@ -6,7 +6,9 @@ import io.tagbahn.client.RegistryClientConfig;
 import io.tagbahn.client.RegistryInventory;
 import io.tagbahn.client.Watch;
 import io.tagbahn.client.WatchListener;
+import io.tagbahn.concurrent.Progress;
 import io.tagbahn.concurrent.Threads;
+import io.tagbahn.concurrent.Watchdog;
 import io.tagbahn.importer.Feed;
 import io.tagbahn.importer.Origin;
 import io.tagbahn.importer.Source;
@@ -53,6 +55,8 @@ import java.util.stream.Collectors;
  */
 public final class ClusterSource implements Source {
 
+    private static final String THREAD = "import-source";
+
     /** The budget for full listings. With the default interval, every poll lists a source of up to 10,000 instances. */
     private static final Duration LISTING_PAUSE_PER_INSTANCE = Duration.ofNanos(500_000);
 
@@ -62,6 +66,9 @@ public final class ClusterSource implements Source {
     /** If more services have changed, one full listing is cheaper than one listing of each. */
     private static final int SERVICE_LISTINGS_MAX = 16;
 
+    /** The thread has stalled if one step takes this many read timeouts. A listing consists of many calls. */
+    private static final int STALL_FACTOR = 60;
+
     private record Watched(Set<String> names, Watch watch) {}
 
     private final RegistryClient connection;
@@ -69,6 +76,8 @@ public final class ClusterSource implements Source {
     private final Namespace into;
     private final Duration interval;
     private final Duration grace;
+    private final Duration stallLimit;
+    private final Progress progress = Progress.ofLoop(THREAD);
     private final Semaphore wakeUps = new Semaphore(0);
 
     /** The latest unread result of each watch. */
@@ -104,6 +113,7 @@ public final class ClusterSource implements Source {
         this.into = into;
         this.interval = interval;
         this.grace = grace;
+        this.stallLimit = config.call().readTimeout().multipliedBy(STALL_FACTOR).plus(interval);
         this.known = new SourceInstances(into);
         pollNanos = now();
         listingNanos = pollNanos;
@@ -125,13 +135,16 @@ public final class ClusterSource implements Source {
     }
 
     @Override
-    public void start(Feed feed) {
-        Threads.daemon("import-source", () -> follow(feed)).start();
+    public void start(Feed feed, Watchdog watchdog) {
+        connection.threads().forEach((name, thread) -> watchdog.watch(name + " of the source", thread));
+        watchdog.watch(progress, stallLimit);
+        Threads.daemon(THREAD, () -> follow(feed)).start();
     }
 
     private void follow(Feed feed) {
         try {
             while (!closed) {
+                progress.advance();
                 try {
                     step(feed);
                 } catch (RuntimeException e) {
@@ -255,6 +268,7 @@ public final class ClusterSource implements Source {
 
     /** @param expected the ids that are gone unless they were found */
     private void apply(List<ListedInstance> found, Set<InstanceId> expected, Feed feed) {
+        progress.advance();
         Set<InstanceId> missing = new HashSet<>(expected);
         found.forEach(listed -> missing.remove(listed.instance().id()));
         known.update(found, now() - trustAbsenceNanos >= 0 ? missing : withdrawn(List.copyOf(missing)), feed);

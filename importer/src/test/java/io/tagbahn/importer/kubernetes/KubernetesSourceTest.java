@@ -10,6 +10,7 @@ import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsServer;
+import io.tagbahn.concurrent.Watchdog;
 import io.tagbahn.importer.Feed;
 import io.tagbahn.importer.Origin;
 import io.tagbahn.importer.Source;
@@ -37,6 +38,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicBoolean;
 import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -45,6 +48,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Reads a scripted API server through real sockets, with each kind of kubeconfig and each kind of failure. */
 final class KubernetesSourceTest {
@@ -62,6 +66,7 @@ final class KubernetesSourceTest {
 
     private final List<AutoCloseable> resources = new ArrayList<>();
     private final List<String> warnings = new CopyOnWriteArrayList<>();
+    private final Watchdog watchdog = closing(new Watchdog(Watchdog.LIMIT_DEFAULT, System::nanoTime));
     private Feed feed = new Feed(System::nanoTime);
 
     /** One certificate serves as the CA, the server's and the client's. Its key is an EC key in PKCS #8. */
@@ -135,8 +140,8 @@ final class KubernetesSourceTest {
 
     private Source start(ApiServerConfig config, Duration patience, String... namespaces) {
         feed = new Feed(System::nanoTime);
-        Source source = closing(new KubernetesSource(config, Set.of(namespaces), Optional.empty(), INTERVAL, patience));
-        source.start(feed);
+        Source source = closing(new KubernetesSource(() -> config, Set.of(namespaces), Optional.empty(), INTERVAL, patience));
+        source.start(feed, watchdog);
         return source;
     }
 
@@ -183,6 +188,57 @@ final class KubernetesSourceTest {
         server.podAddress = "192.0.2.3";
         TestingApiServer.write(next, "{'type': 'ERROR', 'object': {'code': 410}}");
         awaitPod("192.0.2.3");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"import-watch", "import-probe"})
+    @Tag("slow")
+    void stalledThreadEndsTheContactsAndIsReported(String thread) throws IOException {
+        TestingApiServer server = plainServer();
+        ApiServerConfig plain = config(at("http", server.port()), "");
+        CountDownLatch released = new CountDownLatch(1);
+        AtomicBoolean hanging = new AtomicBoolean();
+        Credentials.Source credentials = patience -> {
+            if (Thread.currentThread().getName().equals(thread) && hanging.get()) {
+                released.await();
+            }
+            return plain.credentials().current(patience);
+        };
+        // A watch that the server ends is continued, so the importer stays current in between.
+        server.endsWatches = true;
+        start(new ApiServerConfig(plain.server(), plain.proxy(), plain.authority(), plain.serverName(), plain.insecure(), plain.headers(), credentials, plain.account()), IMPATIENT, "shop");
+        watchdog.start();
+        awaitPod("192.0.2.1");
+
+        hanging.set(true);
+        eventually(() -> watchdog.stalledCount() > 0);
+        long lastContactNanos = feed.take().contactNanos().orElseThrow();
+        assertThat(Duration.ofNanos(System.nanoTime() - lastContactNanos)).isGreaterThan(IMPATIENT.multipliedBy(10));
+
+        released.countDown();
+        eventually(() -> watchdog.stalledCount() == 0 && feed.take().contactNanos().orElseThrow() != lastContactNanos);
+    }
+
+    @Test
+    void reloadTakesNewCredentialsButNotAnotherServer() throws IOException {
+        TestingApiServer server = plainServer();
+        TestingApiServer other = plainServer();
+        config(at("http", server.port()), "token: first");
+        KubernetesSource source = closing(new KubernetesSource(
+                Optional.of(folder.resolve("kubeconfig")), Map.of(), Set.of("shop"), Optional.empty(), INTERVAL, warnings::add));
+        source.start(feed, watchdog);
+        awaitPod("192.0.2.1");
+
+        config(at("http", server.port()), "token: second");
+        source.reload();
+        config(at("http", other.port()), "token: third");
+        assertThatThrownBy(source::reload).hasMessageContaining("restart the importer");
+        Files.writeString(folder.resolve("kubeconfig"), "{");
+        assertThatThrownBy(source::reload).isInstanceOf(InvalidArgument.class);
+
+        server.requests.clear();
+        eventually(() -> server.requests.stream().anyMatch(request -> "Bearer second".equals(request.getFirst("Authorization"))));
+        assertThat(other.requests).isEmpty();
     }
 
     @Test

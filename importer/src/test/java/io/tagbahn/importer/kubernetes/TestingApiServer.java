@@ -34,6 +34,7 @@ final class TestingApiServer implements AutoCloseable {
     final Map<String, HttpExchange> watches = new ConcurrentHashMap<>();
 
     volatile ToIntFunction<HttpExchange> status = exchange -> 200;
+    volatile boolean endsWatches;
     volatile String podAddress = "192.0.2.1";
     volatile Optional<String> uid = Optional.empty();
 
@@ -77,6 +78,9 @@ final class TestingApiServer implements AutoCloseable {
         if (code == 200 && exchange.getRequestURI().getQuery().contains("watch=true")) {
             write(exchange, "");
             watches.put(path, exchange);
+            if (endsWatches) {
+                exchange.close();
+            }
             return;
         }
         String items = "";
