@@ -21,6 +21,8 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A router's event loops do not block, and its probes notice a thread that does. */
 final class RouterThreadsTest {
@@ -44,17 +46,22 @@ final class RouterThreadsTest {
         return response.statusCode() + " " + response.body().strip();
     }
 
-    @Test
-    void routerIsNotReadyWhileItCannotHearFromTheRegistry() {
-        Router router = fixture.router(RouterConfig.defaults(), plain());
+    @ParameterizedTest
+    @ValueSource(strings = {"tagbahn-client-io", "tagbahn-client-timer"})
+    void routerIsNotReadyButKeepsRoutingWhileItCannotHearFromTheRegistry(String thread) throws IOException {
+        fixture.backend("cards", saying("cards"));
+        Path routes = fixture.routes("routes: [{match: {prefix: /}, to: {service: cards}}]");
+        Router router = fixture.router(RouterConfig.defaults(), plain().withRoutes(routes));
+        await().atMost(PATIENCE).until(() -> get(router, "http", "/pay").equals("200 cards /pay"));
         CompletableFuture<Void> released = new CompletableFuture<>();
         try {
-            Objects.requireNonNull(fixture.registry.threads().get("tagbahn-client-timer"))
+            Objects.requireNonNull(fixture.registry.threads().get(thread))
                     .execute(released::join);
 
             await().atMost(PATIENCE).until(() -> get(router, "admin", "/health").equals("503 stalled"));
             assertThat(get(router, "admin", "/health/live")).isEqualTo("200 live");
             assertThat(get(router, "admin", "/metrics")).contains("\ntagbahn_threads_stalled 1");
+            assertThat(get(router, "http", "/pay")).isEqualTo("200 cards /pay");
         } finally {
             released.complete(null);
         }
