@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.grpc;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.tagbahn.client.RegistryClient;
 import java.util.HashMap;
 import java.util.Map;
@@ -10,7 +11,8 @@ import java.util.function.Function;
 final class SharedRegistries {
 
     private final Function<String, RegistryClient> connect;
-    /** Guarded by this. */
+
+    @GuardedBy("this")
     private final Map<String, Shared> byAddress = new HashMap<>();
 
     private static final class Shared {
