@@ -3,7 +3,6 @@ package io.tagbahn.server.watch;
 
 import io.tagbahn.concurrent.Futures;
 import io.tagbahn.concurrent.Scheduler;
-import io.tagbahn.concurrent.ThreadScheduler;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Namespace;
 import io.tagbahn.model.NotReady;
@@ -18,7 +17,6 @@ import io.tagbahn.server.inference.ClusterInference;
 import io.tagbahn.server.limits.SharedLimit;
 import io.tagbahn.server.ontology.cluster.OntologyReplicator;
 import io.tagbahn.server.protocol.LoggedChange;
-import io.tagbahn.server.trace.Span;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -102,32 +100,6 @@ public final class WatchHub implements WatchPeer, AutoCloseable {
     private boolean stopping;
     private long polledNanos;
 
-    /** Creates a hub with its own thread. */
-    public WatchHub(
-            Cluster cluster,
-            ClusterInference inference,
-            OntologyReplicator ontologies,
-            WatchTerms config,
-            LongSupplier ticker) {
-        this(
-                cluster,
-                inference,
-                ontologies,
-                config,
-                ticker,
-                new ThreadScheduler("watches", ThreadScheduler.OnClose.DISCARD, Span::carried));
-    }
-
-    private WatchHub(
-            Cluster cluster,
-            ClusterInference inference,
-            OntologyReplicator ontologies,
-            WatchTerms config,
-            LongSupplier ticker,
-            ThreadScheduler thread) {
-        this(cluster, inference, ontologies, config, ticker, thread, thread::close);
-    }
-
     /** @param timer runs all tasks, one at a time; the hub does not close it */
     public WatchHub(
             Cluster cluster,
@@ -136,17 +108,6 @@ public final class WatchHub implements WatchPeer, AutoCloseable {
             WatchTerms config,
             LongSupplier ticker,
             Scheduler timer) {
-        this(cluster, inference, ontologies, config, ticker, timer, () -> {});
-    }
-
-    private WatchHub(
-            Cluster cluster,
-            ClusterInference inference,
-            OntologyReplicator ontologies,
-            WatchTerms config,
-            LongSupplier ticker,
-            Scheduler timer,
-            Runnable endTimer) {
         this.queries = new WatchQueries(cluster, inference, ontologies);
         this.cluster = cluster;
         this.inference = inference;
@@ -155,7 +116,7 @@ public final class WatchHub implements WatchPeer, AutoCloseable {
         this.targetBytes = new SharedLimit(config.bytesMax());
         this.polls = new SharedLimit(config.readersMax());
         this.ticker = ticker;
-        this.thread = new WatchThread(timer, endTimer);
+        this.thread = new WatchThread(timer);
         this.entryWaiters = new EntryWaiters(cluster, thread, COALESCE, ticker);
         this.feed = cluster.feed(ChangeLogs.Log.TOUCHES, new LogFollower.Listener() {
             @Override

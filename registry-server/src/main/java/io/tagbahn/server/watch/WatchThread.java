@@ -24,15 +24,12 @@ final class WatchThread {
     private static final Logger log = LoggerFactory.getLogger(WatchThread.class);
 
     private final Scheduler timer;
-    private final Runnable endTimer;
     /** The lock ensures that the final task is queued after all others. */
     @GuardedBy("this")
     private boolean closed;
 
-    /** @param endTimer runs after the final task */
-    WatchThread(Scheduler timer, Runnable endTimer) {
+    WatchThread(Scheduler timer) {
         this.timer = timer;
-        this.endTimer = endTimer;
     }
 
     /** Runs a task in submission order. If the thread is closed, fails {@code waiting} instead. */
@@ -80,7 +77,7 @@ final class WatchThread {
         }
     }
 
-    /** Stops accepting tasks, runs a final task, and shuts down. */
+    /** Stops accepting tasks, and runs a final task. */
     void close(Runnable last, Duration most) {
         CompletableFuture<Boolean> done = new CompletableFuture<>();
         synchronized (this) {
@@ -103,7 +100,6 @@ final class WatchThread {
         } catch (ExecutionException | TimeoutException e) {
             log.warn("failed to notify some watchers of the shutdown", e);
         }
-        endTimer.run();
     }
 
     static NotReady stopping() {
