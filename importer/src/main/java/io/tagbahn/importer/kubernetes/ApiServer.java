@@ -117,7 +117,8 @@ final class ApiServer implements AutoCloseable {
             ended.thenRun(request::close); // when the request is complete or overdue
             try {
                 long startNanos = System.nanoTime();
-                HttpResponse response = request.send(target, headers(config, credentials), used.tls().sockets(credentials));
+                HttpResponse response = request.send(
+                        target, headers(config, credentials), used.tls().sockets(credentials));
                 if (System.nanoTime() - startNanos < patience.toNanos()) {
                     patienceFactors.remove(kind);
                 }
@@ -200,7 +201,9 @@ final class ApiServer implements AutoCloseable {
         return unreachable(
                 Causes.reason(error),
                 "check the address, and that the "
-                        + (access.config().proxy().isPresent() ? "proxy lets the importer through" : "API server is running"));
+                        + (access.config().proxy().isPresent()
+                                ? "proxy lets the importer through"
+                                : "API server is running"));
     }
 
     NotReady unreachable(String cause, String nextStep) {

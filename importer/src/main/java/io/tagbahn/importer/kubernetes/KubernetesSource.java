@@ -112,7 +112,8 @@ public final class KubernetesSource implements Source {
         ApiServerConfig loaded = configs.get();
         if (!loaded.base().equals(config.base())) {
             throw new InvalidArgument(
-                    "--kubeconfig", "now names the server " + loaded.base() + "; restart the importer to change servers");
+                    "--kubeconfig",
+                    "now names the server " + loaded.base() + "; restart the importer to change servers");
         }
         server.use(loaded);
     }

@@ -140,7 +140,8 @@ final class KubernetesSourceTest {
 
     private Source start(ApiServerConfig config, Duration patience, String... namespaces) {
         feed = new Feed(System::nanoTime);
-        Source source = closing(new KubernetesSource(() -> config, Set.of(namespaces), Optional.empty(), INTERVAL, patience));
+        Source source =
+                closing(new KubernetesSource(() -> config, Set.of(namespaces), Optional.empty(), INTERVAL, patience));
         source.start(feed, watchdog);
         return source;
     }
@@ -206,7 +207,18 @@ final class KubernetesSourceTest {
         };
         // A watch that the server ends is continued, so the importer stays current in between.
         server.endsWatches = true;
-        start(new ApiServerConfig(plain.server(), plain.proxy(), plain.authority(), plain.serverName(), plain.insecure(), plain.headers(), credentials, plain.account()), IMPATIENT, "shop");
+        start(
+                new ApiServerConfig(
+                        plain.server(),
+                        plain.proxy(),
+                        plain.authority(),
+                        plain.serverName(),
+                        plain.insecure(),
+                        plain.headers(),
+                        credentials,
+                        plain.account()),
+                IMPATIENT,
+                "shop");
         watchdog.start();
         awaitPod("192.0.2.1");
 
@@ -216,7 +228,8 @@ final class KubernetesSourceTest {
         assertThat(Duration.ofNanos(System.nanoTime() - lastContactNanos)).isGreaterThan(IMPATIENT.multipliedBy(10));
 
         released.countDown();
-        eventually(() -> watchdog.stalledCount() == 0 && feed.take().contactNanos().orElseThrow() != lastContactNanos);
+        eventually(
+                () -> watchdog.stalledCount() == 0 && feed.take().contactNanos().orElseThrow() != lastContactNanos);
     }
 
     @Test
@@ -225,7 +238,12 @@ final class KubernetesSourceTest {
         TestingApiServer other = plainServer();
         config(at("http", server.port()), "token: first");
         KubernetesSource source = closing(new KubernetesSource(
-                Optional.of(folder.resolve("kubeconfig")), Map.of(), Set.of("shop"), Optional.empty(), INTERVAL, warnings::add));
+                Optional.of(folder.resolve("kubeconfig")),
+                Map.of(),
+                Set.of("shop"),
+                Optional.empty(),
+                INTERVAL,
+                warnings::add));
         source.start(feed, watchdog);
         awaitPod("192.0.2.1");
 
@@ -237,7 +255,8 @@ final class KubernetesSourceTest {
         assertThatThrownBy(source::reload).isInstanceOf(InvalidArgument.class);
 
         server.requests.clear();
-        eventually(() -> server.requests.stream().anyMatch(request -> "Bearer second".equals(request.getFirst("Authorization"))));
+        eventually(() -> server.requests.stream()
+                .anyMatch(request -> "Bearer second".equals(request.getFirst("Authorization"))));
         assertThat(other.requests).isEmpty();
     }
 

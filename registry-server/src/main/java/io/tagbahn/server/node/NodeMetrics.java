@@ -155,11 +155,7 @@ final class NodeMetrics {
                 "tagbahn_uptime_seconds",
                 "Time since the node started.",
                 () -> status().uptime().toMillis() / 1e3);
-        metrics.info(
-                "tagbahn_node",
-                "The node's version.",
-                "version",
-                () -> status().version());
+        metrics.info("tagbahn_node", "The node's version.", "version", () -> status().version());
     }
 
     private void addData() {

@@ -9,7 +9,6 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.InstantSource;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
@@ -108,7 +107,20 @@ final class StalledThreadTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"registry-writer", "rpc-", "dns-", "gossip-", "gossip-news", "cluster-timer", "health-", "watches", "mirror", "consul-queries", "eureka-fetches"})
+    @ValueSource(
+            strings = {
+                "registry-writer",
+                "rpc-",
+                "dns-",
+                "gossip-",
+                "gossip-news",
+                "cluster-timer",
+                "health-",
+                "watches",
+                "mirror",
+                "consul-queries",
+                "eureka-fetches"
+            })
     void nodeRefusesReadsAndIsNotReadyUntilTheThreadRunsAgain(String thread) {
         awaitStatus(CARDS, 200);
 

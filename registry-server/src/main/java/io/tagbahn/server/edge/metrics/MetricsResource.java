@@ -62,7 +62,13 @@ public final class MetricsResource implements WebResource, AutoCloseable {
 
     /** A refresh may wait for the lock of a stalled thread. One that is discarded times out like any other. */
     private final ThreadPoolExecutor refresher = new ThreadPoolExecutor(
-            1, 1, IDLE_SECONDS, TimeUnit.SECONDS, new ArrayBlockingQueue<>(WAITING_MAX), Threads.daemon("metrics-refresh"), new ThreadPoolExecutor.DiscardPolicy());
+            1,
+            1,
+            IDLE_SECONDS,
+            TimeUnit.SECONDS,
+            new ArrayBlockingQueue<>(WAITING_MAX),
+            Threads.daemon("metrics-refresh"),
+            new ThreadPoolExecutor.DiscardPolicy());
 
     /** The size of the previous response. Confined to the writer thread. */
     private int lastBytes;
