@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.concurrent;
 
-import io.tagbahn.concurrent.StallDetector.Activity;
+import io.tagbahn.concurrent.ThreadStallDetector.Activity;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadMXBean;
 import java.util.Optional;

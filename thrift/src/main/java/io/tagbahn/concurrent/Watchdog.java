@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.concurrent;
 
-import io.tagbahn.concurrent.StallDetector.State;
+import io.tagbahn.concurrent.ThreadStallDetector.State;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -12,7 +12,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Notices when a thread stalls while the rest of the process runs. It applies a {@link StallDetector} to each thread, on a
+ * Notices when a thread stalls while the rest of the process runs. It applies a {@link ThreadStallDetector} to each thread, on a
  * thread of its own. Thread-safe.
  */
 public final class Watchdog implements AutoCloseable {
@@ -36,10 +36,10 @@ public final class Watchdog implements AutoCloseable {
 
     private static final class Watched {
         private final Progress progress;
-        private final StallDetector detector;
+        private final ThreadStallDetector detector;
         private volatile State state = State.RUNNING;
 
-        Watched(Progress progress, StallDetector detector) {
+        Watched(Progress progress, ThreadStallDetector detector) {
             this.progress = progress;
             this.detector = detector;
         }
@@ -69,7 +69,7 @@ public final class Watchdog implements AutoCloseable {
 
     /** Watches a thread that may be blocked for as long as its own limit. */
     public void watch(Progress thread, Duration ownLimit) {
-        threads.add(new Watched(thread, new StallDetector(ownLimit, ticker.getAsLong())));
+        threads.add(new Watched(thread, new ThreadStallDetector(ownLimit, ticker.getAsLong())));
     }
 
     /** Call before {@link #start}. */
@@ -79,7 +79,7 @@ public final class Watchdog implements AutoCloseable {
 
     /** Starts observing. Close the watchdog before the threads that it watches. */
     public void start() {
-        timer.after(StallDetector.INTERVAL, () -> {
+        timer.after(ThreadStallDetector.INTERVAL, () -> {
             start();
             observe();
         });

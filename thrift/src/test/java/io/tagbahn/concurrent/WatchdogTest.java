@@ -46,7 +46,7 @@ final class WatchdogTest {
 
     private void observe(int times) {
         for (int i = 0; i < times; i++) {
-            nowNanos += StallDetector.INTERVAL.toNanos();
+            nowNanos += ThreadStallDetector.INTERVAL.toNanos();
             watchdog.observe();
         }
     }

@@ -3,20 +3,20 @@ package io.tagbahn.concurrent;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tagbahn.concurrent.StallDetector.Activity;
-import io.tagbahn.concurrent.StallDetector.State;
+import io.tagbahn.concurrent.ThreadStallDetector.Activity;
+import io.tagbahn.concurrent.ThreadStallDetector.State;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
-final class StallDetectorTest {
+final class ThreadStallDetectorTest {
 
     private long nowNanos = Long.MAX_VALUE - 1_000; // the ticker may overflow
-    private final StallDetector detector = new StallDetector(Duration.ofSeconds(1), nowNanos);
+    private final ThreadStallDetector detector = new ThreadStallDetector(Duration.ofSeconds(1), nowNanos);
 
     private State after(Activity activity, long millis) {
         State state = State.RUNNING;
-        for (long passed = 0; passed < millis; passed += StallDetector.INTERVAL.toMillis()) {
-            nowNanos += StallDetector.INTERVAL.toNanos();
+        for (long passed = 0; passed < millis; passed += ThreadStallDetector.INTERVAL.toMillis()) {
+            nowNanos += ThreadStallDetector.INTERVAL.toNanos();
             state = detector.observe(activity, nowNanos);
         }
         return state;

@@ -10,7 +10,7 @@ import java.time.Duration;
  * for at most two {@linkplain #INTERVAL intervals}, because the observer shares a pause of the whole process. And time in
  * which the thread computes counts for a tenth, because a long task on a busy machine is likelier than an endless loop.
  */
-public final class StallDetector {
+public final class ThreadStallDetector {
 
     /** The time between two observations. */
     public static final Duration INTERVAL = Duration.ofMillis(100);
@@ -44,7 +44,7 @@ public final class StallDetector {
     private long stuckNanos;
 
     /** @param limit how long the thread may be blocked before it has stalled */
-    public StallDetector(Duration limit, long nowNanos) {
+    public ThreadStallDetector(Duration limit, long nowNanos) {
         this.limitNanos = limit.toNanos();
         this.observedNanos = nowNanos;
     }
