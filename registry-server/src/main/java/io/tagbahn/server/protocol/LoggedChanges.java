@@ -18,16 +18,4 @@ public record LoggedChanges(
         boolean reset,
         List<LoggedChange> changes,
         boolean atEnd,
-        OntologyVersion ontologyVersion) {
-
-    /** Creates the changes of a node whose ontologies are current. */
-    public LoggedChanges(
-            ReplicaStatus node,
-            LogPosition next,
-            boolean reset,
-            List<LoggedChange> changes,
-            boolean atEnd,
-            String closure) {
-        this(node, next, reset, changes, atEnd, new OntologyVersion(closure, true));
-    }
-}
+        OntologyVersion ontologyVersion) {}

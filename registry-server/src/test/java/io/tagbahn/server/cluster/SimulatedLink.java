@@ -27,6 +27,7 @@ import io.tagbahn.server.protocol.LeaseTtlResponse;
 import io.tagbahn.server.protocol.LogPosition;
 import io.tagbahn.server.protocol.LoggedChanges;
 import io.tagbahn.server.protocol.LookupResponse;
+import io.tagbahn.server.protocol.OntologyVersion;
 import io.tagbahn.server.protocol.OverridePage;
 import io.tagbahn.server.protocol.RenewResponse;
 import io.tagbahn.server.protocol.ReplicaStatus;
@@ -328,7 +329,7 @@ final class SimulatedLink implements RemoteReplica {
                 read.reset(),
                 read.changes(),
                 false,
-                "");
+                OntologyVersion.UNKNOWN);
     }
 
     @Override
