@@ -142,6 +142,25 @@ final class OutdatedOntologiesTest {
                         context));
     }
 
+    @Test
+    void nodeThatLeavesDoesNotAcknowledgeAChangeThatWouldLeaveWithIt() {
+        SimulatedCluster.SimulatedNode leaving = cluster.node("n0");
+        leaving.cluster.decommission().beginLeaving();
+        cluster.run(Duration.ofSeconds(2));
+        leaving.cluster.decommission().depart();
+
+        CompletableFuture<?> upload = leaving.ontologies
+                .replicate(HEAD, SHOP, Optional.empty(), () -> {}, cluster.deadline())
+                .toCompletableFuture();
+        cluster.run(Duration.ofSeconds(2));
+
+        assertThat(upload)
+                .failsWithin(Duration.ZERO)
+                .withThrowableThat()
+                .withCauseInstanceOf(NotReady.class)
+                .withMessageContaining("leaving");
+    }
+
     private void upload() {
         await(cluster.node("n0").ontologies.replicate(HEAD, SHOP, Optional.empty(), () -> {}, cluster.deadline()));
     }

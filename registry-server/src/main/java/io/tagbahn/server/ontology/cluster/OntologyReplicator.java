@@ -13,7 +13,9 @@ import io.tagbahn.server.cluster.replica.Broadcast;
 import io.tagbahn.server.cluster.replica.BroadcastResult;
 import io.tagbahn.server.cluster.replica.PeerLookup;
 import io.tagbahn.server.cluster.table.TableSync;
+import io.tagbahn.server.cluster.view.ClusterMember;
 import io.tagbahn.server.cluster.view.ClusterView;
+import io.tagbahn.server.cluster.view.NodeStage;
 import io.tagbahn.server.ontology.HeapBudget;
 import io.tagbahn.server.ontology.OntologyDraft;
 import io.tagbahn.server.ontology.OntologyRepository;
@@ -203,10 +205,24 @@ public final class OntologyReplicator implements OntologyPeer {
      */
     public CompletionStage<BroadcastResult> replicate(
             OntologyHead head, byte[] document, Optional<OntologyDraft> draft, Runnable admission, long deadlineNanos) {
+        if (isLeaving()) {
+            return CompletableFuture.failedFuture(leaving());
+        }
         IfUnwritable ifUnwritable = context.view().isAlone() ? IfUnwritable.REJECT : IfUnwritable.USE_FROM_MEMORY;
         return repository
                 .apply(head, document, draft, admission, ifUnwritable)
                 .thenCompose(taken -> broadcast(head, deadlineNanos));
+    }
+
+    /** The others pull a document from the node that has it, so a change that only a leaving node has would be lost. */
+    private boolean isLeaving() {
+        ClusterView view = context.view();
+        ClusterMember self = view.reachable().get(view.self());
+        return view.reachable().size() > 1 && self != null && self.stage() == NodeStage.LEAVING;
+    }
+
+    private static NotReady leaving() {
+        return new NotReady("this node is leaving its cluster; retry on another node", Optional.empty());
     }
 
     private CompletionStage<BroadcastResult> broadcast(OntologyHead head, long deadlineNanos) {
@@ -233,7 +249,12 @@ public final class OntologyReplicator implements OntologyPeer {
                                                 .multipliedBy(2)));
                             }
                         })
-                .thenApply(failed -> BroadcastResult.of(view.reachable().size(), failed, unsaved));
+                .thenApply(failed -> {
+                    if (isLeaving() && failed.size() == view.reachable().size() - 1) {
+                        throw leaving();
+                    }
+                    return BroadcastResult.of(view.reachable().size(), failed, unsaved);
+                });
     }
 
     /** Repeats an announcement while it cannot be delivered, until anti-entropy has had its turn. */
