@@ -124,10 +124,7 @@ public final class RegistrationStore {
         }
         long requested = command.generation().getAsLong();
         if (requested < lowest) {
-            throw new StaleGeneration(
-                    "instance " + command.instance().id() + " is already at generation " + newest + ", got "
-                            + requested,
-                    newest);
+            throw Generations.stale(command.instance().id(), newest, requested);
         }
         return requested;
     }

@@ -18,6 +18,7 @@ import io.tagbahn.server.protocol.HealthVerdict;
 import io.tagbahn.server.protocol.KnownGenerations;
 import io.tagbahn.server.protocol.PersistentCopy;
 import io.tagbahn.server.protocol.RegisterCommand;
+import io.tagbahn.server.store.Generations;
 import io.tagbahn.server.store.InitialVerdicts;
 import io.tagbahn.server.store.PersistentRegistrations;
 import io.tagbahn.server.store.RegistrationStore;
@@ -174,9 +175,7 @@ final class PersistentWrite {
                         == PersistentRegistrations.record(command.instance(), command.entries(), generation)
                                 .origin();
         if (generation <= known.newest() && !isRepeated) {
-            throw new StaleGeneration(
-                    "instance " + id + " is already at generation " + known.newest() + ", got " + generation,
-                    known.newest());
+            throw Generations.stale(id, known.newest(), generation);
         }
         Instance instance = command.instance();
         HealthVerdict previous = replaced == null ? HealthVerdict.NONE : replaced.verdict();
