@@ -216,4 +216,11 @@ class HistorySimulationTest {
 
         assertThat(scenario.finish().violations()).isEmpty();
     }
+
+    /** With this seed, the node that takes the request cannot read the instance's record until the partition heals. */
+    @Tag("slow")
+    @Test
+    void serviceThatIsRetiredAsAPartitionHealsStaysRetired() {
+        assertThat(HistoryScenario.afterEpisodes(77).finish().violations()).isEmpty();
+    }
 }

@@ -120,8 +120,11 @@ public final class Writes {
         }
         return findOut
                 ? stored(lease.instanceId(), deadlineNanos)
-                        .handle((known, error) -> error != null || known.isPresent())
-                        .thenCompose(removal)
+                        // If the read fails, the instance may have been registered, but it may also be lost.
+                        .handle((known, error) -> error == null
+                                ? removal.apply(known.isPresent())
+                                : removal.apply(false).thenApply(existed -> true))
+                        .thenCompose(Function.identity())
                 : removal.apply(true);
     }
 
