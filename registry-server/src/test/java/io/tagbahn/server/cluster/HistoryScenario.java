@@ -86,9 +86,14 @@ final class HistoryScenario {
     }
 
     static HistoryScenario afterEpisodes(long seed) {
+        return afterEpisodes(seed, 1);
+    }
+
+    /** Runs a multiple of the usual number of episodes. */
+    static HistoryScenario afterEpisodes(long seed, int times) {
         HistoryScenario scenario = new HistoryScenario(seed, Math.min(3, 1 + (int) (seed % 4)));
         scenario.start();
-        for (int i = 0; i < EPISODES; i++) {
+        for (int i = 0; i < times * EPISODES; i++) {
             scenario.episode();
         }
         return scenario;

@@ -49,6 +49,11 @@ class HistorySimulationTest {
     void randomFaultsCauseNoViolation(long seed) {
         HistoryScenario scenario = HistoryScenario.afterEpisodes(seed);
         Report report = scenario.finish();
+        if (report.violations().isEmpty() && report.mustHold() <= 1_000) {
+            // The faults of a few seeds leave most instances in doubt for most of the time, so these seeds run longer.
+            scenario = HistoryScenario.afterEpisodes(seed, 3);
+            report = scenario.finish();
+        }
 
         assertThat(report.violations()).isEmpty();
         assertThat(report.mustHold()).isGreaterThan(1_000);
