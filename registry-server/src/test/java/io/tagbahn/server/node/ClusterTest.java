@@ -259,9 +259,16 @@ class ClusterTest {
 
         for (String node : cluster.ids()) {
             assertThat(cluster.at(node)
-                            .register(new RegisterQuery(instance, tags(0)).setGeneration(grant.getGeneration()))
+                            .register(new RegisterQuery(instance, tags(0))
+                                    .setLeaseMillis(LEASE.toMillis())
+                                    .setGeneration(grant.getGeneration()))
                             .getGeneration())
                     .isEqualTo(grant.getGeneration());
+            assertThatThrownBy(() -> cluster.at(node)
+                            .register(new RegisterQuery(instance, tags(0))
+                                    .setLeaseMillis(LEASE.toMillis() / 2)
+                                    .setGeneration(grant.getGeneration())))
+                    .isInstanceOf(StaleGeneration.class);
             assertThatThrownBy(() -> cluster.at(node)
                             .register(
                                     new RegisterQuery(instance, List.of("other")).setGeneration(grant.getGeneration())))
