@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.tagbahn.model.NotReady;
 import io.tagbahn.server.swim.SwimCounter;
 import io.tagbahn.thrift.CallContext;
 import io.tagbahn.thrift.MemberState;
@@ -77,11 +78,12 @@ final class GossipTest {
             // An outgoing connection may have taken the port after the client port.
             nodes.start("a", listen, Map.of("cluster.listen", "127.0.0.1:0"));
             try (TestingCaller a = nodes.caller("a")) {
-                // It responds as soon as it has started, and never with an empty result.
-                assertThat(a.tagDiscoverResult(new TagDiscoveryQuery(List.of("urn:x"))
-                                        .setContext(new CallContext().setDeadlineMillis(20_000)))
-                                .getPeers())
-                        .containsOnlyKeys("urn:x");
+                // It refuses lookups until it has the fallback lists, and its first result is not empty.
+                TagDiscoveryQuery query =
+                        new TagDiscoveryQuery(List.of("urn:x")).setContext(new CallContext().setDeadlineMillis(20_000));
+                var first = await().ignoreExceptionsInstanceOf(NotReady.class)
+                        .until(() -> a.tagDiscoverResult(query), any -> true);
+                assertThat(first.getPeers()).containsOnlyKeys("urn:x");
             }
             nodes.awaitAgreement();
         }
