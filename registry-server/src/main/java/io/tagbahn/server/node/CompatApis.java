@@ -15,6 +15,7 @@ import io.tagbahn.server.node.disk.DataDirectory;
 import io.tagbahn.server.service.Services;
 import io.tagbahn.server.service.gateway.RegistryMirror;
 import io.tagbahn.server.service.registration.CheckService;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -22,6 +23,8 @@ import java.util.stream.Stream;
 
 /** Wires the APIs of other registries, and the mirror that they share. Those that are off cost nothing. */
 final class CompatApis {
+
+    private static final Duration RESPONDER_STALL_LIMIT = Duration.ofSeconds(5);
 
     /** The names under which clients know Consul. Nobody can register them in public DNS, so they allow no rebinding. */
     private static final List<String> CONSUL_HOSTS = List.of("consul", "consul.service.consul");
@@ -59,7 +62,7 @@ final class CompatApis {
                         new CheckService(services.guard()),
                         shared,
                         advertised,
-                        thread("consul-queries"),
+                        responder("consul-queries"),
                         sources.ticker(),
                         sources.clock()));
         this.eureka = mirror.filter(any -> compat.eureka())
@@ -68,7 +71,7 @@ final class CompatApis {
                         shared,
                         directory.lastUse(),
                         compat.eurekaWarmUp(),
-                        thread("eureka-fetches"),
+                        responder("eureka-fetches"),
                         sources.ticker(),
                         sources.clock()));
         if (compat.eureka()) {
@@ -80,6 +83,13 @@ final class CompatApis {
     private Scheduler thread(String name) {
         ThreadScheduler thread = opened.add(new ThreadScheduler(name, ThreadScheduler.OnClose.DISCARD));
         watchdog.watch(thread.progress());
+        return thread;
+    }
+
+    /** Returns a thread that only builds responses. It waits for the mirror's thread, which takes long on a busy node. */
+    private Scheduler responder(String name) {
+        ThreadScheduler thread = opened.add(new ThreadScheduler(name, ThreadScheduler.OnClose.DISCARD));
+        watchdog.watch(thread.progress(), RESPONDER_STALL_LIMIT);
         return thread;
     }
 
