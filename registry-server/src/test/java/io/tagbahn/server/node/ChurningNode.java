@@ -5,8 +5,10 @@ import io.tagbahn.thrift.Instance;
 import io.tagbahn.thrift.RegisterQuery;
 import java.io.PrintStream;
 import java.lang.management.ManagementFactory;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.locks.LockSupport;
 
 /**
  * A small-heap process whose node sees many short-lived services; half deregister and half expire. Prints its memory
@@ -18,6 +20,9 @@ final class ChurningNode {
 
     /** Enough services to fill the log of lost services, which keeps the latest 4 MiB of departures for an hour. */
     private static final int WARM_UP = 12_000;
+
+    /** The time over which the heap is sampled. */
+    private static final Duration SAMPLING = Duration.ofSeconds(5);
 
     private ChurningNode() {}
 
@@ -54,7 +59,16 @@ final class ChurningNode {
             Thread.onSpinWait();
         }
         caller.semanticDiscover("urn:any"); // the semantic index releases entries shortly afterwards, or on a query
-        System.gc();
-        return ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed();
+        // The log of lost services is saved in the background, and its buffers are in use meanwhile.
+        long least = Long.MAX_VALUE;
+        long endNanos = System.nanoTime() + SAMPLING.toNanos();
+        do {
+            System.gc();
+            least = Math.min(
+                    least,
+                    ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed());
+            LockSupport.parkNanos(SAMPLING.toNanos() / 10);
+        } while (endNanos - System.nanoTime() > 0);
+        return least;
     }
 }

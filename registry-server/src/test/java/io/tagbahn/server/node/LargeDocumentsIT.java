@@ -215,11 +215,13 @@ class LargeDocumentsIT {
             caller.putOntology("https://small.example/ns", "<#a> <#b> <#c> .");
             assertThat(caller.putOntology(LargeDocuments.IRI, document).getWarnings())
                     .anyMatch(warning -> warning.startsWith("not yet in effect"));
-            assertHasOnlyTheSmallOntology(small);
+            assertHasOnlyTheSmallOntology(small, "may lack a change");
         }
         try (SmallHeapNode restarted =
                 new SmallHeapNode(folder.resolve("alone"), 64, "node.data-dir=" + withOntologiesOf(large))) {
-            assertHasOnlyTheSmallOntology(restarted.awaitReady());
+            await().atMost(PATIENCE)
+                    .until(() -> restarted.web().get("/health/ready").status() == 200);
+            assertHasOnlyTheSmallOntology(restarted, "could not load the stored ontology " + LargeDocuments.IRI);
         }
     }
 
@@ -230,11 +232,14 @@ class LargeDocumentsIT {
         return data;
     }
 
-    private static void assertHasOnlyTheSmallOntology(SmallHeapNode small) throws IOException {
+    /** The node knows that it lacks an ontology, so it refuses to list the others as if they were all. */
+    private static void assertHasOnlyTheSmallOntology(SmallHeapNode small, String refusal) throws IOException {
         small.assertAlive("with a heap of 64 MiB");
-        assertThat(small.web().get("/v1/ontologies").response().body())
-                .contains("small.example")
-                .doesNotContain("large.example");
+        assertThat(small.web().get("/v1/ontologies").response().body()).contains("not-ready", refusal);
+        await().atMost(PATIENCE)
+                .untilAsserted(
+                        () -> assertThat(small.web().get("/metrics").response().body())
+                                .containsPattern("(?m)^tagbahn_ontologies 1(\\.0)?$"));
     }
 
     /** Runs an upload while it looks up a service again and again, and prints the measurements. */

@@ -18,6 +18,7 @@ import io.tagbahn.thrift.TagDiscoveryQuery;
 import java.io.IOException;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -206,10 +207,22 @@ class SmallHeapReadsIT {
     }
 
     private static int get(SmallHeapNode node, String path, String token) throws IOException, InterruptedException {
-        return node.web()
+        HttpResponse<String> response = node.web()
                 .client()
-                .send(request(node, path, token), HttpResponse.BodyHandlers.discarding())
-                .statusCode();
+                .send(
+                        request(node, path, token),
+                        head -> head.statusCode() == 500
+                                ? HttpResponse.BodySubscribers.ofString(StandardCharsets.UTF_8)
+                                : HttpResponse.BodySubscribers.replacing(""));
+        // As Consul does, its API refuses with 500 where the others use 503. Only the text tells that from an internal
+        // error.
+        if (response.statusCode() == 500
+                && path.startsWith("/v1/health/")
+                && !response.body().contains("see the node's log")) {
+            System.out.println(path + " was refused: " + response.body());
+            return 503;
+        }
+        return response.statusCode();
     }
 
     private static String overThrift(SmallHeapNode node, String term, String token) {
