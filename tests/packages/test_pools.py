@@ -161,7 +161,8 @@ class PoolsTest(unittest.TestCase):
             "uvicorn": lambda host, port: [
                 self.python,
                 *f"-m uvicorn fastapi_app:app --workers {WORKERS} --host {host} --port {port}".split(),
-                "--timeout-worker-healthcheck=120",
+                # A parent that was frozen while it pinged a worker that has died since waits for this long.
+                "--timeout-worker-healthcheck=30",
             ],
             "cluster": lambda *_: [RUNTIMES / "node-newest/bin/node", script, str(WORKERS)],
         }
