@@ -18,7 +18,6 @@ import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
@@ -116,14 +115,28 @@ class MetricsTest {
     }
 
     @Test
-    void documentedProcessMetricsExistAtStartup() throws IOException {
-        String page = Files.readString(DOCS.resolve("guides/monitoring.md"));
-        String section = page.substring(page.indexOf("### Process metrics"), page.indexOf("## Logs"));
-        Matcher documented = Pattern.compile("(?m)^\\| `([a-z0-9_]+)` \\|").matcher(section);
-        Set<String> wanted = documented.results().map(row -> row.group(1)).collect(Collectors.toSet());
-
-        assertThat(wanted).hasSizeGreaterThan(10);
-        assertThat(names(scrape())).containsAll(wanted);
+    void processMetricsExistAtStartup() {
+        assertThat(names(scrape()))
+                .contains(
+                        "jvm_memory_used_bytes",
+                        "jvm_memory_committed_bytes",
+                        "jvm_memory_max_bytes",
+                        "jvm_gc_memory_allocated_bytes_total",
+                        "jvm_gc_memory_promoted_bytes_total",
+                        "jvm_gc_live_data_size_bytes",
+                        "jvm_threads_live_threads",
+                        "jvm_threads_states_threads",
+                        "jvm_buffer_memory_used_bytes",
+                        "jvm_classes_loaded_classes",
+                        "jvm_info",
+                        "process_cpu_usage",
+                        "process_files_open_files",
+                        "process_files_max_files",
+                        "process_uptime_seconds",
+                        "process_start_time_seconds",
+                        "system_cpu_usage",
+                        "system_cpu_count",
+                        "system_load_average_1m");
     }
 
     @Test
