@@ -6261,6 +6261,7 @@ const OntologyInfo = module.exports.OntologyInfo = class {
     this.triples = null;
     this.concepts = null;
     this.properties = null;
+    this.storedBytes = null;
     if (args) {
       if (args.iri !== undefined && args.iri !== null) {
         this.iri = args.iri;
@@ -6291,6 +6292,9 @@ const OntologyInfo = module.exports.OntologyInfo = class {
         this.properties = args.properties;
       } else {
         throw new Thrift.TProtocolException(Thrift.TProtocolExceptionType.UNKNOWN, 'Required field properties is unset!');
+      }
+      if (args.storedBytes !== undefined && args.storedBytes !== null) {
+        this.storedBytes = args.storedBytes;
       }
     }
   }
@@ -6347,6 +6351,13 @@ const OntologyInfo = module.exports.OntologyInfo = class {
           input.skip(ftype);
         }
         break;
+        case 7:
+        if (ftype == Thrift.Type.I64) {
+          this.storedBytes = input.readI64();
+        } else {
+          input.skip(ftype);
+        }
+        break;
         default:
           input.skip(ftype);
       }
@@ -6386,6 +6397,11 @@ const OntologyInfo = module.exports.OntologyInfo = class {
     if (this.properties !== null && this.properties !== undefined) {
       output.writeFieldBegin('properties', Thrift.Type.I32, 6);
       output.writeI32(this.properties);
+      output.writeFieldEnd();
+    }
+    if (this.storedBytes !== null && this.storedBytes !== undefined) {
+      output.writeFieldBegin('storedBytes', Thrift.Type.I64, 7);
+      output.writeI64(this.storedBytes);
       output.writeFieldEnd();
     }
     output.writeFieldStop();

@@ -6067,18 +6067,20 @@ class OntologyInfo(object):
      - triples
      - concepts
      - properties
+     - storedBytes: The uncompressed size of the stored document. Set by listOntologies and getOntology, except in older releases.
 
     """
     thrift_spec = None
 
 
-    def __init__(self, iri = None, contentHash = None, version = None, triples = None, concepts = None, properties = None,):
+    def __init__(self, iri = None, contentHash = None, version = None, triples = None, concepts = None, properties = None, storedBytes = None,):
         self.iri = iri
         self.contentHash = contentHash
         self.version = version
         self.triples = triples
         self.concepts = concepts
         self.properties = properties
+        self.storedBytes = storedBytes
 
     def read(self, iprot):
         if iprot._fast_decode is not None and isinstance(iprot.trans, TTransport.CReadableTransport) and self.thrift_spec is not None:
@@ -6119,6 +6121,11 @@ class OntologyInfo(object):
                     self.properties = iprot.readI32()
                 else:
                     iprot.skip(ftype)
+            elif fid == 7:
+                if ftype == TType.I64:
+                    self.storedBytes = iprot.readI64()
+                else:
+                    iprot.skip(ftype)
             else:
                 iprot.skip(ftype)
             iprot.readFieldEnd()
@@ -6153,6 +6160,10 @@ class OntologyInfo(object):
         if self.properties is not None:
             oprot.writeFieldBegin('properties', TType.I32, 6)
             oprot.writeI32(self.properties)
+            oprot.writeFieldEnd()
+        if self.storedBytes is not None:
+            oprot.writeFieldBegin('storedBytes', TType.I64, 7)
+            oprot.writeI64(self.storedBytes)
             oprot.writeFieldEnd()
         oprot.writeFieldStop()
         oprot.writeStructEnd()
@@ -9951,6 +9962,7 @@ OntologyInfo.thrift_spec = (
     (4, TType.I64, 'triples', None, None, ),  # 4
     (5, TType.I32, 'concepts', None, None, ),  # 5
     (6, TType.I32, 'properties', None, None, ),  # 6
+    (7, TType.I64, 'storedBytes', None, None, ),  # 7
 )
 all_structs.append(PutOntologyQuery)
 PutOntologyQuery.thrift_spec = (

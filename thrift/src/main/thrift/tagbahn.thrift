@@ -692,6 +692,8 @@ struct OntologyInfo {
   4: required i64 triples
   5: required i32 concepts
   6: required i32 properties
+  /** The uncompressed size of the stored document. Set by listOntologies and getOntology, except in older releases. */
+  7: optional i64 storedBytes
 }
 
 struct PutOntologyQuery {
