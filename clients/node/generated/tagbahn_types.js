@@ -9918,6 +9918,7 @@ const NodeStatus = module.exports.NodeStatus = class {
     this.uptimeMillis = null;
     this.clusterId = null;
     this.voters = null;
+    this.pingMillis = null;
     if (args) {
       if (args.id !== undefined && args.id !== null) {
         this.id = args.id;
@@ -9964,6 +9965,9 @@ const NodeStatus = module.exports.NodeStatus = class {
       }
       if (args.voters !== undefined && args.voters !== null) {
         this.voters = Thrift.copyList(args.voters, [null]);
+      }
+      if (args.pingMillis !== undefined && args.pingMillis !== null) {
+        this.pingMillis = args.pingMillis;
       }
     }
   }
@@ -10056,6 +10060,13 @@ const NodeStatus = module.exports.NodeStatus = class {
           input.skip(ftype);
         }
         break;
+        case 11:
+        if (ftype == Thrift.Type.I64) {
+          this.pingMillis = input.readI64();
+        } else {
+          input.skip(ftype);
+        }
+        break;
         default:
           input.skip(ftype);
       }
@@ -10122,6 +10133,11 @@ const NodeStatus = module.exports.NodeStatus = class {
         }
       }
       output.writeListEnd();
+      output.writeFieldEnd();
+    }
+    if (this.pingMillis !== null && this.pingMillis !== undefined) {
+      output.writeFieldBegin('pingMillis', Thrift.Type.I64, 11);
+      output.writeI64(this.pingMillis);
       output.writeFieldEnd();
     }
     output.writeFieldStop();

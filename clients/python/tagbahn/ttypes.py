@@ -9259,12 +9259,13 @@ class NodeStatus(object):
      - uptimeMillis
      - clusterId: Absent until the cluster holds data and its nodes have agreed on an id, and for callers without READ.
      - voters: Ids of the nodes of which a durable change needs a majority, even if they are down. Absent without a valid token.
+     - pingMillis: The shortest pause between the `status` calls that ping this node during a long poll. It grows with its connections.
 
     """
     thrift_spec = None
 
 
-    def __init__(self, id = None, version = None, ready = None, replicas = None, tags = None, instances = None, ontologyVersion = None, uptimeMillis = None, clusterId = None, voters = None,):
+    def __init__(self, id = None, version = None, ready = None, replicas = None, tags = None, instances = None, ontologyVersion = None, uptimeMillis = None, clusterId = None, voters = None, pingMillis = None,):
         self.id = id
         self.version = version
         self.ready = ready
@@ -9275,6 +9276,7 @@ class NodeStatus(object):
         self.uptimeMillis = uptimeMillis
         self.clusterId = clusterId
         self.voters = voters
+        self.pingMillis = pingMillis
 
     def read(self, iprot):
         if iprot._fast_decode is not None and isinstance(iprot.trans, TTransport.CReadableTransport) and self.thrift_spec is not None:
@@ -9340,6 +9342,11 @@ class NodeStatus(object):
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
+            elif fid == 11:
+                if ftype == TType.I64:
+                    self.pingMillis = iprot.readI64()
+                else:
+                    iprot.skip(ftype)
             else:
                 iprot.skip(ftype)
             iprot.readFieldEnd()
@@ -9393,6 +9400,10 @@ class NodeStatus(object):
             for iter476 in self.voters:
                 oprot.writeString(iter476.encode('utf-8') if sys.version_info[0] == 2 else iter476)
             oprot.writeListEnd()
+            oprot.writeFieldEnd()
+        if self.pingMillis is not None:
+            oprot.writeFieldBegin('pingMillis', TType.I64, 11)
+            oprot.writeI64(self.pingMillis)
             oprot.writeFieldEnd()
         oprot.writeFieldStop()
         oprot.writeStructEnd()
@@ -10258,6 +10269,7 @@ NodeStatus.thrift_spec = (
     (8, TType.I64, 'uptimeMillis', None, None, ),  # 8
     (9, TType.STRING, 'clusterId', 'UTF8', None, ),  # 9
     (10, TType.LIST, 'voters', (TType.STRING, 'UTF8', False), None, ),  # 10
+    (11, TType.I64, 'pingMillis', None, None, ),  # 11
 )
 fix_spec(all_structs)
 del all_structs

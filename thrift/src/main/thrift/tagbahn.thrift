@@ -1024,6 +1024,8 @@ struct NodeStatus {
   9: optional string clusterId
   /** Ids of the nodes of which a durable change needs a majority, even if they are down. Absent without a valid token. */
   10: optional list<string> voters
+  /** The shortest pause between the `status` calls that ping this node during a long poll. It grows with its connections. */
+  11: optional i64 pingMillis
 }
 
 /**
