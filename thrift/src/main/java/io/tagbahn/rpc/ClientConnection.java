@@ -310,7 +310,7 @@ final class ClientConnection {
     }
 
     /**
-     * Closes the connection if calls time out and nothing has been received for the connect timeout. The peer or a
+     * Closes the connection if calls time out and nothing has been received for too long. The peer or a
      * middlebox may have dropped its state, and TCP would keep retransmitting for about 15 minutes.
      */
     private void closeIfSilent(PendingCall<?> expired) {
@@ -323,7 +323,7 @@ final class ClientConnection {
             silentFromNanos = expired.writtenNanos;
         }
         long silentNanos = client.nanoTicker().getAsLong() - silentFromNanos;
-        if (silentNanos >= client.config().connectTimeout().toNanos()) {
+        if (silentNanos >= client.silenceNanosMax()) {
             log.warn(
                     "closing connection to {}: nothing received for {} ms",
                     client.target(),

@@ -10,5 +10,6 @@ import java.util.Optional;
  * @param peer the remote address
  * @param arrivedNanos when its bytes were read, on the event loops' ticker
  * @param peerName the caller's {@linkplain io.tagbahn.net.TlsProvider#admit authenticated} name; empty without TLS
+ * @param serverConnections the number of connections that the server has open
  */
-public record RpcCall(SocketAddress peer, long arrivedNanos, Optional<String> peerName) {}
+public record RpcCall(SocketAddress peer, long arrivedNanos, Optional<String> peerName, int serverConnections) {}

@@ -47,6 +47,7 @@ public final class RpcClient implements AutoCloseable {
     final AtomicLong connectionsLost = new AtomicLong();
 
     volatile Runnable lossListener = () -> {};
+    private volatile Supplier<Duration> toleratedSilence = () -> Duration.ZERO;
 
     private final InetSocketAddress address;
     private final RpcClientConfig config;
@@ -105,6 +106,16 @@ public final class RpcClient implements AutoCloseable {
     /** Sets a task that runs on the event loop when a connection is lost, before its calls fail. Closing is not a loss. */
     public void onConnectionLost(Runnable listener) {
         lossListener = listener;
+    }
+
+    /** Lets a connection on which calls time out stay silent for longer than the connect timeout, as for a busy server. */
+    public void tolerateSilence(Supplier<Duration> silence) {
+        toleratedSilence = silence;
+    }
+
+    long silenceNanosMax() {
+        return Math.max(
+                config.connectTimeout().toNanos(), toleratedSilence.get().toNanos());
     }
 
     /** Returns the address for messages. */

@@ -291,7 +291,13 @@ final class ServerConnection extends ChannelInboundHandlerAdapter {
         CompletionStage<R> stage;
         try {
             stage = method.handler()
-                    .handle(arguments, new RpcCall(channel.remoteAddress(), timeouts.lastReadNanos(), peerName));
+                    .handle(
+                            arguments,
+                            new RpcCall(
+                                    channel.remoteAddress(),
+                                    timeouts.lastReadNanos(),
+                                    peerName,
+                                    shared.counters.connections.get()));
         } catch (RuntimeException | Error e) {
             fail(call, e);
             return;

@@ -191,6 +191,25 @@ class RpcClientTest {
     }
 
     @Test
+    void connectionToABusyServerMayBeSilentForLonger() throws Exception {
+        try (ServerSocket listener = listener();
+                RpcClient client = client(
+                        addressOf(listener),
+                        CONFIG.toBuilder().connectTimeout(Duration.ofMillis(50)).build())) {
+            client.tolerateSilence(() -> Duration.ofHours(1));
+            CompletableFuture<String> patient = owners(client, "x", Duration.ofHours(1));
+            Socket socket = acceptCall(listener);
+            try (socket) {
+                for (int i = 0; i < 3; i++) {
+                    assertThatThrownBy(owners(client, "y", Duration.ofMillis(100))::join)
+                            .hasMessageContaining("timed out");
+                }
+                assertThat(patient).isNotDone();
+            }
+        }
+    }
+
+    @Test
     void nonThriftResponseFailsTheCallAndTheConnection() throws Exception {
         try (ServerSocket listener = listener();
                 RpcClient client = client(addressOf(listener), CONFIG)) {

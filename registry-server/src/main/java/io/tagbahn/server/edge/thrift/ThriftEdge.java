@@ -6,6 +6,7 @@ import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.LeaseRef;
 import io.tagbahn.model.NodeStatus;
+import io.tagbahn.rpc.PingPace;
 import io.tagbahn.rpc.RpcCall;
 import io.tagbahn.rpc.RpcService;
 import io.tagbahn.server.edge.ThriftMethods;
@@ -188,7 +189,9 @@ public final class ThriftEdge {
                 Discovery.status_result::new,
                 Discovery.status_result::setSuccess,
                 (arguments, call) ->
-                        CompletableFuture.completedFuture(WireCluster.toWire(status(arguments.getContext()))));
+                        CompletableFuture.completedFuture(WireCluster.toWire(status(arguments.getContext()))
+                                .setPingMillis(PingPace.requestedFor(call.serverConnections())
+                                        .toMillis())));
     }
 
     /** Status is available to every caller in every phase, so an invalid context is treated as absent. */

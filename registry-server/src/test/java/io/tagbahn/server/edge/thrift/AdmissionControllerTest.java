@@ -81,7 +81,7 @@ final class AdmissionControllerTest {
     }
 
     private RpcCall call() {
-        return new RpcCall(new InetSocketAddress(1), nowNanos, Optional.empty());
+        return new RpcCall(new InetSocketAddress(1), nowNanos, Optional.empty(), 1);
     }
 
     @Test
