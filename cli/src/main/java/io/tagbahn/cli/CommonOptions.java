@@ -7,7 +7,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /** Options that every command accepts. */
-@Command(versionProvider = Tagbahn.Version.class)
+@Command(versionProvider = VersionCommand.Text.class)
 @SuppressWarnings("UnusedVariable") // picocli reads the fields by reflection
 @HelpGroup(Section.GENERAL)
 final class CommonOptions {

@@ -5,6 +5,7 @@ import io.tagbahn.cli.console.HelpGroup;
 import io.tagbahn.cli.console.HelpGroup.Section;
 import java.lang.reflect.Field;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.EnumMap;
 import java.util.LinkedHashMap;
@@ -30,10 +31,14 @@ final class HelpLayout {
             Map.entry("Run Tagbahn", List.of("demo", "serve", "cluster", "route")),
             Map.entry(
                     "Register services", List.of("register", "deregister", "set-status", "apply", "export", "import")),
-            Map.entry("Find services", List.of("discover", "watch", "services", "instances", "names")),
+            Map.entry("Find services", List.of("discover", "watch", "services", "instances", "describe", "names")),
             Map.entry("Describe what services offer", List.of("ontology", "concepts")),
             Map.entry("Control access", List.of("namespace", "token", "keys")),
             Map.entry("Operate a cluster", List.of("node", "members", "owners", "snapshot")));
+
+    /** The commands that few users need, which come last. */
+    private static final Map.Entry<String, List<String>> SPECIAL_COMMANDS =
+            Map.entry("Benchmarks, the thesis and Docker Swarm", List.of("bench", "plan"));
 
     private HelpLayout() {}
 
@@ -61,7 +66,7 @@ final class HelpLayout {
                 UsageMessageSpec.SECTION_KEY_OPTION_LIST);
         usage.sectionKeys(sections);
 
-        command.getSubcommands().values().forEach(HelpLayout::apply);
+        command.getSubcommands().values().stream().distinct().forEach(HelpLayout::apply);
     }
 
     private static String commandGroups(Help help) {
@@ -69,13 +74,16 @@ final class HelpLayout {
                 new LinkedHashMap<>(help.commandSpec().subcommands());
         StringBuilder text = new StringBuilder();
         for (Map.Entry<String, List<String>> group : COMMAND_GROUPS) {
-            List<CommandLine> commands = group.getValue().stream()
-                    .map(remaining::remove)
-                    .filter(Objects::nonNull)
-                    .toList();
-            text.append(commandGroup(help, group.getKey(), commands));
+            text.append(commandGroup(help, group.getKey(), take(remaining, group.getValue())));
         }
-        return text + commandGroup(help, "Other commands", remaining.values());
+        List<CommandLine> special = take(remaining, SPECIAL_COMMANDS.getValue());
+        return text
+                + commandGroup(help, "Other commands", remaining.values())
+                + commandGroup(help, SPECIAL_COMMANDS.getKey(), special);
+    }
+
+    private static List<CommandLine> take(Map<String, CommandLine> commands, List<String> names) {
+        return names.stream().map(commands::remove).filter(Objects::nonNull).toList();
     }
 
     private static String commandGroup(Help help, String heading, Collection<CommandLine> commands) {
@@ -98,12 +106,20 @@ final class HelpLayout {
         }
         command.options().stream()
                 .filter(OptionSpec::required)
-                .forEach(option -> words.add(option.longestName() + "=" + option.paramLabel()));
+                .forEach(option -> words.add(mainName(option) + "=" + option.paramLabel()));
         command.positionalParameters().stream()
                 .filter(parameter -> !parameter.hidden())
                 .forEach(parameter -> words.add(parameter.paramLabel()));
         words.add("[OPTIONS]");
         return String.join(" ", words) + System.lineSeparator();
+    }
+
+    /** Returns an option's first long name. Any others are aliases. */
+    static String mainName(OptionSpec option) {
+        return Arrays.stream(option.names())
+                .filter(name -> name.startsWith("--"))
+                .findFirst()
+                .orElseGet(option::longestName);
     }
 
     private static String options(Help help) {

@@ -2,7 +2,6 @@
 package io.tagbahn.cli;
 
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -12,7 +11,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import picocli.CommandLine.Model.OptionSpec;
 
-/** Finds the options that were left out before bare arguments, as in {@code tagbahn instances cards}. */
+/** Finds the options that were left out before bare arguments, as in {@code tagbahn route cards}. */
 final class MisplacedArguments {
 
     private static final Pattern ADDRESS = Pattern.compile("[^/\\s]+:\\d+");
@@ -20,8 +19,6 @@ final class MisplacedArguments {
 
     /** The option that a bare word most likely belongs to, once the command's required options are given. */
     private static final Map<String, String> MAIN_OPTIONS = Map.of(
-            "instances", "--service",
-            "set-status", "--id",
             "names", "--prefix-filter",
             "serve", "--config",
             "cluster", "--nodes",
@@ -33,9 +30,7 @@ final class MisplacedArguments {
 
     /** Returns a message that suggests an option for each bare argument, or nothing if one of them fits none. */
     static Optional<String> describe(TypedArguments typed) {
-        List<String> words = typed.positionals().stream()
-                .filter(word -> !isPositionalConstant(typed, word))
-                .toList();
+        List<String> words = typed.positionals();
         Set<String> taken = new HashSet<>(typed.options().keySet());
         List<String> corrected = new ArrayList<>();
         for (String word : words) {
@@ -55,18 +50,10 @@ final class MisplacedArguments {
 
     private static Stream<String> candidates(TypedArguments typed, String word) {
         Stream<String> required =
-                typed.command().options().stream().filter(OptionSpec::required).map(OptionSpec::longestName);
+                typed.command().options().stream().filter(OptionSpec::required).map(HelpLayout::mainName);
         if (ADDRESS.matcher(word).matches()) {
             return Stream.concat(ADDRESS_OPTIONS.stream(), required);
         }
         return Stream.concat(required, Stream.ofNullable(MAIN_OPTIONS.get(typed.commandName())));
-    }
-
-    /** Returns true for a word that is in its place, such as the status in {@code set-status cards-1 draining}. */
-    private static boolean isPositionalConstant(TypedArguments typed, String word) {
-        return typed.command().positionalParameters().stream()
-                .filter(parameter -> parameter.type().isEnum())
-                .flatMap(parameter -> Arrays.stream(parameter.type().getEnumConstants()))
-                .anyMatch(constant -> ((Enum<?>) constant).name().equalsIgnoreCase(word.replace('-', '_')));
     }
 }

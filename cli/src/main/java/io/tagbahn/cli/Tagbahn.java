@@ -7,6 +7,7 @@ import io.tagbahn.cli.command.ClusterCommand;
 import io.tagbahn.cli.command.ConceptsCommand;
 import io.tagbahn.cli.command.DemoCommand;
 import io.tagbahn.cli.command.DeregisterCommand;
+import io.tagbahn.cli.command.DescribeCommand;
 import io.tagbahn.cli.command.DiscoverCommand;
 import io.tagbahn.cli.command.DiscoverCommand.Inference;
 import io.tagbahn.cli.command.DiscoverCommand.Mode;
@@ -32,6 +33,7 @@ import io.tagbahn.cli.command.WatchCommand;
 import io.tagbahn.cli.console.Environment;
 import io.tagbahn.cli.console.ExitCode;
 import io.tagbahn.cli.console.Failure;
+import io.tagbahn.cli.console.JsonOption.Format;
 import io.tagbahn.cli.console.OutputFailure;
 import io.tagbahn.cli.console.TerminalText;
 import io.tagbahn.cli.console.UsageError;
@@ -41,7 +43,6 @@ import io.tagbahn.cli.sync.ImportCommand;
 import io.tagbahn.cli.sync.ImportCommand.Product;
 import io.tagbahn.cli.sync.SnapshotCommand;
 import io.tagbahn.model.HostPort;
-import io.tagbahn.server.node.Build;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -57,7 +58,6 @@ import java.util.logging.Level;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Help.Ansi;
-import picocli.CommandLine.IVersionProvider;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.RunLast;
@@ -86,8 +86,9 @@ final class Tagbahn {
         try {
             checkEncoding(args);
             String[] words = withHelpAsOption(args);
-            exitCode = commandLineFor(words)
-                    .setEndOfOptionsDelimiter(Arrays.asList(args).contains("--") ? "--" : NO_DELIMITER)
+            CommandLine parser = commandLineFor(words);
+            Corrections.checkDashes(parser.getCommandSpec(), List.of(words));
+            exitCode = parser.setEndOfOptionsDelimiter(Arrays.asList(args).contains("--") ? "--" : NO_DELIMITER)
                     .execute(words);
         } catch (UsageError | OutOfMemoryError e) {
             exitCode = report(e, false);
@@ -182,6 +183,7 @@ final class Tagbahn {
         commands.put("watch", () -> new WatchCommand(environment));
         commands.put("services", () -> new ServicesCommand(environment));
         commands.put("instances", () -> new InstancesCommand(environment));
+        commands.put("describe", () -> new DescribeCommand(environment));
         commands.put("concepts", () -> new ConceptsCommand(environment));
         commands.put("names", () -> new NamesCommand(environment));
         commands.put("node", () -> new NodeCommand(environment));
@@ -190,6 +192,7 @@ final class Tagbahn {
         commands.put("plan", () -> new PlanCommand(environment));
         commands.put("bench", () -> new BenchCommand(environment).commandLine());
         commands.put("completion", () -> new CompletionCommand(environment, this::commandLineFor));
+        commands.put("version", () -> new VersionCommand(environment));
         return commands;
     }
 
@@ -213,6 +216,7 @@ final class Tagbahn {
         command.registerConverter(Status.class, text -> Converters.constant(Status.class, text));
         command.registerConverter(Policy.class, text -> Converters.constant(Policy.class, text));
         command.registerConverter(Balance.class, text -> Converters.constant(Balance.class, text));
+        command.registerConverter(Format.class, text -> Converters.constant(Format.class, text));
         command.registerConverter(Product.class, text -> Converters.constant(Product.class, text));
         command.setExpandAtFiles(false);
         HelpLayout.apply(command);
@@ -227,6 +231,11 @@ final class Tagbahn {
             } catch (UsageError e) {
                 return report(e, false);
             }
+            ParseResult options = last(parsed);
+            if (options.hasMatchedOption("--json")
+                    && options.matchedOptionValue("--output", Format.JSON) != Format.JSON) {
+                return report(new UsageError("--json cannot be combined with --output text"), false);
+            }
             JoinedOptions.warnings(last(parsed)).forEach(environment::printWarning);
             return new RunLast().execute(parsed);
         });
@@ -236,7 +245,8 @@ final class Tagbahn {
 
     private static void addCommonOptions(CommandLine command) {
         command.addMixin("common", new CommonOptions());
-        command.getSubcommands().values().forEach(Tagbahn::addCommonOptions);
+        // A command with aliases is listed under each of them.
+        command.getSubcommands().values().stream().distinct().forEach(Tagbahn::addCommonOptions);
     }
 
     private int reportUsageError(ParameterException error, String... args) {
@@ -304,15 +314,4 @@ final class Tagbahn {
                 "Run 'tagbahn help COMMAND' for a command's options, or 'tagbahn demo' for an example."
             })
     private static final class Root {}
-
-    /** The version of this build. */
-    static final class Version implements IVersionProvider {
-
-        @Override
-        public String[] getVersion() {
-            String version = Tagbahn.class.getPackage().getImplementationVersion();
-            String commit = Build.commit().map(id -> " (commit " + id + ")").orElse("");
-            return new String[] {"tagbahn " + (version == null ? "(not packaged)" : version) + commit};
-        }
-    }
 }

@@ -14,7 +14,7 @@ import picocli.CommandLine.Model.OptionSpec;
  * The arguments of a command line that is unfinished or wrong, so that the parser would reject it.
  *
  * @param command the innermost command that they name
- * @param options the last value of each known option, by its longest name; empty for a flag
+ * @param options the last value of each known option, by its main name; empty for a flag
  * @param positionals the words before any {@code --} that are neither options nor their values
  * @param awaiting the option at the end of the line, if its value is still to come
  */
@@ -30,7 +30,7 @@ record TypedArguments(
         for (String word : words) {
             CommandLine subcommand = command.subcommands().get(word);
             if (awaiting != null) {
-                options.put(awaiting.longestName(), word);
+                options.put(HelpLayout.mainName(awaiting), word);
                 awaiting = null;
             } else if (word.equals("--")) {
                 break;
@@ -44,7 +44,7 @@ record TypedArguments(
                 if (option != null && parts.length == 1 && option.arity().min() > 0) {
                     awaiting = option;
                 } else if (option != null) {
-                    options.put(option.longestName(), parts.length == 2 ? parts[1] : "");
+                    options.put(HelpLayout.mainName(option), parts.length == 2 ? parts[1] : "");
                 }
             }
         }

@@ -124,6 +124,9 @@ final class CommandSyntaxTest {
         "names --limt 3, --limit",
         "register --nmae books --address 10.0.0.5:80, --name",
         "discover -name books, --name",
+        "services -namespace=prod, --namespace",
+        "token create -out a.token, --out",
+        "ns list, namespace",
         "discover --tags=a, --tag",
         "serve --port 1, --listen",
         "token create --scopes read, --scope",
@@ -148,11 +151,6 @@ final class CommandSyntaxTest {
 
     @ParameterizedTest
     @CsvSource({
-        "instances cards, --service cards",
-        "instances --namespace prod cards, --service cards",
-        "deregister cards-1, --id cards-1",
-        "set-status cards-1 draining, --id cards-1",
-        "set-status out-of-service cards-1, --id cards-1",
         "register cards 10.0.0.5:80, --name cards --address 10.0.0.5:80",
         "register 10.0.0.5:80 --name cards, --address 10.0.0.5:80",
         "members 10.0.0.5:21300, --registry 10.0.0.5:21300",
@@ -168,7 +166,15 @@ final class CommandSyntaxTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"members cards", "instances --service cards wallet", "set-status --id a drainin", "set-status draining"
+    @CsvSource({
+        "members cards",
+        "instances --service cards wallet",
+        "set-status --id a drainin",
+        "set-status draining",
+        "set-status up draining",
+        "set-status cards-1",
+        "deregister",
+        "describe a --id b"
     })
     void argumentThatFitsNoOptionGetsNoSuggestedOption(String line) {
         Outcome outcome = TestingRun.of(line.split(" ", -1));
@@ -181,7 +187,13 @@ final class CommandSyntaxTest {
         String help = TestingRun.of("--help").out();
         assertThat(help)
                 .containsSubsequence(
-                        "Run Tagbahn:", "  serve ", "Find services:", "  discover ", "Other commands:", "  bench ");
+                        "Run Tagbahn:",
+                        "  serve ",
+                        "Find services:",
+                        "  discover ",
+                        "Docker Swarm:",
+                        "  bench ",
+                        "  plan ");
         assertThat(commands()).allSatisfy(command -> assertThat(help).containsOnlyOnce("\n  " + command + " "));
     }
 

@@ -158,7 +158,19 @@ final class DiscoverCommandTest {
         assertThat(livro.getAsJsonArray("explanation")).isEmpty();
         assertThat(hosts(livro)).containsExactly("172.17.0.11", "172.17.0.21");
         JsonObject instance = livro.getAsJsonArray("instances").get(0).getAsJsonObject();
-        assertThat(instance.keySet()).containsExactly("id", "service", "host", "port", "zone", "weight", "status");
+        assertThat(instance.keySet())
+                .containsExactly(
+                        "id",
+                        "service",
+                        "host",
+                        "port",
+                        "zone",
+                        "weight",
+                        "status",
+                        "node",
+                        "region",
+                        "namedPorts",
+                        "metadata");
         assertThat(instance.get("status").getAsString()).isEqualTo("UP");
         JsonObject document = outcome.json().getAsJsonObject();
         assertThat(document.keySet()).containsExactly("matches", "degraded", "diagnostics");

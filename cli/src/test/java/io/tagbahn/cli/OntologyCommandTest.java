@@ -131,7 +131,8 @@ class OntologyCommandTest {
         assertThat(info.keySet()).containsExactly("iri", "contentHash", "version", "triples", "concepts", "properties");
         assertThat(info.get("iri").getAsString()).isEqualTo(IRI);
         assertThat(run("ontology", "list", "--json").json().getAsJsonArray()).containsExactly(info);
-        assertThat(run("ontology", "list").out()).contains(IRI, "5 concepts");
+        assertThat(run("ontology", "list").out())
+                .containsPattern("^IRI +VERSION +TRIPLES +CONCEPTS .*\\n" + IRI + " +\\d+ +\\d+ +5 ");
         assertThat(run("ontology", "get", IRI).out())
                 .isEqualTo(new String(CaseStudy.ontology().document(), StandardCharsets.UTF_8));
         assertThat(run("ontology", "get", "<" + IRI + ">", "--json")

@@ -40,6 +40,7 @@ final class ReferenceTest {
     @Test
     void commandsAreUpToDate() throws IOException {
         verify("commands.md", CommandsPage.of(CommandSyntaxTest.grammar()));
+        verify("bench-commands.md", CommandsPage.ofBenchmarks(CommandSyntaxTest.grammar()));
     }
 
     @Test

@@ -53,8 +53,8 @@ final class ReleasedCommandsTest {
         for (OptionSpec option : spec.options()) {
             for (String flag : option.names()) {
                 lines.add(name + " " + flag + (option.arity().max() == 0 ? "" : " VALUE"));
+                describe(name + " " + flag, option, lines);
             }
-            describe(name + " " + option.longestName(), option, lines);
         }
         for (PositionalParamSpec parameter : spec.positionalParameters()) {
             String position = name + " argument " + parameter.index().min();

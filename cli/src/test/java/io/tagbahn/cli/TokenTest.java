@@ -136,7 +136,7 @@ class TokenTest {
                     at(node, operator, "token", "create", "--allow", read, "--allow", write, "--out", team.toString());
             succeed(created);
             assertThat(created.err()).contains("tags are not limited").hasLineCount(1);
-            assertThat(succeed(at(node, operator, "token", "list"))).contains(read + "; " + write);
+            assertThat(succeed(at(node, operator, "token", "list"))).containsIgnoringWhitespaces(read + "; " + write);
             assertThat(at(node, operator, "token", "create", "--allow", "read ns=prod")
                             .err())
                     .contains("--allow 'read ns=prod'", "namespace, name");
@@ -231,8 +231,8 @@ class TokenTest {
             assertThat(listed.out())
                     .contains("concept=" + CONCEPT)
                     .contains("name=livraria")
-                    .containsPattern("the bookshop +unused since \\S+Z\n")
-                    .containsPattern("last used \\S+Z\n")
+                    .containsPattern("unused since \\S+Z +\\S+ +the bookshop")
+                    .containsPattern("active +\\S+Z +bootstrap")
                     .doesNotContain(token.substring(15));
             Outcome inside = with(
                     node,

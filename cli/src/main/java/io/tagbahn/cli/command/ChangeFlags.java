@@ -22,7 +22,9 @@ final class ChangeFlags {
             description = "Refuse the change, and exit with 2, if it is breaking or its impact report is incomplete.")
     private boolean ifSafe;
 
-    @Option(names = "--yes", description = "Apply a breaking change without asking. Only a terminal asks.")
+    @Option(
+            names = {"-y", "--yes"},
+            description = "Apply a breaking change without asking. Only a terminal asks.")
     private boolean yes;
 
     /** The impact that a question has already shown. */

@@ -1,17 +1,22 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.cli.command;
 
+import com.google.gson.JsonObject;
 import io.tagbahn.cli.console.Environment;
 import io.tagbahn.cli.console.ExitCode;
+import io.tagbahn.cli.console.JsonOption;
+import io.tagbahn.cli.console.UsageError;
 import io.tagbahn.client.RegistryClient;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.LeaseRef;
 import io.tagbahn.model.Unauthorized;
 import java.util.List;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
 
 /** {@code tagbahn deregister}. */
 @Command(
@@ -22,7 +27,7 @@ import picocli.CommandLine.Option;
             "Exits with 1 if the instance is not registered.",
             "",
             "Example:",
-            "  tagbahn deregister --id cards/10.0.0.5:8080"
+            "  tagbahn deregister cards/10.0.0.5:8080"
         })
 public final class DeregisterCommand implements Callable<Integer> {
 
@@ -39,8 +44,14 @@ public final class DeregisterCommand implements Callable<Integer> {
     @Mixin
     private NamespaceOption namespace = new NamespaceOption();
 
-    @Option(names = "--id", required = true, paramLabel = "ID", description = "Deregister the instance with this id.")
-    private String id = "";
+    @Mixin
+    private JsonOption json = new JsonOption();
+
+    @Parameters(arity = "0..1", paramLabel = "[ID]", description = "Deregister the instance with this id.")
+    private @Nullable String idArgument;
+
+    @Option(names = "--id", paramLabel = "ID", description = "The same as the argument ID.")
+    private @Nullable String id;
 
     public DeregisterCommand(Environment environment) {
         this.environment = environment;
@@ -48,19 +59,23 @@ public final class DeregisterCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        InstanceId instance = new InstanceId(id);
+        InstanceId instance = new InstanceId(
+                Subject.of(idArgument, "--id", id).orElseThrow(() -> new UsageError("missing ID or --id")));
+        boolean known;
         try (RegistryClient client =
                 registry.asTarget(environment).connect(environment, namespace.target(environment))) {
-            boolean known = mayBeRegistered(client, instance);
+            known = mayBeRegistered(client, instance);
             client.deregister(new LeaseRef(instance, GENERATION_PRESENT));
+            environment.printStatus((known ? "deregistered " : "not registered: ") + instance.value());
             if (!known) {
-                environment.printStatus("not registered: " + id);
-                environment.printHint("run 'tagbahn discover SERVICE' to see the ids of a service's instances");
-                return ExitCode.NOTHING_FOUND;
+                OtherNamespaces.printHint(environment, client, instance);
             }
         }
-        environment.printStatus("deregistered " + id);
-        return ExitCode.DONE;
+        JsonObject result = new JsonObject();
+        result.addProperty("instanceId", instance.value());
+        result.addProperty("deregistered", known);
+        json.printIfEnabled(environment, result);
+        return known ? ExitCode.DONE : ExitCode.NOTHING_FOUND;
     }
 
     /** Deregistration is idempotent, but the user should learn about a mistyped id. */

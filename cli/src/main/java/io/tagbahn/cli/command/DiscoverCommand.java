@@ -125,7 +125,10 @@ public final class DiscoverCommand implements Callable<Integer> {
     @Option(names = "--tag", paramLabel = "TAG", description = "Find this exact tag. Repeatable.")
     private List<String> tags = new ArrayList<>();
 
-    @Option(names = "--name", paramLabel = "NAME", description = "Find the service with this name.")
+    @Option(
+            names = {"--name", "--service"},
+            paramLabel = "NAME",
+            description = "Find the service with this name.")
     private @Nullable String name;
 
     @Option(

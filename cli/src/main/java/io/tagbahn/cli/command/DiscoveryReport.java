@@ -14,7 +14,9 @@ import io.tagbahn.model.Match;
 import io.tagbahn.model.Namespace;
 import io.tagbahn.semantics.Reasons;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 
 /**
  * The result of a discovery, as text or JSON.
@@ -55,7 +57,34 @@ record DiscoveryReport(List<Found> matches, DegradedReason degradedReason, List<
 
     @Override
     public int count() {
-        return matches.size();
+        return shown().size();
+    }
+
+    /**
+     * Returns the matches for people to read, with each instance under its best match only. An instance is repeated under
+     * a tag that was asked for exactly, and under a match whose explanation was asked for.
+     */
+    private List<Found> shown() {
+        Set<Instance> seen = new HashSet<>();
+        List<Found> shown = new ArrayList<>();
+        for (Found each : matches) {
+            List<Instance> fresh = each.instances().stream()
+                    .filter(instance -> !seen.contains(instance))
+                    .toList();
+            seen.addAll(fresh);
+            if (isIdentical(each.match())
+                    || !each.match().explanation().isEmpty()
+                    || each.instances().isEmpty()) {
+                shown.add(each);
+            } else if (!fresh.isEmpty()) {
+                shown.add(new Found(each.match(), fresh));
+            }
+        }
+        return shown;
+    }
+
+    private static boolean isIdentical(Match match) {
+        return match.degree() == Degree.EXACT && match.distance() == 0;
     }
 
     @Override
@@ -110,7 +139,7 @@ record DiscoveryReport(List<Found> matches, DegradedReason degradedReason, List<
 
     @Override
     public void printMatches(Environment environment, TermExpander terms, Namespace requested) {
-        for (Found each : matches) {
+        for (Found each : shown()) {
             print(each, environment.out(), terms, requested);
         }
     }
@@ -139,9 +168,8 @@ record DiscoveryReport(List<Found> matches, DegradedReason degradedReason, List<
 
     private static void print(Found found, Output out, TermExpander terms, Namespace requested) {
         Match match = found.match();
-        boolean isIdentical = match.degree() == Degree.EXACT && match.distance() == 0;
         out.line(shown(match.tag(), terms)
-                + (isIdentical ? "" : " (" + relation(match.degree()) + steps(match.distance()) + ")"));
+                + (isIdentical(match) ? "" : " (" + relation(match.degree()) + steps(match.distance()) + ")"));
         List<List<String>> rows = new ArrayList<>();
         for (Instance instance : found.instances()) {
             rows.add(List.of(

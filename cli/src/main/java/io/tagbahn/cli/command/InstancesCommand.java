@@ -30,6 +30,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
 
 /** {@code tagbahn instances}. */
 @Command(
@@ -38,7 +39,7 @@ import picocli.CommandLine.Option;
         footer = {
             "",
             "Examples:",
-            "  tagbahn instances --service cards --where metadata.version=2",
+            "  tagbahn instances cards --where metadata.version=2",
             "  tagbahn instances --status failing --json"
         })
 public final class InstancesCommand implements Callable<Integer> {
@@ -63,7 +64,13 @@ public final class InstancesCommand implements Callable<Integer> {
     @Mixin
     private JsonOption json = new JsonOption();
 
-    @Option(names = "--service", paramLabel = "NAME", description = "List only instances of this service.")
+    @Parameters(arity = "0..1", paramLabel = "[SERVICE]", description = "List only instances of this service.")
+    private @Nullable String serviceArgument;
+
+    @Option(
+            names = {"--service", "--name"},
+            paramLabel = "NAME",
+            description = "The same as the argument SERVICE.")
     private @Nullable String service;
 
     @Option(
@@ -128,7 +135,7 @@ public final class InstancesCommand implements Callable<Integer> {
         Optional<String> word = Optional.ofNullable(status)
                 .map(text -> text.toLowerCase(Locale.ROOT).replace('_', '-'));
         return new InstanceSelector(
-                Optional.ofNullable(service).map(ServiceName::new),
+                Subject.of(serviceArgument, "--service", service).map(ServiceName::new),
                 word.filter(text -> !text.equals(FAILING)).map(InstancesCommand::parse),
                 word.filter(FAILING::equals).isPresent());
     }
@@ -165,6 +172,10 @@ public final class InstancesCommand implements Callable<Integer> {
                         "--status", "must be one of up, draining, failing, out-of-service, got '" + word + "'"));
     }
 
+    static String statusWord(ListedInstance listed) {
+        return listed.failing() ? FAILING : word(listed.instance().status());
+    }
+
     private static String word(InstanceStatus status) {
         return status.name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
@@ -176,20 +187,15 @@ public final class InstancesCommand implements Callable<Integer> {
                 instance.id().value(),
                 instance.address().toString(),
                 instance.locality().zone().orElse("-"),
-                listed.failing() ? FAILING : word(instance.status()),
+                statusWord(listed),
                 listed.reason().orElse(""));
     }
 
     private JsonObject toJson(ListedInstance listed) {
-        JsonObject document = JsonOutput.of(listed.instance());
+        JsonObject document = JsonOutput.of(listed);
         if (scope.isAll()) {
             document.addProperty("namespace", listed.instance().namespace().name());
         }
-        document.addProperty("node", listed.instance().locality().node().orElse(null));
-        document.addProperty("region", listed.instance().locality().region().orElse(null));
-        document.addProperty(FAILING, listed.failing());
-        document.addProperty("reason", listed.reason().orElse(null));
-        document.add("tags", JsonOutput.strings(listed.tags()));
         return document;
     }
 }

@@ -8,12 +8,14 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonPrimitive;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.LeaseGrant;
+import io.tagbahn.model.ListedInstance;
 import io.tagbahn.model.Member;
 import io.tagbahn.model.NodeStatus;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
 import java.util.Collection;
 import java.util.Optional;
+import java.util.TreeMap;
 
 /** The JSON output of the commands. Field names and constants follow the IDL; absent values are null. */
 final class JsonOutput {
@@ -86,6 +88,22 @@ final class JsonOutput {
         document.add("zone", text(instance.locality().zone()));
         document.addProperty("weight", instance.weight());
         document.addProperty("status", instance.status().name());
+        document.add("node", text(instance.locality().node()));
+        document.add("region", text(instance.locality().region()));
+        JsonObject ports = new JsonObject();
+        new TreeMap<>(instance.namedPorts()).forEach(ports::addProperty);
+        document.add("namedPorts", ports);
+        JsonObject metadata = new JsonObject();
+        new TreeMap<>(instance.metadata()).forEach(metadata::addProperty);
+        document.add("metadata", metadata);
+        return document;
+    }
+
+    static JsonObject of(ListedInstance listed) {
+        JsonObject document = of(listed.instance());
+        document.addProperty("failing", listed.failing());
+        document.add("reason", text(listed.reason()));
+        document.add("tags", strings(listed.tags()));
         return document;
     }
 

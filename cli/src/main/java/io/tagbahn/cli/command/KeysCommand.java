@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.cli.command;
 
+import com.google.gson.JsonObject;
 import io.tagbahn.cli.console.Environment;
 import io.tagbahn.cli.console.ExitCode;
+import io.tagbahn.cli.console.JsonOption;
 import io.tagbahn.cli.console.UsageError;
 import io.tagbahn.server.node.NodeConfig;
 import io.tagbahn.server.node.config.ClusterSettings;
@@ -20,9 +22,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -87,6 +91,9 @@ public final class KeysCommand implements Callable<Integer> {
             description = "Set the cluster name (cluster.name); only with init. Default: tagbahn.")
     private @Nullable String cluster;
 
+    @Mixin
+    private JsonOption json = new JsonOption();
+
     public KeysCommand(Environment environment) {
         this.environment = environment;
     }
@@ -120,19 +127,21 @@ public final class KeysCommand implements Callable<Integer> {
         String name = cluster == null ? NodeConfig.defaults().cluster().name() : cluster;
         ClusterSettings.NAME.parse(name);
         try {
-            printPaths(KeyFolder.create(keys, name, nodes, new SecureRandom()));
+            print(KeyFolder.create(keys, name, nodes, new SecureRandom()).nodeFolders(), OptionalInt.empty());
         } catch (FileAlreadyExistsException e) {
             throw new UsageError(keys + " already contains keys; run 'tagbahn keys rotate' to replace them");
         }
     }
 
     private void add(KeyFolder keys) throws IOException {
+        List<Path> added = new ArrayList<>();
         if (nodes.isEmpty()) {
-            environment.out().line(keys.add(Optional.empty()).toString());
+            added.add(keys.add(Optional.empty()));
         }
         for (String node : nodes) {
-            environment.out().line(keys.add(Optional.of(node)).toString());
+            added.add(keys.add(Optional.of(node)));
         }
+        print(added, OptionalInt.empty());
     }
 
     private void rotate(KeyFolder keys) throws IOException {
@@ -140,7 +149,12 @@ public final class KeysCommand implements Callable<Integer> {
             throw new UsageError("rotate replaces the keys of all nodes together; omit --node");
         }
         KeyFolder.Step done = keys.rotate();
-        printPaths(keys);
+        int step = switch (done) {
+            case ADDED -> 1;
+            case SWITCHED -> 2;
+            case AT_REST -> 3;
+        };
+        print(keys.nodeFolders(), OptionalInt.of(step));
         environment.printStatus(
                 switch (done) {
                     case ADDED ->
@@ -154,9 +168,15 @@ public final class KeysCommand implements Callable<Integer> {
                 });
     }
 
-    private void printPaths(KeyFolder keys) throws IOException {
-        for (Path each : keys.nodeFolders()) {
-            environment.out().line(each.toString());
+    private void print(List<Path> directories, OptionalInt rotationStep) {
+        List<String> paths = directories.stream().map(Path::toString).toList();
+        if (json.isEnabled()) {
+            JsonObject result = new JsonObject();
+            result.add("directories", JsonOutput.strings(paths));
+            rotationStep.ifPresent(step -> result.addProperty("step", step));
+            environment.out().json(result);
+        } else {
+            paths.forEach(environment.out()::line);
         }
     }
 

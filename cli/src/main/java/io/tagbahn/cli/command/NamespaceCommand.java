@@ -113,6 +113,9 @@ public final class NamespaceCommand {
         @Mixin
         private RegistryOptions registry = new RegistryOptions();
 
+        @Mixin
+        private JsonOption json = new JsonOption();
+
         public Create(Environment environment) {
             this.environment = environment;
         }
@@ -131,6 +134,9 @@ public final class NamespaceCommand {
                 client.namespaces().put(wanted);
                 environment.printStatus(
                         existing.isPresent() ? "namespace " + name + " already exists" : "created namespace " + name);
+                JsonObject result = toJson(wanted);
+                result.addProperty("created", existing.isEmpty());
+                json.printIfEnabled(environment, result);
                 if (existing.isEmpty()) {
                     warnOfTokens(client, wanted.name(), "already have access to it", environment);
                 }
@@ -142,6 +148,7 @@ public final class NamespaceCommand {
     /** {@code tagbahn namespace set}. */
     @Command(
             name = "set",
+            aliases = "update",
             description = "Change a namespace's fallback list or limit. What is not given stays as it is.",
             footer = {"", "Example:", "  tagbahn namespace set pr-123 --fallback staging"})
     public static final class Change implements Callable<Integer> {
@@ -157,6 +164,9 @@ public final class NamespaceCommand {
         @Mixin
         private RegistryOptions registry = new RegistryOptions();
 
+        @Mixin
+        private JsonOption json = new JsonOption();
+
         public Change(Environment environment) {
             this.environment = environment;
         }
@@ -169,7 +179,9 @@ public final class NamespaceCommand {
             }
             try (RegistryClient client = registry.asTarget(environment).connect(environment)) {
                 List<NamespaceStatus> all = client.namespaces().list();
-                client.namespaces().put(definition.applyTo(find(all, namespace).orElseThrow(() -> unknown(all))));
+                NamespaceInfo wanted = definition.applyTo(find(all, namespace).orElseThrow(() -> unknown(all)));
+                client.namespaces().put(wanted);
+                json.printIfEnabled(environment, toJson(wanted));
             }
             environment.printStatus("changed namespace " + name);
             return ExitCode.DONE;
@@ -212,6 +224,22 @@ public final class NamespaceCommand {
         }
     }
 
+    private static List<String> fallback(NamespaceInfo definition) {
+        return definition.fallback().stream().map(Namespace::name).toList();
+    }
+
+    private static @Nullable Integer orNull(OptionalInt number) {
+        return number.isPresent() ? number.getAsInt() : null;
+    }
+
+    private static JsonObject toJson(NamespaceInfo definition) {
+        JsonObject document = new JsonObject();
+        document.addProperty("name", definition.name().name());
+        document.add("fallback", JsonOutput.strings(fallback(definition)));
+        document.addProperty("instancesMax", orNull(definition.instancesMax()));
+        return document;
+    }
+
     private static Optional<NamespaceInfo> find(List<NamespaceStatus> all, Namespace name) {
         return all.stream()
                 .map(NamespaceStatus::definition)
@@ -222,6 +250,7 @@ public final class NamespaceCommand {
     /** {@code tagbahn namespace list}. */
     @Command(
             name = "list",
+            aliases = "ls",
             description = "List the namespaces that the token may use, with their numbers of instances.",
             footer = {"", "Example:", "  tagbahn namespace list --json"})
     public static final class ListNamespaces implements Callable<Integer> {
@@ -257,14 +286,6 @@ public final class NamespaceCommand {
             return all.isEmpty() ? ExitCode.NOTHING_FOUND : ExitCode.DONE;
         }
 
-        private static List<String> fallback(NamespaceStatus status) {
-            return status.definition().fallback().stream().map(Namespace::name).toList();
-        }
-
-        private static @Nullable Integer orNull(OptionalInt number) {
-            return number.isPresent() ? number.getAsInt() : null;
-        }
-
         private static String orDash(OptionalInt number) {
             return number.isPresent() ? String.valueOf(number.getAsInt()) : "-";
         }
@@ -275,14 +296,11 @@ public final class NamespaceCommand {
                     status.terminating() ? "terminating" : "active",
                     orDash(status.instances()),
                     orDash(status.definition().instancesMax()),
-                    fallback(status).isEmpty() ? "-" : String.join(",", fallback(status)));
+                    fallback(status.definition()).isEmpty() ? "-" : String.join(",", fallback(status.definition())));
         }
 
         private static JsonObject toJson(NamespaceStatus status) {
-            JsonObject document = new JsonObject();
-            document.addProperty("name", status.definition().name().name());
-            document.add("fallback", JsonOutput.strings(fallback(status)));
-            document.addProperty("instancesMax", orNull(status.definition().instancesMax()));
+            JsonObject document = NamespaceCommand.toJson(status.definition());
             document.addProperty("terminating", status.terminating());
             document.addProperty("instances", orNull(status.instances()));
             return document;
@@ -292,6 +310,7 @@ public final class NamespaceCommand {
     /** {@code tagbahn namespace delete}. */
     @Command(
             name = "delete",
+            aliases = {"remove", "rm"},
             description = {
                 "Delete a namespace that is no other namespace's fallback.",
                 "",
@@ -312,6 +331,9 @@ public final class NamespaceCommand {
         @Mixin
         private RegistryOptions registry = new RegistryOptions();
 
+        @Mixin
+        private JsonOption json = new JsonOption();
+
         public Delete(Environment environment) {
             this.environment = environment;
         }
@@ -326,6 +348,10 @@ public final class NamespaceCommand {
                     client.namespaces().delete(namespace);
                 }
                 environment.printStatus("deleted namespace " + name);
+                JsonObject result = new JsonObject();
+                result.addProperty("name", name);
+                result.addProperty("deleted", true);
+                json.printIfEnabled(environment, result);
                 warnOfTokens(client, namespace, "will have access to a new namespace of that name", environment);
             }
             return ExitCode.DONE;

@@ -19,7 +19,7 @@ public final class NamespaceOption {
     public static final String VARIABLE = "TAGBAHN_NAMESPACE";
 
     @Option(
-            names = "--namespace",
+            names = {"-n", "--namespace"},
             paramLabel = "NAME",
             description = "Use this namespace. Default: TAGBAHN_NAMESPACE, or the token's only one, or 'default'.")
     private @Nullable String name;

@@ -93,6 +93,17 @@ public final class OntologyCommand implements Callable<Integer> {
             return number + " " + (number == 1 ? singular : plural);
         }
 
+        static OntologyDocument withPrefix(RegistryOntologies ontologies, String prefix) {
+            try {
+                return ontologies.get(iri(prefix + ":"));
+            } catch (NotFound e) {
+                throw new InvalidArgument(
+                        "IRI",
+                        "'" + prefix
+                                + "' is neither an IRI nor the prefix of an ontology; see 'tagbahn ontology list'");
+            }
+        }
+
         static Iri iri(String text) {
             String bare = text.startsWith("<") && text.endsWith(">") ? text.substring(1, text.length() - 1) : text;
             try {
@@ -106,6 +117,7 @@ public final class OntologyCommand implements Callable<Integer> {
     /** {@code tagbahn ontology put}. */
     @Command(
             name = "put",
+            aliases = "apply",
             description = "Upload an ontology to all nodes, replacing any with the same IRI.",
             footer = {"", "Example:", "  tagbahn ontology put shop.yaml --dry-run --if-safe"})
     public static final class Put extends Subcommand {
@@ -241,22 +253,12 @@ public final class OntologyCommand implements Callable<Integer> {
             super(environment);
         }
 
-        private OntologyDocument withPrefix(RegistryOntologies ontologies) {
-            try {
-                return ontologies.get(iri(iri + ":"));
-            } catch (NotFound e) {
-                throw new InvalidArgument(
-                        "IRI",
-                        "'" + iri + "' is neither an IRI nor the prefix of an ontology; see 'tagbahn ontology list'");
-            }
-        }
-
         @Override
         int run(RegistryOntologies ontologies) {
             if (format != null && !format.equalsIgnoreCase("yaml")) {
                 throw new InvalidArgument("--format", "must be yaml, or omitted for the stored document");
             }
-            OntologyDocument stored = iri.contains(":") ? ontologies.get(iri(iri)) : withPrefix(ontologies);
+            OntologyDocument stored = iri.contains(":") ? ontologies.get(iri(iri)) : withPrefix(ontologies, iri);
             OntologyDocument document = format == null ? stored : TaxonomySource.require(stored);
             if (wantsJson()) {
                 JsonObject json = new JsonObject();
@@ -288,6 +290,7 @@ public final class OntologyCommand implements Callable<Integer> {
     /** {@code tagbahn ontology list}. */
     @Command(
             name = "list",
+            aliases = "ls",
             description = "List the stored ontologies.",
             footer = {"", "Example:", "  tagbahn ontology list --json"})
     public static final class ListOntologies extends Subcommand {
@@ -303,15 +306,20 @@ public final class OntologyCommand implements Callable<Integer> {
                 JsonArray json = new JsonArray();
                 all.forEach(info -> json.add(json(info)));
                 environment().out().json(json);
+            } else if (all.isEmpty()) {
+                environment().printStatus("no ontologies are stored");
             } else {
                 List<List<String>> rows = new ArrayList<>();
+                rows.add(List.of("IRI", "VERSION", "TRIPLES", "CONCEPTS", "PROPERTIES"));
                 for (OntologyInfo info : all) {
-                    rows.add(List.of(
-                            info.iri().value(),
-                            "version " + info.version(),
-                            count(info.triples(), "triple", "triples"),
-                            count(info.concepts(), "concept", "concepts"),
-                            count(info.properties(), "property", "properties")));
+                    rows.add(Stream.of(
+                                    info.iri().value(),
+                                    info.version(),
+                                    info.triples(),
+                                    info.concepts(),
+                                    info.properties())
+                            .map(String::valueOf)
+                            .toList());
                 }
                 Table.print(environment().out(), rows);
             }
@@ -322,11 +330,12 @@ public final class OntologyCommand implements Callable<Integer> {
     /** {@code tagbahn ontology remove}. */
     @Command(
             name = "remove",
+            aliases = {"delete", "rm"},
             description = "Remove an ontology from all nodes.",
             footer = {"", "Example:", "  tagbahn ontology remove https://shop.example/ns"})
     public static final class Remove extends Subcommand {
 
-        @Parameters(paramLabel = "IRI", description = "Remove the ontology with this IRI.")
+        @Parameters(paramLabel = "IRI", description = "Remove the ontology with this IRI, or with this prefix.")
         private String iri = "";
 
         @Mixin
@@ -338,7 +347,9 @@ public final class OntologyCommand implements Callable<Integer> {
 
         @Override
         int run(RegistryOntologies ontologies) {
-            Iri removed = iri(iri);
+            Iri removed = iri.contains(":")
+                    ? iri(iri)
+                    : withPrefix(ontologies, iri).info().iri();
             OntologyReceipt receipt = remove(ontologies, removed);
             if (wantsJson()) {
                 JsonObject json = new JsonObject();

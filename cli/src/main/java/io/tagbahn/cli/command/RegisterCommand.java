@@ -105,7 +105,11 @@ public final class RegisterCommand implements Callable<Integer> {
     @Mixin
     private JsonOption json = new JsonOption();
 
-    @Option(names = "--name", required = true, paramLabel = "NAME", description = "Register under this service name.")
+    @Option(
+            names = {"--name", "--service"},
+            required = true,
+            paramLabel = "NAME",
+            description = "Register under this service name.")
     private String name = "";
 
     @Option(

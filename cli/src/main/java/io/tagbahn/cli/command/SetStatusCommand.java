@@ -1,8 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.cli.command;
 
+import com.google.gson.JsonObject;
 import io.tagbahn.cli.console.Environment;
 import io.tagbahn.cli.console.ExitCode;
+import io.tagbahn.cli.console.Failure;
+import io.tagbahn.cli.console.JsonOption;
 import io.tagbahn.cli.console.UsageError;
 import io.tagbahn.client.RegistryClient;
 import io.tagbahn.model.DegradedReason;
@@ -12,14 +15,22 @@ import io.tagbahn.model.InstanceStatus;
 import io.tagbahn.model.InstancesPage;
 import io.tagbahn.model.NotFound;
 import io.tagbahn.model.ServiceName;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.Stack;
 import java.util.TreeSet;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.IParameterConsumer;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.ArgSpec;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 
 /** {@code tagbahn set-status}. */
@@ -34,7 +45,7 @@ import picocli.CommandLine.Parameters;
         footer = {
             "",
             "Examples:",
-            "  tagbahn set-status --id cards/10.0.0.5:8080 draining --reason 'kernel update'",
+            "  tagbahn set-status cards/10.0.0.5:8080 draining --reason 'kernel update'",
             "  tagbahn set-status --service cards out-of-service"
         })
 public final class SetStatusCommand implements Callable<Integer> {
@@ -71,7 +82,7 @@ public final class SetStatusCommand implements Callable<Integer> {
     private @Nullable String id;
 
     @Option(
-            names = "--service",
+            names = {"--service", "--name"},
             paramLabel = "NAME",
             description = "Override all instances that this service has now. Also needs the read scope.")
     private @Nullable String service;
@@ -79,8 +90,42 @@ public final class SetStatusCommand implements Callable<Integer> {
     @Option(names = "--reason", paramLabel = "TEXT", description = "Record a reason for other operators.")
     private @Nullable String reason;
 
-    @Parameters(paramLabel = "STATUS", description = "Set this status: ${COMPLETION-CANDIDATES}.")
-    private Status status = Status.UP;
+    @Parameters(
+            index = "0..1",
+            arity = "1",
+            paramLabel = "[ID] STATUS",
+            parameterConsumer = Arguments.class,
+            description = "Set this status: ${COMPLETION-CANDIDATES}. ID is the same as --id.")
+    private @Nullable Status status;
+
+    private @Nullable String idArgument;
+
+    @Mixin
+    private JsonOption json = new JsonOption();
+
+    /** The instances whose status has been set. */
+    private final List<String> changed = new ArrayList<>();
+
+    /** Tells the status from the id, which may come before or after it. */
+    static final class Arguments implements IParameterConsumer {
+
+        @Override
+        public void consumeParameters(Stack<String> words, ArgSpec argument, CommandSpec spec) {
+            SetStatusCommand command = (SetStatusCommand) spec.userObject();
+            String word = words.pop();
+            Optional<Status> named = Stream.of(Status.values())
+                    .filter(each -> each.name().equalsIgnoreCase(word.replace('-', '_')))
+                    .findFirst();
+            if (named.isPresent() && command.status == null) {
+                command.status = named.get();
+            } else if (named.isPresent()) {
+                throw new ParameterException(
+                        spec.commandLine(), "two statuses are given; if one is an id, pass it with --id");
+            } else {
+                command.idArgument = word;
+            }
+        }
+    }
 
     public SetStatusCommand(Environment environment) {
         this.environment = environment;
@@ -88,20 +133,42 @@ public final class SetStatusCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        if (id != null && service != null) {
+        Status wanted = status();
+        Optional<String> target = Subject.of(idArgument, "--id", id);
+        if (target.isPresent() && service != null) {
             throw new UsageError("--id cannot be combined with --service");
         }
-        if (service != null) {
-            return overrideAll(new ServiceName(service));
+        int exitCode = service != null
+                ? overrideAll(new ServiceName(service))
+                : overrideOne(new InstanceId(target.orElseThrow(() -> new UsageError("missing --id or --service"))));
+        JsonObject result = new JsonObject();
+        result.addProperty("status", wanted.status.name());
+        result.add("instanceIds", JsonOutput.strings(changed));
+        json.printIfEnabled(environment, result);
+        return exitCode;
+    }
+
+    private Status status() {
+        if (status == null) {
+            throw new UsageError("STATUS must be one of up, draining, out-of-service, got '" + idArgument + "'");
         }
-        if (id == null) {
-            throw new UsageError("missing --id or --service");
-        }
-        InstanceId instance = new InstanceId(id);
+        return status;
+    }
+
+    private int overrideOne(InstanceId instance) {
         try (RegistryClient client = connect()) {
-            override(client, instance);
+            try {
+                override(client, instance);
+                return ExitCode.DONE;
+            } catch (NotFound e) {
+                if (Failure.of(e).exitCode() != ExitCode.NOTHING_FOUND) {
+                    throw e; // an unknown namespace
+                }
+                environment.printStatus(Failure.of(e).message());
+                OtherNamespaces.printHint(environment, client, instance);
+                return ExitCode.NOTHING_FOUND;
+            }
         }
-        return ExitCode.DONE;
     }
 
     private RegistryClient connect() {
@@ -109,7 +176,8 @@ public final class SetStatusCommand implements Callable<Integer> {
     }
 
     private void override(RegistryClient client, InstanceId instance) {
-        client.setStatus(instance, status.status, Optional.ofNullable(reason));
+        client.setStatus(instance, status().status, Optional.ofNullable(reason));
+        changed.add(instance.value());
         environment.printStatus(instance.value() + " is " + status);
     }
 
@@ -125,6 +193,11 @@ public final class SetStatusCommand implements Callable<Integer> {
                 isComplete &= page.degradedReason() != DegradedReason.INCOMPLETE;
                 cursor = page.nextCursor();
             } while (cursor.isPresent());
+            if (isComplete && instances.isEmpty()) {
+                environment.printStatus("no instance of " + name.value() + " is registered");
+                OtherNamespaces.printHint(environment, client, name);
+                return ExitCode.NOTHING_FOUND;
+            }
             for (InstanceId instance : instances) {
                 try {
                     override(client, instance);
@@ -136,11 +209,6 @@ public final class SetStatusCommand implements Callable<Integer> {
         if (!isComplete) {
             environment.printStatus("some nodes did not respond, so instances may be missing; run the command again");
             return ExitCode.UNAVAILABLE;
-        }
-        if (instances.isEmpty()) {
-            environment.printStatus("no instance of " + name.value() + " is registered");
-            environment.printHint("run 'tagbahn services' to see the names of the services");
-            return ExitCode.NOTHING_FOUND;
         }
         return ExitCode.DONE;
     }

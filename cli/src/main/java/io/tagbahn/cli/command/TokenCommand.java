@@ -336,7 +336,10 @@ public final class TokenCommand implements Callable<Integer> {
         private List<String> scopes = new ArrayList<>();
 
         @HelpGroup(Section.LIMITS)
-        @Option(names = "--name", paramLabel = "NAME", description = "Allow this service name. Repeatable.")
+        @Option(
+                names = {"--name", "--service"},
+                paramLabel = "NAME",
+                description = "Allow this service name. Repeatable.")
         private List<String> names = new ArrayList<>();
 
         @HelpGroup(Section.LIMITS)
@@ -435,6 +438,7 @@ public final class TokenCommand implements Callable<Integer> {
     /** {@code tagbahn token list}. */
     @Command(
             name = "list",
+            aliases = "ls",
             description =
                     "List tokens and their last use, including recently revoked or expired ones. Secrets are not shown.",
             footer = {"", "Example:", "  tagbahn token list --json"})
@@ -464,6 +468,7 @@ public final class TokenCommand implements Callable<Integer> {
                 environment.out().json(array);
             } else {
                 List<List<String>> rows = new ArrayList<>();
+                rows.add(List.of("ID", "STATE", "LAST USE", "CREATED BY", "NOTE", "RULES"));
                 all.forEach(info -> rows.add(row(info)));
                 Table.print(environment.out(), rows);
             }
@@ -472,45 +477,34 @@ public final class TokenCommand implements Callable<Integer> {
 
         private static List<String> row(TokenInfo info) {
             String state = info.revoked()
-                    .map(at -> "revoked " + at)
-                    .or(() -> info.expires().map(at -> "until " + at))
+                    .map(at -> "revoked " + at.truncatedTo(ChronoUnit.SECONDS))
+                    .or(() -> info.expires().map(at -> "until " + at.truncatedTo(ChronoUnit.SECONDS)))
                     .orElse("active");
             return List.of(
                     info.id(),
-                    info.scopes().stream().map(Scope::toString).collect(Collectors.joining(",")),
-                    info.rules().isEmpty()
-                            ? limits(info.limits())
-                            : info.rules().stream().map(TokenRule::toString).collect(Collectors.joining("; ")),
                     state,
-                    "by " + info.createdBy(),
-                    info.note().orElse(""),
-                    describe(info.usage()));
+                    describe(info.usage()),
+                    info.createdBy(),
+                    info.note().orElse("-"),
+                    info.effectiveRules().stream().map(TokenRule::toString).collect(Collectors.joining("; ")));
         }
 
         /** A node that has restarted or does not respond may have accepted the token later than the others. */
         private static String describe(TokenUsage usage) {
             Optional<Instant> knownSince = usage.knownSince().map(since -> since.truncatedTo(ChronoUnit.SECONDS));
             if (usage.lastUsed().isEmpty()) {
-                return knownSince.map(since -> "unused since " + since).orElse("last use unknown");
+                return knownSince.map(since -> "unused since " + since).orElse("unknown");
             }
             Instant last = usage.lastUsed().get();
             boolean isCertain = knownSince.isPresent() && !last.isBefore(knownSince.get());
-            return "last used " + last + (isCertain ? "" : " or later");
-        }
-
-        private static String limits(TokenLimits limits) {
-            List<String> parts = new ArrayList<>();
-            limits.names().forEach(name -> parts.add("name=" + name));
-            limits.namePrefixes().forEach(prefix -> parts.add("name-prefix=" + prefix));
-            limits.tagPrefixes().forEach(prefix -> parts.add("tag-prefix=" + prefix));
-            limits.concepts().forEach(concept -> parts.add("concept=" + concept.value()));
-            return parts.isEmpty() ? "everything" : String.join(" ", parts);
+            return last.truncatedTo(ChronoUnit.SECONDS) + (isCertain ? "" : " or later");
         }
     }
 
     /** {@code tagbahn token revoke}. */
     @Command(
             name = "revoke",
+            aliases = {"delete", "remove", "rm"},
             description = "Revoke a token on all nodes, within about a second.",
             footer = {"", "Example:", "  tagbahn token revoke k3v7q2mwab"})
     public static final class Revoke implements Callable<Integer> {

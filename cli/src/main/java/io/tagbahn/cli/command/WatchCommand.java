@@ -74,6 +74,12 @@ public final class WatchCommand implements Callable<Integer> {
     @Option(names = "--tag", paramLabel = "TAG", description = "Watch this exact tag or service name. Repeatable.")
     private List<String> tags = new ArrayList<>();
 
+    @Option(
+            names = {"--name", "--service"},
+            paramLabel = "NAME",
+            description = "Watch the service with this name.")
+    private @Nullable String name;
+
     @Option(names = "--concept", paramLabel = "IRI", description = "Watch this concept, as in discover.")
     private @Nullable String concept;
 
@@ -109,6 +115,9 @@ public final class WatchCommand implements Callable<Integer> {
             throw new InvalidArgument("--changes", "must be at least 1, got " + left);
         }
         TermExpander terms = termOptions.terms();
+        if (name != null) {
+            queryOptions.requireService(name);
+        }
         if (queryOptions.isGiven()) {
             InstanceQuery query = combinedQuery(terms);
             return run((client, events) -> List.of(watch(client, query, events)), terms, left);
@@ -119,7 +128,7 @@ public final class WatchCommand implements Callable<Integer> {
                 .toList();
         List<MatchQuery> queries = queries(terms);
         if (spellings.isEmpty() && queries.isEmpty()) {
-            throw new UsageError("nothing to watch; pass a service name, or --tag, --concept or --statement");
+            throw new UsageError("nothing to watch; pass a service name, or --name, --tag, --concept or --statement");
         }
         return run((client, events) -> watches(client, spellings, queries, events), terms, left);
     }
@@ -143,7 +152,7 @@ public final class WatchCommand implements Callable<Integer> {
 
     private InstanceQuery combinedQuery(TermExpander terms) {
         List<String> required = new ArrayList<>(tags);
-        Stream.of(nameOrTag, concept, statement).filter(Objects::nonNull).forEach(required::add);
+        Stream.of(nameOrTag, name, concept, statement).filter(Objects::nonNull).forEach(required::add);
         return queryOptions.query(required, terms, mode.mode(), explain, Optional.empty());
     }
 

@@ -23,16 +23,16 @@ public @interface HelpGroup {
         HEALTH("Health check"),
         ROUTING("Routing"),
         PROXY_TLS("TLS for routed calls"),
-        TCHANNEL("TChannel"),
         CLUSTER("Cluster"),
         LIMITS("Token limits"),
         QUERY("Several terms"),
-        INFERENCE("Inference"),
         TERMS("Prefixes"),
         OUTPUT("Output"),
         CONNECTION("Connection"),
         SECURITY("Token and TLS"),
-        GENERAL("General");
+        GENERAL("General"),
+        INFERENCE("Inference in the client, as in the thesis"),
+        TCHANNEL("TChannel, for clients of Hyperbahn");
 
         private final String heading;
 

@@ -1,10 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.cli.sync;
 
+import com.google.gson.JsonArray;
+import com.google.gson.JsonObject;
 import io.tagbahn.cli.command.NamespaceOption;
 import io.tagbahn.cli.command.RegistryOptions;
 import io.tagbahn.cli.console.Environment;
 import io.tagbahn.cli.console.ExitCode;
+import io.tagbahn.cli.console.JsonOption;
 import io.tagbahn.client.RegistryClient;
 import io.tagbahn.concurrent.BulkWrites;
 import io.tagbahn.concurrent.Futures;
@@ -66,6 +69,11 @@ public final class ApplyCommand implements Callable<Integer> {
             description = "Deregister the namespace's persistent instances that are not in the file.")
     private boolean prune;
 
+    @Mixin
+    private JsonOption json = new JsonOption();
+
+    private final JsonArray printed = new JsonArray();
+
     public ApplyCommand(Environment environment) {
         this.environment = environment;
     }
@@ -99,6 +107,11 @@ public final class ApplyCommand implements Callable<Integer> {
             environment.printStatus((dryRun ? "dry run: " : "") + created + " created, "
                     + (changes.writes().size() - created) + " updated, " + deletions.size() + " deleted, "
                     + changes.unchanged() + " unchanged");
+            JsonObject result = new JsonObject();
+            result.addProperty("dryRun", dryRun);
+            result.add("changes", printed);
+            result.addProperty("unchanged", changes.unchanged());
+            json.printIfEnabled(environment, result);
         }
         return ExitCode.DONE;
     }
@@ -179,6 +192,13 @@ public final class ApplyCommand implements Callable<Integer> {
     }
 
     private void print(String change, InstanceId id) {
-        environment.out().line(change + " " + id + (dryRun ? " (dry run)" : ""));
+        if (json.isEnabled()) {
+            JsonObject entry = new JsonObject();
+            entry.addProperty("change", change);
+            entry.addProperty("instanceId", id.value());
+            printed.add(entry);
+        } else {
+            environment.out().line(change + " " + id + (dryRun ? " (dry run)" : ""));
+        }
     }
 }

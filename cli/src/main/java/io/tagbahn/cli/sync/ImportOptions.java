@@ -4,6 +4,7 @@ package io.tagbahn.cli.sync;
 import io.tagbahn.cli.command.BindAddress;
 import io.tagbahn.cli.command.NamespaceOption;
 import io.tagbahn.cli.console.Environment;
+import io.tagbahn.cli.console.JsonOption;
 import io.tagbahn.cli.console.UsageError;
 import io.tagbahn.cli.sync.ImportCommand.Product;
 import io.tagbahn.client.TlsConfig;
@@ -24,6 +25,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -43,6 +45,9 @@ final class ImportOptions {
 
     /** The source is contacted at least this often within {@code --trust-for}. */
     private static final int TRUSTED_CONTACTS_MIN = 4;
+
+    @Mixin
+    JsonOption json = new JsonOption();
 
     @Parameters(
             arity = "0..1",

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.cli.sync;
 
+import com.google.gson.JsonObject;
 import io.tagbahn.cli.console.Environment;
 import io.tagbahn.client.RegistryClient;
 import io.tagbahn.concurrent.Watchdog;
@@ -23,6 +24,7 @@ final class ImportOutput implements AutoCloseable {
     private final Environment environment;
     private final Watchdog watchdog;
     private final boolean dryRun;
+    private final boolean isJson;
     private final ImportStatus status;
     private final Optional<AdminListener> admin;
     private final Map<Change, Integer> counts = new EnumMap<>(Change.class);
@@ -33,6 +35,7 @@ final class ImportOutput implements AutoCloseable {
     ImportOutput(Environment environment, ImportOptions options, RegistryClient registry) {
         this.environment = environment;
         this.dryRun = options.dryRun;
+        this.isJson = options.json.isEnabled();
         this.watchdog = new Watchdog(Watchdog.LIMIT_DEFAULT, environment.nanos());
         ImportStatus created = new ImportStatus(environment.nanos(), options.maxStale(), watchdog);
         this.status = created;
@@ -54,9 +57,22 @@ final class ImportOutput implements AutoCloseable {
 
     /** Counts a change, and prints it if it is a write. */
     void changed(String instance, Change change) {
+        changed(instance, Optional.empty(), change);
+    }
+
+    /** @param namespace present if the import writes to several namespaces */
+    void changed(String instance, Optional<String> namespace, Change change) {
         counts.merge(change, 1, Integer::sum);
         if (change.isWrite()) {
-            print(word(change) + " " + instance + (dryRun ? " (dry run)" : ""));
+            JsonObject event = new JsonObject();
+            event.addProperty("change", word(change));
+            event.addProperty("instanceId", instance);
+            namespace.ifPresent(name -> event.addProperty("namespace", name));
+            event.addProperty("dryRun", dryRun);
+            print(
+                    word(change) + " " + instance
+                            + namespace.map(name -> " in " + name).orElse("") + (dryRun ? " (dry run)" : ""),
+                    event);
         }
     }
 
@@ -85,11 +101,14 @@ final class ImportOutput implements AutoCloseable {
     }
 
     void printReady(int copies) {
-        print("ready: " + copies + (copies == 1 ? " copy" : " copies"));
+        JsonObject event = new JsonObject();
+        event.addProperty("ready", true);
+        event.addProperty("copies", copies);
+        print("ready: " + copies + (copies == 1 ? " copy" : " copies"), event);
     }
 
-    private void print(String line) {
-        environment.out().line(line);
+    private void print(String line, JsonObject event) {
+        environment.out().line(isJson ? event.toString() : line);
         environment.out().flush();
     }
 

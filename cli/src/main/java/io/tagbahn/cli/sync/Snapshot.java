@@ -95,16 +95,16 @@ record Snapshot(List<OntologyFile> ontologies, List<String> tokens, List<Content
         return (namespaces.size() > 1 ? Plural.of(namespaces.size(), "namespace") + ", " : "")
                 + Plural.of(ontologies.size(), "ontology", "ontologies") + ", "
                 + Plural.of(tokens.size(), "token") + ", "
-                + Plural.of(
-                        namespaces.stream()
-                                .mapToInt(each -> each.overrides().size())
-                                .sum(),
-                        "status override") + " and "
-                + Plural.of(
-                        namespaces.stream()
-                                .mapToInt(each -> each.registrations().size())
-                                .sum(),
-                        "persistent registration");
+                + Plural.of(overrideCount(), "status override") + " and "
+                + Plural.of(registrationCount(), "persistent registration");
+    }
+
+    int overrideCount() {
+        return namespaces.stream().mapToInt(each -> each.overrides().size()).sum();
+    }
+
+    int registrationCount() {
+        return namespaces.stream().mapToInt(each -> each.registrations().size()).sum();
     }
 
     private static String instancesFile(Namespace namespace) {

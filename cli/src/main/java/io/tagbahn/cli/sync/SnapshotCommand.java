@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.cli.sync;
 
+import com.google.gson.JsonObject;
 import io.tagbahn.cli.command.RegistryOptions;
 import io.tagbahn.cli.console.Environment;
 import io.tagbahn.cli.console.ExitCode;
+import io.tagbahn.cli.console.JsonOption;
 import io.tagbahn.cli.sync.SnapshotRestore.Surplus;
 import io.tagbahn.client.RegistryClient;
 import io.tagbahn.client.RegistryOntologies;
@@ -44,6 +46,9 @@ public final class SnapshotCommand {
         @Parameters(paramLabel = "FILE", description = "Write this file, replacing it if it exists.")
         private Path file = Path.of("");
 
+        @Mixin
+        private JsonOption json = new JsonOption();
+
         public Save(Environment environment) {
             this.environment = environment;
         }
@@ -60,6 +65,7 @@ public final class SnapshotCommand {
                 throw new UncheckedIOException("cannot write " + file + ": " + Causes.reason(e), e);
             }
             environment.printStatus("saved " + snapshot.summary() + " to " + file);
+            json.printIfEnabled(environment, counts(snapshot));
             return ExitCode.DONE;
         }
     }
@@ -92,6 +98,9 @@ public final class SnapshotCommand {
                         + " that the snapshot lacks. Newer tokens stay valid.")
         private boolean prune;
 
+        @Mixin
+        private JsonOption json = new JsonOption();
+
         public Restore(Environment environment) {
             this.environment = environment;
         }
@@ -107,6 +116,10 @@ public final class SnapshotCommand {
                         new SnapshotRestore(snapshot, surplus, client, ontologies(client, registry), environment).run();
             }
             printKept(result.kept());
+            JsonObject document = counts(snapshot);
+            document.addProperty("rejected", result.failures());
+            document.addProperty("kept", result.kept().size());
+            json.printIfEnabled(environment, document);
             if (result.failures() > 0) {
                 environment.printStatus("restored the snapshot except for " + Plural.of(result.failures(), "change")
                         + " that the cluster rejected");
@@ -128,6 +141,16 @@ public final class SnapshotCommand {
                 environment.printHint("and " + (kept.size() - KEPT_SHOWN_MAX) + " more");
             }
         }
+    }
+
+    private static JsonObject counts(Snapshot snapshot) {
+        JsonObject document = new JsonObject();
+        document.addProperty("namespaces", snapshot.namespaces().size());
+        document.addProperty("ontologies", snapshot.ontologies().size());
+        document.addProperty("tokens", snapshot.tokens().size());
+        document.addProperty("statusOverrides", snapshot.overrideCount());
+        document.addProperty("persistentRegistrations", snapshot.registrationCount());
+        return document;
     }
 
     private static RegistryOntologies ontologies(RegistryClient client, RegistryOptions registry) {

@@ -118,7 +118,7 @@ final class WatchedImport implements LeasedImport.Listener {
 
     @Override
     public void changed(Namespace namespace, InstanceId id, Change change) {
-        output.changed(id + (into.isPresent() ? "" : " in " + namespace), change);
+        output.changed(id.toString(), into.isPresent() ? Optional.empty() : Optional.of(namespace.toString()), change);
     }
 
     @Override

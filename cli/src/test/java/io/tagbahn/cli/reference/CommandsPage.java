@@ -47,37 +47,57 @@ public final class CommandsPage {
 
     private CommandsPage() {}
 
+    /** Returns the page of all commands but the benchmarks. */
     public static String of(CommandLine root) {
-        List<CommandSpec> commands = descendants(root.getCommandSpec()).toList();
+        return page(
+                root.getCommandSpec(),
+                descendants(root.getCommandSpec())
+                        .filter(command -> !title(command).startsWith("bench"))
+                        .toList(),
+                """
+                # Commands
+
+                This page has the same text as `tagbahn help COMMAND`. [Files](files.md) describes exit codes, JSON
+                output and the syntax of tags. The [benchmarks](bench-commands.md) have a page of their own.
+                """);
+    }
+
+    public static String ofBenchmarks(CommandLine root) {
+        CommandSpec bench = requireNonNull(root.getSubcommands().get("bench")).getCommandSpec();
+        return page(bench, descendants(bench).toList(), """
+                # Benchmark commands
+
+                This page has the same text as `tagbahn help bench NAME`. [Benchmarks](../benchmarks.md) has the results.
+                """);
+    }
+
+    private static String page(CommandSpec parent, List<CommandSpec> commands, String introduction) {
         Map<String, Option> common = commonOptions(commands);
         Markdown page = new Markdown()
-                .add("""
-                        # Commands
-
-                        This page has the same text as `tagbahn help COMMAND`. [Files](files.md) describes exit codes, JSON
-                        output and the syntax of tags.
-                        """)
+                .add(introduction)
                 .table(
                         List.of("Command", "Purpose"),
                         commands.stream()
-                                .filter(command -> command.parent().parent() == null)
+                                .filter(command -> command.parent().equals(parent))
                                 .map(command -> List.of(link(title(command)), purpose(command)))
                                 .toList())
                 .add("## Common options")
                 .add("Each command lists those that it takes.")
                 .table(HEADINGS, common.values().stream().map(Option::row).toList());
-        commands.forEach(command -> addCommand(page, command, common));
+        commands.forEach(
+                command -> addCommand(page, command.parent().equals(parent) ? "## " : "### ", command, common));
         return page.toString();
     }
 
-    private static void addCommand(Markdown page, CommandSpec command, Map<String, Option> common) {
+    private static void addCommand(Markdown page, String level, CommandSpec command, Map<String, Option> common) {
         UsageMessageSpec usage = command.usageMessage();
         CommandLine parser = command.commandLine();
         String synopsis = requireNonNull(parser.getHelpSectionMap().get(UsageMessageSpec.SECTION_KEY_SYNOPSIS))
                 .render(parser.getHelp());
-        page.add((command.parent().parent() == null ? "## " : "### ") + title(command))
+        page.add(level + title(command))
                 .add(code(synopsis.strip()))
                 .add(escape(lines(usage.description())))
+                .add(command.aliases().length == 0 ? "" : "Aliases: " + codes(List.of(command.aliases())) + ".")
                 .table(
                         HEADINGS,
                         options(command)
