@@ -9,9 +9,9 @@ import java.time.Duration;
  *
  * @param interval how often hosts are compared, by their calls in the last interval; 10 ms to 1 h, default 1 s
  * @param callsMin calls that a host needs in the interval to be evaluated; 1 to 10,000, default 10
- * @param failureShareAbove ejects a host whose failure rate exceeds the median by more than this; above 0 and at most
+ * @param failureShareAbove ejects a host whose failure rate exceeds the weighted median by more than this; above 0 and at most
  *     1, default 0.3
- * @param latencyTimes ejects a host whose mean latency exceeds this multiple of the median of equally near hosts; 1.1
+ * @param latencyTimes ejects a host whose mean latency exceeds this multiple of the weighted median of equally near hosts; 1.1
  *     to 1,000, default 5
  * @param ejectFor base ejection time, multiplied by the number of consecutive ejections (up to 10); 10 ms to 1 h,
  *     default 5 s

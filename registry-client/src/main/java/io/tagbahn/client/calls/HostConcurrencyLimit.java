@@ -28,6 +28,7 @@ final class HostConcurrencyLimit {
     private static final double SHRINKING_FIRST = 0.5;
     private static final double SHRINKING = 0.8;
     private static final double SLOW_TIMES = 2;
+    private static final double DEGRADED_TIMES = 5;
     private static final double SLOWER_THAN_FARTHER = 1.5;
     /** Tolerance for scheduling jitter, which is not a sign of load. */
     private static final double SLACK_NANOS = 1e6;
@@ -38,6 +39,11 @@ final class HostConcurrencyLimit {
 
     private final double limitMax;
     private volatile double limit;
+    /** The time until which a rejection or a timeout counts as recent. */
+    private volatile long overloadedUntilNanos;
+    /** The baseline, or infinity until the first window has ended. */
+    private volatile double usualNanos = Double.POSITIVE_INFINITY;
+
     private boolean growsFast = true;
     private boolean slow;
     private long shrunkAtNanos;
@@ -54,6 +60,7 @@ final class HostConcurrencyLimit {
     HostConcurrencyLimit(int most, long nowNanos) {
         this.limitMax = most;
         this.limit = Math.min(LIMIT_INITIAL, most);
+        this.overloadedUntilNanos = nowNanos;
         this.windowFromNanos = nowNanos;
         this.baselineFromNanos = nowNanos;
     }
@@ -66,6 +73,16 @@ final class HostConcurrencyLimit {
     boolean admits(int pending, double sample) {
         double now = limit;
         return now >= 1 ? pending < (int) now : pending == 0 && sample < now;
+    }
+
+    /** Returns whether the host has recently rejected a call or timed out, which shows that the limit is real. */
+    boolean wasOverloaded(long nowNanos) {
+        return nowNanos - overloadedUntilNanos < 0;
+    }
+
+    /** Returns whether this latency is too far above the baseline to be chance. */
+    boolean isDegraded(double latencyNanos) {
+        return latencyNanos > DEGRADED_TIMES * usualNanos;
     }
 
     /**
@@ -96,6 +113,7 @@ final class HostConcurrencyLimit {
 
     /** Records a rejection or a timeout. */
     void recordOverload(int pending, long sentNanos, long nowNanos) {
+        overloadedUntilNanos = nowNanos + CALM_NANOS;
         shrink(pending, sentNanos, nowNanos);
     }
 
@@ -120,6 +138,7 @@ final class HostConcurrencyLimit {
         } else {
             baselineNanos = Math.min(baselineNanos, mean);
         }
+        usualNanos = Math.min(baselineNanos, previousBaselineNanos);
         windowFromNanos = nowNanos;
         windowCalls = 0;
         windowSumNanos = 0;
@@ -131,8 +150,7 @@ final class HostConcurrencyLimit {
      * @param assumedNanos stands in for the baseline until the first window has ended
      */
     private double slowNanos(double assumedNanos, double fartherNanos) {
-        double baseline = Math.min(baselineNanos, previousBaselineNanos);
-        double usual = baseline == Double.MAX_VALUE ? assumedNanos : baseline;
+        double usual = Double.isInfinite(usualNanos) ? assumedNanos : usualNanos;
         return Math.min(SLOW_TIMES * usual, SLOWER_THAN_FARTHER * fartherNanos) + SLACK_NANOS;
     }
 

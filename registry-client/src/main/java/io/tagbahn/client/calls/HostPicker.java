@@ -1,37 +1,37 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client.calls;
 
-import io.tagbahn.model.Instance;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import java.util.function.ToLongFunction;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Picks the host for an attempt by the power of two choices, in the nearest tier (node, zone, region, rest) that has
- * spare capacity. If no tier has any, load is spread over all hosts.
+ * Picks the host for an attempt: first a tier (node, zone, region, rest), and then a host of that tier by weight.
  *
- * <p>Of two random hosts, one that is not stalled wins, then one with at most half the expected latency. Otherwise
- * weighted turns decide, because randomness or moving averages alone load equal hosts unevenly. A host's turn advances
- * with each call, less so for a higher weight, and survives changes of the list. Two candidates are enough: the best of
- * all hosts would be the same for every caller and would be overloaded.
+ * <p>Hosts take weighted turns. A host that is slow, stalled or overloaded passes its turn on, so the others share its
+ * calls by weight. Hosts are judged against those that hold most of the tier's weight. No host gains calls by being fast
+ * or idle, because a broken release that skips its work is both.
  *
- * <p>Capacity is learned ({@link HostConcurrencyLimit}) because weights do not reveal it. Latency times pending calls
- * would penalize hosts that serve many calls at once, and Envoy-style zone shares require knowing where the callers
- * are.
+ * <p>A tier is saturated if most of its weight is at the learned {@link HostConcurrencyLimit}. The call then spills over
+ * to the next tier that has spare capacity and at least as much weight, or else to all hosts by weight. Capacity is
+ * learned because weights do not reveal it, and Envoy-style zone shares require knowing where the callers are.
  *
  * <p>Open breakers are ignored while too few hosts are available ({@link BreakerConfig#panicThreshold}), as in Envoy's
  * panic mode. Unlike there, available hosts with spare capacity still come first, and unreachable hosts stay excluded.
  */
 final class HostPicker {
 
-    /** Random draws before falling back to a linear scan. */
-    private static final int DRAWS = 3;
-    /** A host wins outright if the other's expected latency is this many times higher. */
-    private static final double CLEARLY = 2;
+    /** Attempts to get a permit. */
+    private static final int ACQUIRES = 3;
+    /** Draws before falling back to a linear scan. */
+    private static final int DRAWS = 16;
+    /** A host is slow if its latency is more than this multiple of the others'. */
+    private static final double SLOW_TIMES = 2;
+    /** Smaller differences in latency may be scheduling jitter. */
+    private static final double SLACK_NANOS = 2e6;
 
     /** The most hosts that are inspected to estimate the available share. */
     private static final int SAMPLED_MAX = 64;
@@ -42,6 +42,8 @@ final class HostPicker {
     private final int perHostMax;
     private final LongSupplier nanos;
     private final RandomGenerator random;
+    /** Differs between callers, so that they do not all call the same host at once. */
+    private final long firstTurn;
 
     HostPicker(CallerConfig config, int perHostMax, LongSupplier nanos, RandomGenerator random) {
         SpreadConfig spread = config.spread();
@@ -52,6 +54,7 @@ final class HostPicker {
         this.perHostMax = perHostMax;
         this.nanos = nanos;
         this.random = random;
+        this.firstTurn = random.nextLong();
     }
 
     /** A host and a permit from its circuit breaker. */
@@ -61,7 +64,7 @@ final class HostPicker {
     Optional<Chosen> choose(HostSet hosts, List<TrackedHost> tried) {
         long now = nanos.getAsLong();
         // Another thread may take a probe slot between the check and the acquire, so try a few times.
-        for (int i = 0; i < DRAWS; i++) {
+        for (int i = 0; i < ACQUIRES; i++) {
             Query query = new Query(hosts, tried, now, random.nextDouble());
             TrackedHost best = query.best();
             if (best == null) {
@@ -87,7 +90,7 @@ final class HostPicker {
         private final List<TrackedHost> tried;
         private final long now;
         private final double sample;
-        private boolean needsCapacity = true;
+        private boolean allowBypass;
         private boolean avoidSuspects;
         private boolean allowTried;
         /** The share of the hosts that are available, or -1 until it is needed. */
@@ -110,7 +113,7 @@ final class HostPicker {
                 best = untried();
             }
             if (best == null) {
-                best = draw(hosts.ejected(), null, true);
+                best = any(hosts.ejected());
             }
             if (best == null && !tried.isEmpty()) {
                 allowTried = true;
@@ -144,64 +147,115 @@ final class HostPicker {
         }
 
         private @Nullable TrackedHost untried() {
-            needsCapacity = false;
+            allowBypass = pickRandomly || !spillOver;
             if (pickRandomly) {
-                return draw(hosts.all(), null, true);
+                return any(hosts.all());
             }
-            needsCapacity = spillOver;
+            long saturatedWeight = 0;
             for (HostSet.Tier tier : hosts.tiers()) {
+                if (tier.weight() < saturatedWeight) {
+                    continue; // a canary that is alone in its zone must not get the overflow of a whole zone
+                }
+                if (spillOver && isSaturated(tier)) {
+                    saturatedWeight = tier.weight();
+                    continue;
+                }
                 TrackedHost best = of(tier);
                 if (best != null) {
                     return best;
                 }
             }
-            // No host has spare capacity: spread the load evenly instead of overloading the nearest.
-            needsCapacity = false;
+            // Spread the load over all hosts instead of overloading the nearest.
+            allowBypass = true;
             return spillOver ? of(hosts.all()) : null;
         }
 
-        private @Nullable TrackedHost of(HostSet.Tier tier) {
-            TrackedHost one = draw(tier, null, true);
-            TrackedHost other = one == null ? null : draw(tier, one, tier.size() <= DRAWS);
-            if (one == null) {
-                return null;
-            }
-            AtomicLong turn = tier.turn();
-            TrackedHost best = other == null ? one : better(one, other, turn.get());
-            turn.accumulateAndGet(best.takeTurn(turn.get(), now), Math::max);
-            return best;
+        private boolean isSaturated(HostSet.Tier tier) {
+            double full = tier.shareOf(host -> isFull(host) && host.isAvailable(now));
+            return full > 0 && full > tier.shareOf(host -> !isFull(host) && isEligible(host));
         }
 
-        private @Nullable TrackedHost draw(HostSet.Tier tier, @Nullable TrackedHost but, boolean thorough) {
-            int size = tier.size();
-            if (size > DRAWS) {
-                for (int i = 0; i < DRAWS; i++) {
-                    TrackedHost host = tier.host(random.nextInt(size));
-                    if (host != but && isEligible(host)) {
+        private boolean isFull(TrackedHost host) {
+            return !host.limit().admits(host.pending(), sample);
+        }
+
+        /** Returns the next eligible host that does not pass its turn on, or failing that, any eligible host. */
+        private @Nullable TrackedHost of(HostSet.Tier tier) {
+            TrackedHost passed = null;
+            for (int i = 0; i < DRAWS && tier.size() > 1; i++) {
+                TrackedHost host = tier.next(firstTurn);
+                if (isEligible(host)) {
+                    if (!passesTurn(host, tier)) {
                         return host;
                     }
+                    passed = host;
                 }
             }
-            if (!thorough || size == 0) {
-                return null;
-            }
-            int first = random.nextInt(size);
-            for (int i = 0; i < size; i++) {
-                TrackedHost host = tier.host((first + i) % size);
-                if (host != but && isEligible(host)) {
+            return passed != null ? passed : weightedScan(tier);
+        }
+
+        /** Returns an eligible host by weight alone. */
+        private @Nullable TrackedHost any(HostSet.Tier tier) {
+            for (int i = 0; i < DRAWS && tier.size() > 1; i++) {
+                TrackedHost host = tier.next(random.nextLong());
+                if (isEligible(host)) {
                     return host;
                 }
             }
-            return null;
+            return weightedScan(tier);
+        }
+
+        /** Samples one of the eligible hosts by weight, in a single pass (reservoir sampling). */
+        private @Nullable TrackedHost weightedScan(HostSet.Tier tier) {
+            TrackedHost chosen = null;
+            long weights = 0;
+            for (int i = 0; i < tier.size(); i++) {
+                TrackedHost host = tier.host(i);
+                if (isEligible(host)) {
+                    int weight = host.instance().weight();
+                    weights += weight;
+                    if (chosen == null || random.nextDouble() * weights < weight) {
+                        chosen = host;
+                    }
+                }
+            }
+            return chosen;
+        }
+
+        private boolean passesTurn(TrackedHost host, HostSet.Tier tier) {
+            if (isStrained(host) && !tier.isMost(tier.shareOf(this::isStrained))) {
+                if (host.isStalled(now)) {
+                    host.recordDiverted();
+                }
+                return true;
+            }
+            return (host.inSlowStart() && random.nextDouble() >= host.ramp(now)) || isSlow(host, tier);
+        }
+
+        private boolean isStrained(TrackedHost host) {
+            return host.isStalled(now) || (host.limit().wasOverloaded(now) && isFull(host));
+        }
+
+        /**
+         * Returns whether most of the weight is much faster. The threshold is random, so that a host that is {@code n}
+         * times slower keeps {@code (2 / n)²} of its turns, and its recovery is noticed.
+         */
+        private boolean isSlow(TrackedHost host, HostSet.Tier tier) {
+            double latencyNanos = host.meanLatency().decayedNanos(now);
+            if (latencyNanos <= SLACK_NANOS) {
+                return false;
+            }
+            double fastNanos = (latencyNanos - SLACK_NANOS) / SLOW_TIMES * Math.sqrt(random.nextDouble());
+            double faster = tier.shareOf(other -> other.meanLatency().nanos() < fastNanos);
+            // If neither side holds most of the weight, as with two equal hosts, the one that has changed is slow.
+            return tier.isMost(faster) || (faster >= 0.5 && host.limit().isDegraded(latencyNanos));
         }
 
         private boolean isEligible(TrackedHost host) {
-            int pending = host.pending();
             return (allowTried || !isTried(host))
-                    && pending < perHostMax
-                    && (host.isAvailable(now) || (!needsCapacity && bypasses(host)))
-                    && !(avoidSuspects && host.isSuspect(now))
-                    && (!needsCapacity || host.limit().admits(pending, sample));
+                    && host.pending() < perHostMax
+                    && (host.isAvailable(now) || (allowBypass && bypasses(host)))
+                    && !(avoidSuspects && host.isSuspect(now));
         }
 
         /** Returns whether the host takes calls although its breaker would refuse them. */
@@ -232,35 +286,6 @@ final class HostPicker {
                 }
             }
             return false;
-        }
-
-        private TrackedHost better(TrackedHost one, TrackedHost other, long turn) {
-            boolean oneStalls = one.isStalled(now);
-            if (oneStalls != other.isStalled(now)) {
-                (oneStalls ? one : other).recordDiverted();
-                return oneStalls ? other : one;
-            }
-            double oneLatency = one.latencyNanos(now);
-            double otherLatency = other.latencyNanos(now);
-            boolean known = oneLatency > 0 && otherLatency > 0;
-            double oneCost = queue(one) * (known ? oneLatency : 1);
-            double otherCost = queue(other) * (known ? otherLatency : 1);
-            // A host in slow start is idle, but must still get calls only in its turn.
-            if (oneCost * CLEARLY <= otherCost && !one.inSlowStart()) {
-                return one;
-            }
-            if (otherCost * CLEARLY <= oneCost && !other.inSlowStart()) {
-                return other;
-            }
-            return one.turn(turn, now) - other.turn(turn, now) <= 0 ? one : other;
-        }
-
-        /**
-         * Returns the queue length including the new call. Weight scales only the pending calls; between idle hosts,
-         * turns give each its share.
-         */
-        private double queue(TrackedHost host) {
-            return 1 + host.pending() * Instance.WEIGHT_DEFAULT / host.share(now);
         }
     }
 }

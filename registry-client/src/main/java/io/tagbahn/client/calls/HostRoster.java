@@ -282,7 +282,6 @@ final class HostRoster {
                 .map(each -> new CircuitBreaker(each, nanos, (from, to) -> breakerChanged(instance, from, to)));
         TrackedHost host = new TrackedHost(
                 instance, breaker, latencies, limitMax, config.spread().slowStart(), now);
-        host.joinAt(turnOf(tierOf(instance)).get());
         if (late) {
             host.beginSlowStart(now); // hosts of the first list need no slow start
         }

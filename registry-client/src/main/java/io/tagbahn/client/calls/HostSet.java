@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client.calls;
 
+import io.tagbahn.client.resilience.WeightedChoice;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Predicate;
 
 /**
  * A snapshot of the hosts that take calls. Immutable except for the turn counters, so calls read it without a lock.
@@ -27,25 +29,61 @@ record HostSet(boolean known, List<Tier> tiers, Tier all, Tier ejected) {
     static final class Tier {
         static final Tier NONE = new Tier(List.of(), new AtomicLong());
 
-        private final List<TrackedHost> hosts;
-        /** The turn of the host that got the last call. Carries over when the hosts change. */
+        /** The most hosts that one comparison inspects. A larger tier is sampled by weight. */
+        private static final int SAMPLED_MAX = 128;
+        /** The part of a sample that shows a majority. It exceeds a half by more than the sampling error. */
+        private static final double MOST_OF_SAMPLE = 2.0 / 3;
+
+        private final WeightedChoice<TrackedHost> choice;
+        /** Counts the draws. Carries over when the hosts change. */
         private final AtomicLong turn;
 
+        private final TrackedHost[] sample;
+        private final int[] sampleWeights;
+        private final long sampleWeight;
+
         Tier(List<TrackedHost> hosts, AtomicLong turn) {
-            this.hosts = List.copyOf(hosts);
+            this.choice = new WeightedChoice<>(hosts, host -> host.instance().weight());
             this.turn = turn;
+            this.sample = new TrackedHost[Math.min(hosts.size(), SAMPLED_MAX)];
+            this.sampleWeights = new int[sample.length];
+            boolean whole = sample.length == hosts.size();
+            for (int i = 0; i < sample.length; i++) {
+                sample[i] = whole ? hosts.get(i) : choice.at(i);
+                sampleWeights[i] = whole ? sample[i].instance().weight() : 1;
+            }
+            this.sampleWeight = whole ? choice.totalWeight() : sample.length;
         }
 
         int size() {
-            return hosts.size();
+            return choice.items().size();
         }
 
         TrackedHost host(int place) {
-            return hosts.get(place);
+            return choice.items().get(place);
         }
 
-        AtomicLong turn() {
-            return turn;
+        long weight() {
+            return choice.totalWeight();
+        }
+
+        /** Returns the next host in weighted turns that begin at {@code firstTurn}. The tier must not be empty. */
+        TrackedHost next(long firstTurn) {
+            return choice.at(firstTurn + turn.getAndIncrement());
+        }
+
+        /** Returns the part of the weight, from 0 to 1, that the matching hosts hold. */
+        double shareOf(Predicate<TrackedHost> matches) {
+            long weight = 0;
+            for (int i = 0; i < sample.length; i++) {
+                weight += matches.test(sample[i]) ? sampleWeights[i] : 0;
+            }
+            return weight == 0 ? 0 : (double) weight / sampleWeight;
+        }
+
+        /** Returns whether a result of {@link #shareOf} means more than half of the weight. */
+        boolean isMost(double share) {
+            return share > (sample.length == size() ? 0.5 : MOST_OF_SAMPLE);
         }
     }
 }

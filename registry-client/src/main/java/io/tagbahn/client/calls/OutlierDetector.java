@@ -2,15 +2,18 @@
 package io.tagbahn.client.calls;
 
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
+import java.util.function.ToDoubleFunction;
+import java.util.stream.Collectors;
 
-/** Finds the hosts whose failure rate or latency is so much worse than the others' that they should be ejected. */
+/**
+ * Finds the hosts whose failure rate or latency is so much worse than the others' that they should be ejected. Medians are
+ * weighted, so that canaries do not set the norm.
+ */
 final class OutlierDetector {
 
-    /** Hosts needed to compare latencies. With only two, either could be the normal one. */
-    private static final int COMPARED_MIN = 3;
     /** Smaller latency differences are ignored. */
     private static final double LATENCY_NANOS_MIN = 5e6;
 
@@ -26,7 +29,7 @@ final class OutlierDetector {
      * @param distance latencies are compared only at the same distance
      * @param latencyNanos mean response time; 0 if there was no response
      */
-    record Stats(int calls, int failures, int distance, double latencyNanos) {
+    record Stats(int calls, int failures, int distance, int weight, double latencyNanos) {
 
         double failureShare() {
             return calls == 0 ? 0 : (double) failures / calls;
@@ -45,15 +48,21 @@ final class OutlierDetector {
         if (config.shareMax() == 0 || most <= 0) {
             return List.of();
         }
-        double usualShare = median(hosts.stream()
-                .filter(host -> host.calls() >= config.callsMin())
-                .mapToDouble(Stats::failureShare)
-                .toArray());
+        // Of two equal hosts, the one with fewer failures is the norm, but so is the slower one.
+        double usualShare = median(
+                hosts.stream().filter(host -> host.calls() >= config.callsMin()).toList(), Stats::failureShare);
+        Map<Integer, Double> usualNanos = hosts.stream()
+                .filter(host -> host.latencyNanos() > 0)
+                .collect(Collectors.groupingBy(
+                        Stats::distance,
+                        Collectors.collectingAndThen(
+                                Collectors.toList(), near -> -median(near, host -> -host.latencyNanos()))));
         List<Integer> found = new ArrayList<>();
         for (int i = 0; i < hosts.size(); i++) {
             Stats host = hosts.get(i);
             if (host.calls() >= config.callsMin()
-                    && (host.failureShare() > usualShare + config.failureShareAbove() || isSlow(host, hosts))) {
+                    && (host.failureShare() > usualShare + config.failureShareAbove()
+                            || isSlow(host, usualNanos.getOrDefault(host.distance(), 0.0)))) {
                 found.add(i);
             }
         }
@@ -62,22 +71,22 @@ final class OutlierDetector {
         return found.subList(0, Math.min(most, found.size()));
     }
 
-    private boolean isSlow(Stats host, List<Stats> hosts) {
-        double[] near = hosts.stream()
-                .filter(other -> other.distance() == host.distance()
-                        && other.calls() >= config.callsMin()
-                        && other.latencyNanos() > 0)
-                .mapToDouble(Stats::latencyNanos)
-                .toArray();
-        double usual = median(near);
-        return near.length >= COMPARED_MIN
-                && host.latencyNanos() > usual * config.latencyTimes()
-                && host.latencyNanos() > usual + LATENCY_NANOS_MIN;
+    private boolean isSlow(Stats host, double usualNanos) {
+        return host.latencyNanos() > usualNanos * config.latencyTimes()
+                && host.latencyNanos() > usualNanos + LATENCY_NANOS_MIN;
     }
 
-    /** Returns the lower median, so that of two hosts the better one is the norm. */
-    private static double median(double[] values) {
-        Arrays.sort(values);
-        return values.length == 0 ? 0 : values[(values.length - 1) / 2];
+    /** Returns the lower weighted median, or 0 if there are no hosts. */
+    private static double median(List<Stats> hosts, ToDoubleFunction<Stats> value) {
+        long total = hosts.stream().mapToLong(Stats::weight).sum();
+        long sum = 0;
+        for (Stats host :
+                hosts.stream().sorted(Comparator.comparingDouble(value)).toList()) {
+            sum += host.weight();
+            if (2 * sum >= total) {
+                return value.applyAsDouble(host);
+            }
+        }
+        return 0;
     }
 }

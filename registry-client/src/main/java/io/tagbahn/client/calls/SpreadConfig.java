@@ -21,9 +21,12 @@ public record SpreadConfig(
 
     /** The load-balancing algorithm. */
     public enum Choice {
-        /** The better of two random hosts in the nearest tier with spare capacity (power of two choices). */
+        /**
+         * The nearest hosts with spare capacity share the calls by weight. A host gets less if it fails, or if it is much
+         * slower than the hosts that hold most of the weight. Being fast earns it nothing.
+         */
         BALANCED,
-        /** A random host, ignoring locality and load. Useful as a baseline for comparisons. */
+        /** A random host by weight, ignoring locality and load. Useful as a baseline for comparisons. */
         RANDOM
     }
 

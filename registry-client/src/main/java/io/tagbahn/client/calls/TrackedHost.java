@@ -7,7 +7,6 @@ import io.tagbahn.model.Instance;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicLong;
 
 /** A host and this caller's statistics about it. The object lives for as long as the host is listed. */
 final class TrackedHost {
@@ -16,12 +15,8 @@ final class TrackedHost {
     static final Duration PAUSE_MAX = Duration.ofSeconds(30);
 
     private static final Duration LATENCY_DECAY = Duration.ofSeconds(5);
-    /** How far one call advances the turn of a host of weight 1. */
-    private static final double STEP = 1L << 28;
     /** Fraction of its share with which a host begins slow start. */
     private static final double RAMP_MIN = 0.1;
-    /** A host that was idle for a while catches up with at most this many consecutive calls. */
-    private static final int TURNS_KEPT = 8;
     /** A host is stalled if it has been silent for this multiple of its usual latency. */
     private static final double STALLING_TIMES = 3;
     /** Shorter silences may be scheduling jitter and do not count as stalls. */
@@ -34,13 +29,12 @@ final class TrackedHost {
     private final TierLatencies latencies;
     private final long slowStartNanos;
     private final AtomicInteger pending = new AtomicInteger();
-    /** The host's virtual time in weighted round robin. Of two hosts, the one with the lower turn is next. */
-    private final AtomicLong turn = new AtomicLong();
 
     private volatile Instance instance;
     private volatile int distance;
     private volatile long rampFromNanos;
     private volatile PeakEwma latency;
+    private volatile MeanLatency meanLatency = MeanLatency.UNKNOWN;
     private volatile long pausedUntilNanos;
     private volatile boolean answered;
     private volatile Outcome lastOutcome = Outcome.NOTHING;
@@ -118,17 +112,21 @@ final class TrackedHost {
         return ramping;
     }
 
-    /** Returns the host's weight, reduced during slow start. */
-    double share(long nowNanos) {
-        double weight = instance.weight();
+    /** Returns the part of its share that the host takes, which is below 1 during slow start. */
+    double ramp(long nowNanos) {
         if (!ramping) {
-            return weight;
+            return 1;
         }
         double ramp = (double) (nowNanos - rampFromNanos) / slowStartNanos;
         if (ramp >= 1) {
             ramping = false;
         }
-        return weight * Math.max(RAMP_MIN, Math.min(1, ramp));
+        return Math.max(RAMP_MIN, Math.min(1, ramp));
+    }
+
+    /** Returns the latency by which hosts are compared. It is unknown if it predates a failure. */
+    MeanLatency meanLatency() {
+        return answered && !isFailing() ? meanLatency : MeanLatency.UNKNOWN;
     }
 
     /** Returns the estimated latency, or 0 if it is unknown or predates a failure. */
@@ -141,11 +139,11 @@ final class TrackedHost {
      * probably hung, which further calls would discover only by timing out.
      */
     boolean isStalled(long nowNanos) {
-        if (pending.get() == 0) {
+        if (pending.get() == 0 || nowNanos - quietSinceNanos <= STALLING_NANOS_MIN) {
             return false;
         }
         double usualNanos = latencyNanos(nowNanos);
-        return usualNanos > 0 && nowNanos - quietSinceNanos > Math.max(STALLING_NANOS_MIN, STALLING_TIMES * usualNanos);
+        return usualNanos > 0 && nowNanos - quietSinceNanos > STALLING_TIMES * usualNanos;
     }
 
     /** Returns whether the last call failed or the host is stalled, even though its breaker is not open. */
@@ -180,29 +178,6 @@ final class TrackedHost {
 
     String breakerState() {
         return breaker.map(each -> each.state().name()).orElse(CircuitBreaker.State.CLOSED.name());
-    }
-
-    // ------------------------------------------------------------ turns
-
-    /** Returns the host's turn, at most a few calls behind the others'. */
-    long turn(long othersTurn, long nowNanos) {
-        return Math.max(turn.get(), othersTurn - TURNS_KEPT * step(nowNanos));
-    }
-
-    /** Starts the host at the others' turn. */
-    void joinAt(long othersTurn) {
-        turn.set(othersTurn);
-    }
-
-    /** Advances the turn for one call and returns its previous value. */
-    long takeTurn(long othersTurn, long nowNanos) {
-        long step = step(nowNanos);
-        long least = othersTurn - TURNS_KEPT * step;
-        return turn.updateAndGet(before -> Math.max(before, least) + step) - step;
-    }
-
-    private long step(long nowNanos) {
-        return (long) (STEP / Math.max(1, share(nowNanos)));
     }
 
     // ------------------------------------------------------------ calls
@@ -265,7 +240,9 @@ final class TrackedHost {
         synchronized (this) {
             calls++;
             if (outcome == Outcome.ANSWER || timedOut) {
-                PeakEwma before = recovering || !answered ? new PeakEwma(0, nowNanos) : latency;
+                boolean afresh = recovering || !answered;
+                meanLatency = (afresh ? MeanLatency.UNKNOWN : meanLatency).with(nowNanos - sentNanos, nowNanos);
+                PeakEwma before = afresh ? new PeakEwma(0, nowNanos) : latency;
                 latency = before.with(nowNanos - sentNanos, nowNanos, LATENCY_DECAY);
                 answered = true;
             }
@@ -317,8 +294,8 @@ final class TrackedHost {
     /** Returns the statistics since the last call of this method and resets them. */
     synchronized OutlierDetector.Stats takeStats() {
         int good = calls - failures;
-        OutlierDetector.Stats taken =
-                new OutlierDetector.Stats(calls, failures, distance, good == 0 ? 0 : (double) latencySumNanos / good);
+        OutlierDetector.Stats taken = new OutlierDetector.Stats(
+                calls, failures, distance, instance.weight(), good == 0 ? 0 : (double) latencySumNanos / good);
         calls = 0;
         failures = 0;
         latencySumNanos = 0;

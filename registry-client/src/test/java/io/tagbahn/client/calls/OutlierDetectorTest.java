@@ -14,7 +14,7 @@ final class OutlierDetectorTest {
     private final OutlierDetector outliers = new OutlierDetector(EjectionConfig.defaults());
 
     private static OutlierDetector.Stats did(int failures, double latencyMillis) {
-        return new OutlierDetector.Stats(100, failures, 1, latencyMillis * 1e6);
+        return new OutlierDetector.Stats(100, failures, 1, 100, latencyMillis * 1e6);
     }
 
     private static List<OutlierDetector.Stats> with(int good, OutlierDetector.Stats... others) {
@@ -35,7 +35,7 @@ final class OutlierDetectorTest {
     void hostMuchSlowerThanEquallyNearHostsIsDetected() {
         assertThat(outliers.of(with(3, did(0, 51)), 0)).containsExactly(0);
         assertThat(outliers.of(with(3, did(0, 50)), 0)).isEmpty();
-        OutlierDetector.Stats far = new OutlierDetector.Stats(100, 0, 3, 200e6);
+        OutlierDetector.Stats far = new OutlierDetector.Stats(100, 0, 3, 100, 200e6);
         assertThat(outliers.of(with(3, far), 0)).isEmpty();
     }
 
@@ -43,6 +43,13 @@ final class OutlierDetectorTest {
     void slowerOfTwoHostsMayBeTheBaseline() {
         assertThat(outliers.of(with(1, did(0, 500)), 0)).isEmpty();
         assertThat(outliers.of(with(1, did(90, 10)), 0)).containsExactly(0);
+    }
+
+    @Test
+    void hostsThatHoldLittleWeightDoNotSetTheNorm() {
+        OutlierDetector.Stats canary = new OutlierDetector.Stats(100, 0, 1, 10, 1e6);
+        assertThat(outliers.of(with(0, canary, canary, canary, did(40, 100)), 0))
+                .isEmpty();
     }
 
     @Test
@@ -69,7 +76,7 @@ final class OutlierDetectorTest {
 
     @Test
     void hostWithFewCallsIsNotJudged() {
-        OutlierDetector.Stats few = new OutlierDetector.Stats(9, 9, 1, 0);
+        OutlierDetector.Stats few = new OutlierDetector.Stats(9, 9, 1, 100, 0);
         assertThat(outliers.of(with(3, few), 0)).isEmpty();
     }
 }

@@ -4,14 +4,14 @@ package io.tagbahn.client.calls;
 import io.tagbahn.concurrent.Scheduler;
 import java.time.Duration;
 import java.util.Comparator;
-import java.util.PriorityQueue;
+import java.util.TreeSet;
 import java.util.function.LongSupplier;
 
 /** A manually advanced clock and scheduler. Tasks run in time order. */
 final class SteppedTime implements Scheduler, LongSupplier {
 
-    private final PriorityQueue<Task> tasks =
-            new PriorityQueue<>(Comparator.comparingLong(Task::dueNanos).thenComparingLong(Task::number));
+    private final TreeSet<Task> tasks =
+            new TreeSet<>(Comparator.comparingLong(Task::dueNanos).thenComparingLong(Task::number));
     private long nowNanos;
     private long number;
 
@@ -41,7 +41,8 @@ final class SteppedTime implements Scheduler, LongSupplier {
     /** Advances time. */
     void pass(Duration duration) {
         long endNanos = nowNanos + duration.toNanos();
-        for (Task next = tasks.peek(); next != null && next.dueNanos() <= endNanos; next = tasks.peek()) {
+        while (!tasks.isEmpty() && tasks.first().dueNanos() <= endNanos) {
+            Task next = tasks.first();
             tasks.remove(next);
             nowNanos = Math.max(nowNanos, next.dueNanos());
             next.work().run();

@@ -49,11 +49,11 @@ final class TrackedHostTest {
     @Test
     void shareGrowsDuringSlowStart() {
         host.beginSlowStart(time.getAsLong());
-        assertThat(host.share(time.getAsLong())).isEqualTo(10);
+        assertThat(host.ramp(time.getAsLong())).isEqualTo(0.1);
         time.pass(Duration.ofSeconds(5));
-        assertThat(host.share(time.getAsLong())).isEqualTo(50);
+        assertThat(host.ramp(time.getAsLong())).isEqualTo(0.5);
         time.pass(Duration.ofSeconds(5));
-        assertThat(host.share(time.getAsLong())).isEqualTo(100);
+        assertThat(host.ramp(time.getAsLong())).isEqualTo(1);
         assertThat(host.inSlowStart()).isFalse();
     }
 
