@@ -19,6 +19,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -127,10 +128,35 @@ final class ClientRuntime implements AutoCloseable {
 
     /** Resolves a query in this client's namespace, through the cache. */
     <A> CompletableFuture<A> lookup(LookupQuery<A> query) {
-        if (parent.isPresent() && isClosed()) {
+        return whileOpen(() -> shared.cache.lookup(scoped(query)));
+    }
+
+    /** Returns what {@link #lookup} has cached for a query. */
+    <A> Optional<DiscoveryCache.CachedResult<A>> cached(LookupQuery<A> query) {
+        return shared.cache.cached(scoped(query));
+    }
+
+    private <A> LookupQuery<A> scoped(LookupQuery<A> query) {
+        return ScopedQuery.of(config.namespace(), config.fallback(), query);
+    }
+
+    <A> Retainer<A> retainer(LookupQuery<A> query) {
+        return shared.cache.retainer(query);
+    }
+
+    /** Starts work whose result fails as soon as this client is closed, even if a cache could still supply one. */
+    <T> CompletableFuture<T> whileOpen(Supplier<CompletableFuture<T>> work) {
+        if (isClosed()) {
             return CompletableFuture.failedFuture(new Unreachable("the client is closed"));
         }
-        return shared.cache.lookup(ScopedQuery.of(config.namespace(), config.fallback(), query));
+        CompletableFuture<T> started = work.get();
+        if (started.isDone()) {
+            return started;
+        }
+        CompletableFuture<T> result = started.copy();
+        Runnable fail = () -> result.completeExceptionally(new Unreachable("the client is closed"));
+        addCloseAction(fail);
+        return result.whenComplete((value, error) -> removeCloseAction(fail));
     }
 
     /** Returns an empty cache, for results that the registry's own inference would not give. */
@@ -138,16 +164,18 @@ final class ClientRuntime implements AutoCloseable {
         return shared.newCache();
     }
 
-    /** Runs an action, which must remove itself, when this client or one of its parents closes. */
+    /** Runs an action, which must be idempotent and remove itself, when this client or one of its parents closes. */
     void addCloseAction(Runnable action) {
-        lineage().forEach(runtime -> runtime.closeActions.add(action));
-        if (isClosed()) {
+        closeActions.add(action);
+        parent.ifPresent(runtime -> runtime.addCloseAction(action));
+        if (state != State.OPEN) {
             action.run();
         }
     }
 
     void removeCloseAction(Runnable action) {
-        lineage().forEach(runtime -> runtime.closeActions.remove(action));
+        closeActions.remove(action);
+        parent.ifPresent(runtime -> runtime.removeCloseAction(action));
     }
 
     LeaseKeeper keeper() {

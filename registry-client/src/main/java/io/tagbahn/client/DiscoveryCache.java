@@ -35,7 +35,8 @@ import org.slf4j.LoggerFactory;
  * <p>A complete result, even an empty one, replaces the cached result. A failure does not. A result that lacks cached
  * instances is merged with the cached result for {@code kept.refillTime} in two cases: if it may be incomplete, and
  * after an outage or a restart, because a restarted registry knows only the instances that have registered again. Trying a dead
- * instance is cheaper than having none to call. Results from different namespaces are never merged.
+ * instance is cheaper than having none to call. Instances that were deregistered or drained are not retained,
+ * and results from different namespaces are never merged.
  *
  * <p>Refreshes run on a fixed interval, not on a miss: sooner after a failure, but never sooner if the registry is
  * overloaded. The load on the registry therefore does not depend on how often results are read, whether before, during
@@ -53,12 +54,11 @@ final class DiscoveryCache {
     /** The cache entry of one query. Guarded by the cache's lock. */
     private static final class Entry<A> {
         private final LookupQuery<A> query;
-        /** The last complete result. */
+        private final Retainer<A> retainer;
+        /** The last complete result, merged with the partial ones that have followed it. */
         private Optional<A> good = Optional.empty();
 
         private long goodAtNanos;
-        /** The result that is served: the last complete one, or that merged with a newer, partial one. */
-        private Optional<A> served = Optional.empty();
 
         /** Present if the registry reported no instances. */
         private Optional<NoPeersAvailable> none = Optional.empty();
@@ -80,7 +80,8 @@ final class DiscoveryCache {
         private boolean evicted;
         private Optional<CompletableFuture<A>> inFlight = Optional.empty();
 
-        Entry(LookupQuery<A> query) {
+        Entry(LookupQuery<A> query, Retainer<A> retainer) {
+            this.retainer = retainer;
             this.query = query;
         }
     }
@@ -104,6 +105,7 @@ final class DiscoveryCache {
     private final KeptConfig config;
     private final ClientCounters counters;
     private final OutageProbe probe;
+    private final Withdrawals withdrawals;
     /** In least-recently-used order. */
     @GuardedBy("this")
     private final Map<LookupQuery<?>, Entry<?>> entries = new LinkedHashMap<>(16, 0.75f, true);
@@ -131,6 +133,21 @@ final class DiscoveryCache {
         this.config = config;
         this.counters = counters;
         this.probe = new OutageProbe(polling);
+        this.withdrawals = new Withdrawals(polling);
+    }
+
+    <A> Retainer<A> retainer(LookupQuery<A> query) {
+        return new Retainer<>(query, withdrawals);
+    }
+
+    /** Returns the cached result of a query, without making a call. */
+    synchronized <A> Optional<CachedResult<A>> cached(LookupQuery<A> query) {
+        if (!entries.containsKey(query)) {
+            return Optional.empty();
+        }
+        Entry<A> entry = entry(query);
+        return entry.good.map(result ->
+                new CachedResult<>(query, result, age(entry, polling.nanos().getAsLong())));
     }
 
     /** Resolves a query. The future fails only with a {@link RegistryException}. */
@@ -196,7 +213,7 @@ final class DiscoveryCache {
             synchronized (this) {
                 Entry<A> entry = entry(query);
                 entry.inFlight = Optional.empty();
-                if (entry.served.isEmpty() && entry.none.isEmpty()) {
+                if (entry.good.isEmpty() && entry.none.isEmpty()) {
                     forget(entry);
                 } else if (!entry.refreshing) {
                     entry.refreshing = true;
@@ -219,7 +236,7 @@ final class DiscoveryCache {
         if (entry.none.isPresent()) {
             return Outcome.of(entry.none.get());
         }
-        A shown = entry.served.orElseThrow();
+        A shown = entry.good.orElseThrow();
         if (entry.failures > 0 || entry.unconfirmed) {
             return markedStale(entry, shown, now);
         }
@@ -402,7 +419,6 @@ final class DiscoveryCache {
 
     private <A> Outcome<A> serveStale(Entry<A> entry, long now) {
         A good = entry.good.orElseThrow();
-        entry.served = entry.good;
         entry.unconfirmed = true;
         return markedStale(entry, good, now);
     }
@@ -414,27 +430,22 @@ final class DiscoveryCache {
         entry.none = Optional.empty();
         boolean young = now - entry.goodAtNanos < config.refillTime().toNanos();
         boolean suspect = inGracePeriod || (query.degradedReason(result) == DegradedReason.INCOMPLETE && young);
-        if (entry.good.isEmpty()
-                || !suspect
-                || query.hasMoved(result, entry.good.get())
-                || query.covers(result, entry.good.get())) {
+        Optional<A> merged = entry.retainer.merge(result, entry.good.filter(known -> suspect));
+        if (merged.isEmpty()) {
             store(entry, result, now);
             return Outcome.of(result);
         }
-        A merged = query.merge(result, entry.good.get());
-        entry.served = Optional.of(merged);
-        entry.unconfirmed = true;
-        return markedStale(entry, merged, now);
+        store(entry, merged.get(), entry.goodAtNanos);
+        return serveStale(entry, now);
     }
 
     @GuardedBy("this")
     private <A> Outcome<A> applyEmpty(Entry<A> entry, NoPeersAvailable nothing, long now) {
         entry.failures = 0;
-        if (inGracePeriod && entry.good.isPresent()) {
+        entry.good = entry.retainer.keep(inGracePeriod ? entry.good : Optional.empty());
+        if (entry.good.isPresent()) {
             return serveStale(entry, now);
         }
-        entry.good = Optional.empty();
-        entry.served = Optional.empty();
         entry.unconfirmed = false;
         entry.none = Optional.of(nothing);
         version++;
@@ -445,7 +456,6 @@ final class DiscoveryCache {
     @GuardedBy("this")
     private <A> void store(Entry<A> entry, A result, long now) {
         entry.good = Optional.of(result);
-        entry.served = entry.good;
         entry.unconfirmed = false;
         entry.goodAtNanos = now;
         version++;
@@ -462,7 +472,7 @@ final class DiscoveryCache {
         if (known != null) {
             return known;
         }
-        Entry<A> fresh = new Entry<>(query);
+        Entry<A> fresh = new Entry<>(query, retainer(query));
         fresh.usedAtNanos = polling.nanos().getAsLong();
         entries.put(query, fresh);
         evictOverflow();
@@ -518,19 +528,19 @@ final class DiscoveryCache {
 
     // ------------------------------------------------------------ persistence
 
-    /** A complete result and its age. */
+    /** A result and its age. */
     record CachedResult<A>(LookupQuery<A> query, A result, Duration age) {
         CachedResult<A> scoped(Optional<Namespace> namespace, boolean fallback) {
             return new CachedResult<>(ScopedQuery.of(namespace, fallback, query), result, age);
         }
     }
 
-    /** Increases whenever a complete result changes. */
+    /** Increases whenever a result changes. */
     synchronized long version() {
         return version;
     }
 
-    /** Returns all complete results, least recently used first. */
+    /** Returns all results, least recently used first. */
     synchronized List<CachedResult<?>> good() {
         long now = polling.nanos().getAsLong();
         List<CachedResult<?>> good = new ArrayList<>();

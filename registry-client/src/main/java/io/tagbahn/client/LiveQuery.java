@@ -1,56 +1,39 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client;
 
-import io.tagbahn.model.DegradedReason;
-import io.tagbahn.model.Freshness;
-import io.tagbahn.model.RegistryException;
 import io.tagbahn.semantics.MatchQuery;
-import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the result of one query of a {@link SemanticCopy} up to date. It treats an outage as the {@link DiscoveryCache}
- * does: the last good result is served as stale, and missing instances are retained during the grace period.
+ * Keeps the result of one query of a {@link SemanticCopy} up to date.
  *
  * <p>Updated on the copy's thread; readable from any thread.
  */
 final class LiveQuery {
 
-    /** How often a result with retained instances is checked for the end of the grace period. */
-    private static final Duration RECHECK = Duration.ofMillis(250);
-
     private static final Logger log = LoggerFactory.getLogger(LiveQuery.class);
 
-    private sealed interface State {}
-
-    /** The first result has not arrived yet. */
-    private record Loading() implements State {}
-
-    private record Current(SemanticAnswer answer) implements State {}
-
-    /** @param sinceNanos when the copy learned that the result may no longer be current */
-    private record Stale(SemanticAnswer answer, long sinceNanos) implements State {}
-
-    /** The copy cannot answer the query, and has no result that it may serve instead. */
-    private record Failed() implements State {}
+    private enum State {
+        /** The first result has not arrived yet. */
+        LOADING,
+        /** There is a result, which may be stale. */
+        SERVING,
+        /** The copy cannot answer the query, and has no result that it may serve instead. */
+        FAILED
+    }
 
     private final ClientRuntime runtime;
     private final LookupQuery.Semantic lookup;
     private final RegistryCopy data;
-    private final DiscoveryCache outages;
+    private final FollowedResult<SemanticAnswer> followed;
     private final CoalescingTask refreshing;
     private final CompletableFuture<Void> loaded = new CompletableFuture<>();
-    private volatile State state = new Loading();
+    private volatile State state = State.LOADING;
     private volatile long usedNanos;
-    private volatile boolean isRecheckScheduled;
-
-    /** The last result that was not merged with an earlier one. Confined to the copy's thread. */
-    private @Nullable SemanticAnswer good;
 
     /** @param outages tracks the outages and grace periods of the whole copy */
     LiveQuery(
@@ -59,11 +42,11 @@ final class LiveQuery {
             RegistryCopy data,
             DiscoveryCache outages,
             ExecutorService thread) {
-        this.outages = outages;
         this.runtime = runtime;
         this.lookup = new LookupQuery.Semantic(query, Optional.empty());
         this.data = data;
         this.refreshing = new CoalescingTask(thread, runtime.timer(), this::refresh);
+        this.followed = new FollowedResult<>(runtime, lookup, outages, refreshing::request);
         this.usedNanos = runtime.nanos().getAsLong();
     }
 
@@ -83,15 +66,12 @@ final class LiveQuery {
 
     /** Returns the result, if there is one. */
     Optional<SemanticAnswer> answer() {
-        long now = runtime.nanos().getAsLong();
-        usedNanos = now;
-        State known = state;
-        if (known instanceof Stale stale) {
-            Freshness freshness = new Freshness(Duration.ofNanos(Math.max(0, now - stale.sinceNanos())), true);
-            runtime.calls().counters().servedStale(freshness.age());
-            return Optional.of(stale.answer().aged(DegradedReason.INCOMPLETE, freshness));
+        usedNanos = runtime.nanos().getAsLong();
+        Optional<SemanticAnswer> answer = state == State.SERVING ? followed.result() : Optional.empty();
+        if (answer.isPresent() && answer.get().freshness().stale()) {
+            runtime.calls().counters().servedStale(answer.get().freshness().age());
         }
-        return known instanceof Current current ? Optional.of(current.answer()) : Optional.empty();
+        return answer;
     }
 
     /** Schedules a refresh. */
@@ -105,44 +85,16 @@ final class LiveQuery {
             data.answer(query()).ifPresent(this::answered);
         } catch (RuntimeException e) {
             log.debug("cannot update the result of a semantic query", e);
-            failed(Failures.of(e));
+            state = followed.failed(Failures.of(e)) && followed.isStale() ? State.SERVING : State.FAILED;
         }
-        if (!(state instanceof Loading)) {
+        if (state != State.LOADING) {
             loaded.complete(null);
         }
     }
 
     private void answered(SemanticAnswer answer) {
-        SemanticAnswer before = good;
-        long sinceNanos = staleSinceNanos();
-        boolean isYoung = runtime.nanos().getAsLong() - sinceNanos
-                < runtime.config().kept().refillTime().toNanos();
-        boolean isSuspect = outages.isInGracePeriod() || (answer.mayBeIncomplete() && isYoung);
-        if (before == null || !isSuspect || lookup.hasMoved(answer, before) || lookup.covers(answer, before)) {
-            good = answer;
-            state = new Current(answer);
-            return;
-        }
-        state = new Stale(lookup.merge(answer, before), sinceNanos);
-        if (!isRecheckScheduled) {
-            isRecheckScheduled = true;
-            runtime.polling().after(RECHECK, () -> {
-                isRecheckScheduled = false;
-                refreshSoon();
-            });
-        }
-    }
-
-    private void failed(RegistryException error) {
-        SemanticAnswer before = good;
-        boolean isOutage = outages.recordFailure(error);
-        state = isOutage && before != null ? new Stale(before, staleSinceNanos()) : new Failed();
-    }
-
-    private long staleSinceNanos() {
-        return state instanceof Stale stale
-                ? stale.sinceNanos()
-                : runtime.nanos().getAsLong();
+        followed.answered(answer);
+        state = State.SERVING;
     }
 
     void close() {

@@ -43,6 +43,9 @@ sealed interface LookupQuery<A>
     /** Returns the union of two results. For an instance in both, the fresh version wins. */
     A merge(A fresh, A cached);
 
+    /** Returns a result without some of its instances. */
+    A without(A result, Set<InstanceId> ids);
+
     A aged(A result, DegradedReason reason, Freshness freshness);
 
     /** A lookup by service name. */
@@ -65,6 +68,11 @@ sealed interface LookupQuery<A>
         @Override
         public ServicePeers merge(ServicePeers fresh, ServicePeers cached) {
             return new ServicePeers(LookupQuery.merge(fresh.instances(), cached.instances()), true);
+        }
+
+        @Override
+        public ServicePeers without(ServicePeers result, Set<InstanceId> ids) {
+            return new ServicePeers(others(result.instances(), ids), true);
         }
 
         @Override
@@ -102,6 +110,14 @@ sealed interface LookupQuery<A>
                     .forEach((tag, instances) -> all.put(
                             tag, LookupQuery.merge(instances, cached.instances().getOrDefault(tag, List.of()))));
             return new TagPeers(all, true);
+        }
+
+        @Override
+        public TagPeers without(TagPeers result, Set<InstanceId> ids) {
+            Map<String, List<Instance>> rest = new LinkedHashMap<>();
+            result.instances().forEach((tag, instances) -> rest.put(tag, others(instances, ids)));
+            rest.values().removeIf(List::isEmpty);
+            return new TagPeers(rest, true);
         }
 
         @Override
@@ -152,6 +168,20 @@ sealed interface LookupQuery<A>
         }
 
         @Override
+        public SemanticAnswer without(SemanticAnswer result, Set<InstanceId> ids) {
+            List<SemanticMatch> rest = result.matches().stream()
+                    .map(match -> new SemanticMatch(
+                            match.tag(),
+                            match.degree(),
+                            match.distance(),
+                            match.explanation(),
+                            others(match.instances(), ids)))
+                    .filter(match -> !match.instances().isEmpty())
+                    .toList();
+            return new SemanticAnswer(rest, result.ontologyVersion(), true, result.diagnostics());
+        }
+
+        @Override
         public SemanticAnswer aged(SemanticAnswer result, DegradedReason reason, Freshness freshness) {
             return result.aged(reason, freshness);
         }
@@ -196,6 +226,20 @@ sealed interface LookupQuery<A>
         }
 
         @Override
+        public QueryResult without(QueryResult result, Set<InstanceId> ids) {
+            List<RankedInstance> rest = result.instances().stream()
+                    .filter(each -> !ids.contains(each.instance().id()))
+                    .toList();
+            return new QueryResult(
+                    rest,
+                    rest.size(),
+                    result.ontologyVersion(),
+                    result.diagnostics(),
+                    DegradedReason.INCOMPLETE,
+                    Freshness.NOW);
+        }
+
+        @Override
         public QueryResult aged(QueryResult result, DegradedReason reason, Freshness freshness) {
             return new QueryResult(
                     result.instances(),
@@ -205,6 +249,12 @@ sealed interface LookupQuery<A>
                     reason,
                     freshness);
         }
+    }
+
+    private static List<Instance> others(List<Instance> instances, Set<InstanceId> ids) {
+        return instances.stream()
+                .filter(instance -> !ids.contains(instance.id()))
+                .toList();
     }
 
     private static List<Instance> merge(List<Instance> fresh, List<Instance> cached) {

@@ -319,10 +319,7 @@ public final class RegistryClient implements AutoCloseable {
      * @throws InvalidArgument if a tag is invalid; the error gives its index
      */
     public Watch watch(List<String> tags, WatchListener<TagPeers> listener) {
-        List<String> requested = List.copyOf(tags);
-        Tag.parseAll("serviceTags", requested);
-        return Watch.withListener(
-                runtime.polling(), runtime.callbacks(), new WatchedTarget.Tags(requested), WatchUpdate::tags, listener);
+        return Watches.of(runtime).watch(tags, listener);
     }
 
     /** Watches a semantic query; see {@link #watch(MatchQuery, Optional, WatchListener)}. */
@@ -335,12 +332,7 @@ public final class RegistryClient implements AutoCloseable {
      * until the watch is closed.
      */
     public Watch watch(MatchQuery query, Optional<Locality> near, WatchListener<SemanticAnswer> listener) {
-        return Watch.withListener(
-                runtime.polling(),
-                runtime.callbacks(),
-                new WatchedTarget.Semantic(query, near),
-                WatchUpdate::semantic,
-                listener);
+        return Watches.of(runtime).watch(query, near, listener);
     }
 
     /**
@@ -348,8 +340,7 @@ public final class RegistryClient implements AutoCloseable {
      * closed.
      */
     public Watch watch(InstanceQuery query, WatchListener<QueryResult> listener) {
-        return Watch.withListener(
-                runtime.polling(), runtime.callbacks(), new WatchedTarget.Query(query), WatchUpdate::query, listener);
+        return Watches.of(runtime).watch(query, listener);
     }
 
     /** Returns the API for managing the registry's ontologies. */
@@ -607,7 +598,7 @@ public final class RegistryClient implements AutoCloseable {
 
     /**
      * Deregisters this client's instances, waiting up to {@code lease.closeTimeout}, and then closes the connections.
-     * Calls in flight fail. Idempotent.
+     * Pending and later calls, lookups and watches fail with {@code Unreachable}, whatever is cached. Idempotent.
      */
     @Override
     public void close() {

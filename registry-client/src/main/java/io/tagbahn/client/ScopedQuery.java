@@ -5,10 +5,12 @@ import io.tagbahn.model.CallContext;
 import io.tagbahn.model.DegradedReason;
 import io.tagbahn.model.Freshness;
 import io.tagbahn.model.Instance;
+import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.Namespace;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
 
 /** A query that names a namespace or turns fallback off. Both are part of its key in the {@link DiscoveryCache}. */
@@ -38,6 +40,11 @@ record ScopedQuery<A>(Optional<Namespace> namespace, boolean fallback, LookupQue
     @Override
     public A merge(A fresh, A cached) {
         return query.merge(fresh, cached);
+    }
+
+    @Override
+    public A without(A result, Set<InstanceId> ids) {
+        return query.without(result, ids);
     }
 
     @Override

@@ -161,7 +161,7 @@ public final class SemanticCopy implements AutoCloseable {
 
     private CompletableFuture<SemanticAnswer> resolve(MatchQuery query) {
         if (closed) {
-            return CompletableFuture.failedFuture(new Unreachable("the semantic copy or its client is closed"));
+            return CompletableFuture.failedFuture(closedFailure());
         }
         LiveQuery live = liveQuery(query);
         if (!live.loaded().isDone()) {
@@ -171,7 +171,14 @@ public final class SemanticCopy implements AutoCloseable {
         return result(live);
     }
 
+    private static Unreachable closedFailure() {
+        return new Unreachable("the semantic copy or its client is closed");
+    }
+
     private CompletableFuture<SemanticAnswer> result(LiveQuery live) {
+        if (closed) {
+            return CompletableFuture.failedFuture(closedFailure());
+        }
         Optional<SemanticAnswer> answer = live.answer();
         OntologySource.Compiled compiled = ontologies.latest();
         if (answer.isPresent()) {
@@ -232,11 +239,15 @@ public final class SemanticCopy implements AutoCloseable {
      * Waits until the tags and ontologies are loaded.
      *
      * @return false if the wait timed out
+     * @throws Unreachable if the copy or its client is closed
      * @throws InvalidArgument if the reasoner has failed on every ontology version so far
      */
     public boolean awaitReady(Duration most) throws InterruptedException {
         try {
             ready.get(most.toNanos(), TimeUnit.NANOSECONDS);
+            if (closed) {
+                throw closedFailure();
+            }
             ontologies.latest().require();
             return true;
         } catch (TimeoutException e) {
@@ -256,10 +267,11 @@ public final class SemanticCopy implements AutoCloseable {
         return ontologies.latest().closure().orElseGet(Closure::empty).version();
     }
 
-    /** Stops following the registry, and cancels a running reasoner. Later queries fail. */
+    /** Stops following the registry, and cancels a running reasoner. Pending and later queries fail. */
     @Override
     public void close() {
         closed = true;
+        ready.complete(null);
         runtime.removeCloseAction(closing);
         ontologies.close();
         liveQueries.values().forEach(LiveQuery::close);

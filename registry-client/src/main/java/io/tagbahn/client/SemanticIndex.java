@@ -5,7 +5,6 @@ import io.tagbahn.model.Criticality;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Namespace;
 import io.tagbahn.model.RegistryException;
-import io.tagbahn.model.Unreachable;
 import io.tagbahn.semantics.Closure;
 import io.tagbahn.semantics.Jena;
 import io.tagbahn.semantics.MatchQuery;
@@ -114,7 +113,8 @@ public final class SemanticIndex {
         Jena.require();
         OntologyMirror mirror = new OntologyMirror(client.runtime(), reasoning);
         try {
-            Failures.await(mirror.current(), LOADING_MAX).require();
+            Failures.await(client.runtime().whileOpen(mirror::current), LOADING_MAX)
+                    .require();
         } catch (RegistryException e) {
             mirror.close();
             throw e;
@@ -152,9 +152,10 @@ public final class SemanticIndex {
     }
 
     CompletableFuture<SemanticAnswer> answer(MatchQuery query) {
-        if (runtime.isClosed()) {
-            return CompletableFuture.failedFuture(new Unreachable("the client is closed"));
-        }
+        return runtime.whileOpen(() -> infer(query));
+    }
+
+    private CompletableFuture<SemanticAnswer> infer(MatchQuery query) {
         QueryDeadline deadline =
                 new QueryDeadline(runtime.nanos(), runtime.config().inference());
         CompletableFuture<OntologySource.Compiled> compiled = ontologies.current();

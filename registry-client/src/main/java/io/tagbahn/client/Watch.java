@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client;
 
-import com.google.errorprone.annotations.concurrent.GuardedBy;
-import io.tagbahn.concurrent.Scheduler;
 import io.tagbahn.model.CallContext;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.RegistryException;
@@ -12,7 +10,6 @@ import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Future;
-import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -63,38 +60,6 @@ public final class Watch implements AutoCloseable {
         this.target = target;
         this.observer = observer;
         this.respondedNanos = polling.nanos().getAsLong() - PollingContext.PAUSE.toNanos();
-    }
-
-    /** Starts a watch that notifies a listener. */
-    static <A> Watch withListener(
-            PollingContext polling,
-            Callbacks callbacks,
-            WatchedTarget target,
-            Function<WatchUpdate, Optional<A>> answerOf,
-            WatchListener<A> listener) {
-        Latest<A> latest = new Latest<>(callbacks, polling.timer(), listener);
-        return new Watch(polling, target, new Observer() {
-                    @Override
-                    public void onUpdate(WatchUpdate answer) {
-                        latest.deliver(answerOf.apply(answer));
-                    }
-
-                    @Override
-                    public void onRestart() {
-                        latest.noteRestart();
-                    }
-
-                    @Override
-                    public void onError(RegistryException error) {
-                        latest.deliver(error);
-                    }
-
-                    @Override
-                    public void closed() {
-                        latest.end();
-                    }
-                })
-                .start();
     }
 
     Watch start() {
@@ -211,94 +176,5 @@ public final class Watch implements AutoCloseable {
         forgetFailure();
         poll.cancel(false);
         observer.closed();
-    }
-
-    /** Delivers the newest result to a listener, skipping those that it was too slow for. */
-    private static final class Latest<A> {
-        private final WatchListener<A> listener;
-        private final CoalescingTask delivery;
-        /** The undelivered result and error. */
-        @GuardedBy("this")
-        private Optional<A> newest = Optional.empty();
-
-        @GuardedBy("this")
-        private Optional<RegistryException> failure = Optional.empty();
-
-        @GuardedBy("this")
-        private boolean restarted;
-
-        @GuardedBy("this")
-        private boolean undelivered;
-        /** Whether the listener was last told of a failure. Accessed by one delivery at a time. */
-        private boolean failureReported;
-
-        private volatile boolean ended;
-
-        Latest(Callbacks callbacks, Scheduler timer, WatchListener<A> listener) {
-            this.listener = listener;
-            this.delivery = callbacks.coalesced(timer, this::deliverNewest);
-        }
-
-        /** Notes a restart, which is delivered before the next result. */
-        synchronized void noteRestart() {
-            restarted = true;
-        }
-
-        /** Queues a response, with its result if that has changed. */
-        void deliver(Optional<A> answer) {
-            synchronized (this) {
-                undelivered = true;
-                newest = answer.or(() -> newest);
-                failure = Optional.empty();
-            }
-            delivery.request();
-        }
-
-        /** Queues an error, which is delivered after any undelivered result. */
-        void deliver(RegistryException error) {
-            synchronized (this) {
-                undelivered = true;
-                failure = Optional.of(error);
-            }
-            delivery.request();
-        }
-
-        private void deliverNewest() {
-            Optional<A> answer;
-            Optional<RegistryException> error;
-            boolean restart;
-            synchronized (this) {
-                if (!undelivered) {
-                    return;
-                }
-                undelivered = false;
-                answer = newest;
-                error = failure;
-                restart = restarted;
-                newest = Optional.empty();
-                failure = Optional.empty();
-                restarted = false;
-            }
-            if (restart) {
-                tell(listener::restarted);
-            }
-            if ((failureReported || restart) && error.isEmpty()) {
-                tell(listener::recovered);
-            }
-            answer.ifPresent(each -> tell(() -> listener.changed(each)));
-            error.ifPresent(each -> tell(() -> listener.failed(each)));
-            failureReported = error.isPresent();
-        }
-
-        private void tell(Runnable event) {
-            if (!ended) {
-                Callbacks.guarded(event);
-            }
-        }
-
-        void end() {
-            ended = true;
-            delivery.end();
-        }
     }
 }

@@ -12,12 +12,16 @@ import io.tagbahn.model.Unreachable;
  */
 public interface WatchListener<A> {
 
-    /** Called with the full current result: once initially, and then whenever it changes. */
+    /**
+     * Called with the full current result: once initially, and then whenever it changes. It is what a lookup would return. So
+     * an outage delivers the last result again, marked stale, and missing instances are retained afterwards; see {@link
+     * KeptConfig}.
+     */
     void changed(A answer);
 
     /**
      * Called when a poll fails, so the last result may be stale. The watch keeps retrying, except after
-     * {@code InvalidArgument}, which ends it.
+     * {@code InvalidArgument} or the closing of the client, which end it.
      */
     default void failed(RegistryException error) {}
 
@@ -25,8 +29,8 @@ public interface WatchListener<A> {
     default void recovered() {}
 
     /**
-     * Called when the registry has restarted. For about one lease, results may lack instances that are alive but have not
-     * registered again. By default, this is reported as a failure.
+     * Called when the registry has restarted. For about one lease, the registry may lack instances that are alive but have
+     * not registered again. By default, this is reported as a failure.
      */
     default void restarted() {
         failed(new Unreachable("the connection was lost, and the registry seems to have restarted"));

@@ -191,7 +191,7 @@ class DiscoveryCacheTest {
         hosts(client, 2, 3);
         assertThat(ports(ask(client))).containsExactly(1, 2, 3);
         down(client, true);
-        assertThat(ports(ask(client))).containsExactly(1, 2);
+        assertThat(ports(ask(client))).containsExactly(1, 2, 3);
     }
 
     @Test

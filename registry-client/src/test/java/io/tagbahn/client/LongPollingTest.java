@@ -51,7 +51,11 @@ class LongPollingTest {
     }
 
     private Watch watch(QueueingExecutor callbacks) {
-        return Watch.withListener(loops, new Callbacks(callbacks), TARGET, WatchUpdate::tags, listener);
+        return new Watch(
+                        loops,
+                        TARGET,
+                        new WatchDelivery<>(new Callbacks(callbacks), client.timer, WatchUpdate::tags, listener))
+                .start();
     }
 
     private int calls() {

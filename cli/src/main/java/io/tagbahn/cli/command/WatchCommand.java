@@ -15,6 +15,7 @@ import io.tagbahn.client.RegistryClient;
 import io.tagbahn.client.SemanticAnswer;
 import io.tagbahn.client.Watch;
 import io.tagbahn.client.WatchListener;
+import io.tagbahn.client.Watches;
 import io.tagbahn.model.InstanceQuery;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.QueryResult;
@@ -157,7 +158,7 @@ public final class WatchCommand implements Callable<Integer> {
     }
 
     private static Watch watch(RegistryClient client, InstanceQuery query, BlockingQueue<Event> events) {
-        return client.watch(query, new Queued<QueryResult>(query.toString(), events) {
+        return Watches.raw(client).watch(query, new Queued<QueryResult>(query.toString(), events) {
             @Override
             LookupReport found(QueryResult result) {
                 return new QueryReport(result);
@@ -189,7 +190,7 @@ public final class WatchCommand implements Callable<Integer> {
             RegistryClient client, List<String> spellings, List<MatchQuery> queries, BlockingQueue<Event> events) {
         List<Watch> watches = new ArrayList<>();
         if (!spellings.isEmpty()) {
-            watches.add(client.watch(spellings, new Queued<TagPeers>("tags", events) {
+            watches.add(Watches.raw(client).watch(spellings, new Queued<TagPeers>("tags", events) {
                 @Override
                 DiscoveryReport found(TagPeers peers) {
                     return new DiscoveryReport(
@@ -204,15 +205,16 @@ public final class WatchCommand implements Callable<Integer> {
             }));
         }
         for (MatchQuery query : queries) {
-            watches.add(client.watch(
-                    query,
-                    Optional.empty(),
-                    new Queued<SemanticAnswer>(query.pattern().spelling(), events) {
-                        @Override
-                        DiscoveryReport found(SemanticAnswer answer) {
-                            return SemanticReport.of(answer, query);
-                        }
-                    }));
+            watches.add(Watches.raw(client)
+                    .watch(
+                            query,
+                            Optional.empty(),
+                            new Queued<SemanticAnswer>(query.pattern().spelling(), events) {
+                                @Override
+                                DiscoveryReport found(SemanticAnswer answer) {
+                                    return SemanticReport.of(answer, query);
+                                }
+                            }));
         }
         return watches;
     }

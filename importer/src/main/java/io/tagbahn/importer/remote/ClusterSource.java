@@ -6,6 +6,7 @@ import io.tagbahn.client.RegistryClientConfig;
 import io.tagbahn.client.RegistryInventory;
 import io.tagbahn.client.Watch;
 import io.tagbahn.client.WatchListener;
+import io.tagbahn.client.Watches;
 import io.tagbahn.concurrent.Progress;
 import io.tagbahn.concurrent.Threads;
 import io.tagbahn.concurrent.Watchdog;
@@ -298,7 +299,7 @@ public final class ClusterSource implements Source {
                 watches.remove(group);
             }
             if (!names.isEmpty() && !watches.containsKey(group)) {
-                watches.put(group, new Watched(names, client.watch(List.copyOf(names), listener(group))));
+                watches.put(group, new Watched(names, Watches.raw(client).watch(List.copyOf(names), listener(group))));
             }
         }
     }

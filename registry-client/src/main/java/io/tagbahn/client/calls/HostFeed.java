@@ -32,6 +32,9 @@ interface HostFeed extends AutoCloseable {
         /** Called when a request to the registry fails. */
         default void unavailable(RegistryException why) {}
 
+        /** Called when the registry client has been closed, so that no list will follow. */
+        default void ended(RegistryException why) {}
+
         /** Called when the registry responds again. */
         default void recovered() {}
 

@@ -17,7 +17,7 @@ import java.util.Set;
  *
  * <p>Instances missing from a new list are removed immediately, unless the list is marked incomplete, is empty
  * (see {@link EmptyList}), or follows an outage (a restarted registry knows only the instances that have registered
- * again). In those cases they are retained for {@link #GRACE_PERIOD}, unless the new list is from another namespace.
+ * again). In those cases they are retained for a grace period, unless the new list is from another namespace.
  */
 final class InstanceListGuard {
 
@@ -28,17 +28,20 @@ final class InstanceListGuard {
         TRUSTED
     }
 
-    /** One default lease, within which every live instance registers again. */
+    /** The default grace period: one default lease, within which every live instance registers again. */
     static final Duration GRACE_PERIOD = Duration.ofSeconds(30);
 
     private final EmptyList emptyList;
-    private final RecoveryWindow recovery = new RecoveryWindow(GRACE_PERIOD);
+    private final long graceNanos;
+    private final RecoveryWindow recovery;
     private Optional<List<Instance>> current = Optional.empty();
     private List<Instance> newest = List.of();
     private OptionalLong graceUntil = OptionalLong.empty();
     private OptionalLong lastFailure = OptionalLong.empty();
 
-    InstanceListGuard(EmptyList emptyList) {
+    InstanceListGuard(EmptyList emptyList, Duration gracePeriod) {
+        this.graceNanos = gracePeriod.toNanos();
+        this.recovery = new RecoveryWindow(gracePeriod);
         this.emptyList = emptyList;
     }
 
@@ -52,7 +55,7 @@ final class InstanceListGuard {
             current = Optional.of(newest);
         } else {
             if (graceUntil.isEmpty()) {
-                graceUntil = OptionalLong.of(nowNanos + GRACE_PERIOD.toNanos());
+                graceUntil = complete && !newest.isEmpty() ? recovery.end() : OptionalLong.of(nowNanos + graceNanos);
             }
             List<Instance> both = new ArrayList<>(newest);
             both.addAll(missing);
@@ -63,7 +66,7 @@ final class InstanceListGuard {
 
     private boolean trustsEmpty(long nowNanos) {
         return emptyList == EmptyList.TRUSTED
-                && (lastFailure.isEmpty() || nowNanos - lastFailure.getAsLong() >= GRACE_PERIOD.toNanos());
+                && (lastFailure.isEmpty() || nowNanos - lastFailure.getAsLong() >= graceNanos);
     }
 
     /** Stops retaining instances that the registry has not merely lost. */
@@ -86,6 +89,11 @@ final class InstanceListGuard {
     Optional<List<Instance>> effective(long nowNanos) {
         settle(nowNanos);
         return current;
+    }
+
+    /** Returns whether the effective list has instances that the registry's last list lacks. */
+    boolean isRetaining(long nowNanos) {
+        return effective(nowNanos).orElse(List.of()).size() > newest.size();
     }
 
     /** Returns the time until retained instances are removed, or empty if none are retained. */

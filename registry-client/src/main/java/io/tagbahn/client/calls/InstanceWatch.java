@@ -2,12 +2,14 @@
 package io.tagbahn.client.calls;
 
 import io.tagbahn.client.RegistryClient;
+import io.tagbahn.client.Watches;
 import io.tagbahn.client.calls.InstanceListGuard.EmptyList;
 import io.tagbahn.concurrent.SerialExecutor;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.RankedInstance;
 import io.tagbahn.model.RegistryException;
+import io.tagbahn.model.Unreachable;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -26,8 +28,8 @@ import java.util.function.LongSupplier;
  * {@link Caller}.
  *
  * <p>While the registry is unavailable, the last list stays in effect. Instances missing from a list that is
- * incomplete, is empty or follows an outage are retained for 30 s, because a restarted registry knows only the
- * instances that have registered again. Those that the registry reports as deregistered or drained are removed at once.
+ * incomplete, is empty or follows an outage are retained for {@code kept.refillTime} (30 s), because a restarted registry
+ * may know only the instances that have registered again. Those that the registry reports as deregistered or drained are removed at once.
  *
  * <p>Thread-safe.
  */
@@ -73,6 +75,7 @@ public final class InstanceWatch implements AutoCloseable {
     private Optional<RegistryException> undeliveredError = Optional.empty();
     private boolean deliveryQueued;
     private boolean waking;
+    private boolean listIsComplete;
     private volatile Optional<RegistryException> error = Optional.empty();
     private volatile List<String> termWarnings = List.of();
     private volatile boolean closed;
@@ -85,14 +88,14 @@ public final class InstanceWatch implements AutoCloseable {
             CallTarget target,
             HostFeed feed,
             Listener listener,
-            EmptyList emptyList,
+            InstanceListGuard guard,
             LongSupplier nanos,
             BiConsumer<Duration, Runnable> after,
             Executor callbacks) {
         this.target = target;
         this.feed = feed;
         this.listener = listener;
-        this.guard = new InstanceListGuard(emptyList);
+        this.guard = guard;
         this.after = after;
         this.nanos = nanos;
         this.callbacks = callbacks;
@@ -103,6 +106,7 @@ public final class InstanceWatch implements AutoCloseable {
                 synchronized (guard) {
                     error = Optional.empty();
                     undeliveredError = error;
+                    listIsComplete = complete;
                     guard.listed(instances, complete, nanos.getAsLong());
                 }
                 notifyListener();
@@ -129,6 +133,12 @@ public final class InstanceWatch implements AutoCloseable {
             @Override
             public void warned(List<String> warnings) {
                 termWarnings = warnings;
+            }
+
+            @Override
+            public void ended(RegistryException why) {
+                error = Optional.of(why);
+                first.completeExceptionally(why);
             }
 
             @Override
@@ -215,7 +225,7 @@ public final class InstanceWatch implements AutoCloseable {
 
     /**
      * Like {@link #of}, but removes the last instance as soon as it is drained or deregistered. An empty list is still
-     * distrusted if it is incomplete, or arrives within 30 s of a failed request.
+     * distrusted if it is incomplete, or arrives within that time after a failed request.
      */
     public static InstanceWatch trustingEmptyLists(RegistryClient registry, CallTarget target, Listener listener) {
         return start(registry, target, listener, EmptyList.TRUSTED);
@@ -228,7 +238,7 @@ public final class InstanceWatch implements AutoCloseable {
                 target,
                 feed,
                 Objects.requireNonNull(listener, "listener"),
-                emptyList,
+                new InstanceListGuard(emptyList, Watches.raw(registry).refillTime()),
                 registry.nanos(),
                 feed::after,
                 task -> registry.after(Duration.ZERO, task));
@@ -245,6 +255,20 @@ public final class InstanceWatch implements AutoCloseable {
         }
     }
 
+    /** Returns whether {@link #instances} may be out of date, as {@link io.tagbahn.model.Freshness#stale} does for a lookup. */
+    public boolean isStale() {
+        synchronized (guard) {
+            return closed || error.isPresent() || guard.isRetaining(nanos.getAsLong());
+        }
+    }
+
+    /** Returns whether live instances may be missing, as {@link io.tagbahn.model.Degradable#mayBeIncomplete} does for a lookup. */
+    public boolean mayBeIncomplete() {
+        synchronized (guard) {
+            return !listIsComplete || isStale();
+        }
+    }
+
     /** Returns the registry's current warnings about the terms of the target. */
     List<String> termWarnings() {
         return termWarnings;
@@ -255,7 +279,7 @@ public final class InstanceWatch implements AutoCloseable {
         return error;
     }
 
-    /** Returns a stage that completes with the first list. It has no timeout. */
+    /** Returns a stage that completes with the first list. It has no timeout, but fails if the watch or its client is closed. */
     public CompletionStage<List<Instance>> first() {
         return first.minimalCompletionStage();
     }
@@ -265,6 +289,7 @@ public final class InstanceWatch implements AutoCloseable {
     public void close() {
         closed = true;
         feed.close();
+        first.completeExceptionally(new Unreachable("the watch is closed"));
     }
 
     @Override

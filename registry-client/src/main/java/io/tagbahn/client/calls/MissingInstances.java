@@ -4,6 +4,7 @@ package io.tagbahn.client.calls;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.tagbahn.client.RegistryClient;
 import io.tagbahn.client.RegistryInventory;
+import io.tagbahn.client.Watches;
 import io.tagbahn.concurrent.Futures;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceId;
@@ -31,11 +32,8 @@ final class MissingInstances {
 
     private static final Duration POLL = Duration.ofMillis(500);
 
-    /** The time until the first list after an outage, and the grace period that follows it. */
-    private static final long SUSPECT_NANOS =
-            InstanceListGuard.GRACE_PERIOD.multipliedBy(2).toNanos();
-
     private final RegistryClient registry;
+    private final long graceNanos;
     private final Consumer<Set<InstanceId>> onWithdrawn;
 
     @GuardedBy("this")
@@ -62,6 +60,9 @@ final class MissingInstances {
     /** @param onWithdrawn runs on the callback executor of {@code registry} */
     MissingInstances(RegistryClient registry, Consumer<Set<InstanceId>> onWithdrawn) {
         this.registry = registry;
+        this.graceNanos = Math.max(
+                InstanceListGuard.GRACE_PERIOD.toNanos(),
+                Watches.raw(registry).refillTime().toNanos());
         this.onWithdrawn = onWithdrawn;
     }
 
@@ -71,8 +72,9 @@ final class MissingInstances {
 
     synchronized void listed(Collection<Instance> instances, boolean complete) {
         long nowNanos = registry.nanos().getAsLong();
+        // Allow for the time until the first list after an outage, and for the grace period that follows it.
         boolean suspect =
-                !complete || (failedAtNanos.isPresent() && nowNanos - failedAtNanos.getAsLong() < SUSPECT_NANOS);
+                !complete || (failedAtNanos.isPresent() && nowNanos - failedAtNanos.getAsLong() < 2 * graceNanos);
         Namespace listOrigin =
                 instances.isEmpty() ? origin : instances.iterator().next().namespace();
         if (!listOrigin.equals(origin)) {
@@ -109,7 +111,7 @@ final class MissingInstances {
     @GuardedBy("this")
     private List<InstanceId> nextBatch() {
         long nowNanos = registry.nanos().getAsLong();
-        missingSinceNanos.values().removeIf(since -> nowNanos - since >= InstanceListGuard.GRACE_PERIOD.toNanos());
+        missingSinceNanos.values().removeIf(since -> nowNanos - since >= graceNanos);
         if (state == State.CLOSED) {
             return List.of();
         }

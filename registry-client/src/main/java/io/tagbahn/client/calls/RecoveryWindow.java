@@ -44,6 +44,11 @@ final class RecoveryWindow {
         firstFailure = OptionalLong.empty();
     }
 
+    /** Returns when the last grace period ends or has ended. */
+    OptionalLong end() {
+        return end;
+    }
+
     boolean isActive(long nowNanos) {
         return nowNanos - end.orElse(nowNanos) < 0;
     }

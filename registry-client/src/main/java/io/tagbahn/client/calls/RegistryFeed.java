@@ -5,6 +5,7 @@ import io.tagbahn.client.RegistryClient;
 import io.tagbahn.client.SemanticAnswer;
 import io.tagbahn.client.Watch;
 import io.tagbahn.client.WatchListener;
+import io.tagbahn.client.Watches;
 import io.tagbahn.concurrent.SerialExecutor;
 import io.tagbahn.model.Degradable;
 import io.tagbahn.model.Instance;
@@ -19,6 +20,7 @@ import io.tagbahn.text.TermWarnings;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -104,6 +106,11 @@ final class RegistryFeed implements HostFeed {
         }
 
         @Override
+        public void ended(RegistryException why) {
+            receiver.ended(why);
+        }
+
+        @Override
         public void recovered() {
             receiver.recovered();
         }
@@ -127,31 +134,34 @@ final class RegistryFeed implements HostFeed {
     }
 
     private Watch tags(List<String> tags, Sink sink, BiConsumer<TagPeers, Boolean> deliver) {
-        return registry.watch(tags, listener(sink, deliver, () -> registry.tagDiscoverAsync(tags)));
+        return Watches.raw(registry).watch(tags, listener(sink, deliver, () -> registry.tagDiscoverAsync(tags)));
     }
 
     private Watch semantic(MatchQuery query, Sink sink) {
-        return registry.watch(
-                query,
-                listener(
-                        sink,
-                        (answer, complete) -> {
-                            report(answer.diagnostics(), sink);
-                            sink.listed(instancesOf(answer), complete);
-                        },
-                        () -> registry.semanticDiscoverAsync(query)));
+        return Watches.raw(registry)
+                .watch(
+                        query,
+                        Optional.empty(),
+                        listener(
+                                sink,
+                                (answer, complete) -> {
+                                    report(answer.diagnostics(), sink);
+                                    sink.listed(instancesOf(answer), complete);
+                                },
+                                () -> registry.semanticDiscoverAsync(query)));
     }
 
     private Watch query(InstanceQuery query, Sink sink) {
-        return registry.watch(
-                query,
-                listener(
-                        sink,
-                        (result, complete) -> {
-                            report(result.diagnostics(), sink);
-                            sink.ranked(result.instances(), complete);
-                        },
-                        () -> registry.queryAsync(query)));
+        return Watches.raw(registry)
+                .watch(
+                        query,
+                        listener(
+                                sink,
+                                (result, complete) -> {
+                                    report(result.diagnostics(), sink);
+                                    sink.ranked(result.instances(), complete);
+                                },
+                                () -> registry.queryAsync(query)));
     }
 
     /** Logs each warning once, even if it comes and goes with the instances that have a tag. */
@@ -191,6 +201,10 @@ final class RegistryFeed implements HostFeed {
 
             @Override
             public void failed(RegistryException error) {
+                if (Watches.raw(registry).isClosed()) {
+                    sink.ended(error);
+                    return;
+                }
                 // Warn: unlike an outage, this does not end by itself, and the retained list would hide it.
                 if ((error instanceof Unauthorized || error instanceof NotFound)
                         && failureLog.refused(registry.nanos().getAsLong())) {
@@ -213,6 +227,7 @@ final class RegistryFeed implements HostFeed {
                 fallback.get().thenAccept(answer -> {
                     if (!received) {
                         deliver.accept(answer, false);
+                        sink.unavailable(error); // a list would otherwise mean that the registry has responded
                     }
                 });
             }

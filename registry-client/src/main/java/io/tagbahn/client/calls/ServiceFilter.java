@@ -4,6 +4,7 @@ package io.tagbahn.client.calls;
 import io.tagbahn.client.RegistryClient;
 import io.tagbahn.client.Watch;
 import io.tagbahn.client.WatchListener;
+import io.tagbahn.client.Watches;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceQuery;
 import io.tagbahn.model.InvalidArgument;
@@ -65,13 +66,14 @@ final class ServiceFilter implements AutoCloseable {
         }
         ServiceQuery started = new ServiceQuery();
         query = started;
-        started.watch = registry.watch(
-                InstanceQuery.builder()
-                        .all(name.value())
-                        .where("service", name.value())
-                        .limit(InstanceQuery.LIMIT_MAX)
-                        .build(),
-                started);
+        started.watch = Watches.raw(registry)
+                .watch(
+                        InstanceQuery.builder()
+                                .all(name.value())
+                                .where("service", name.value())
+                                .limit(InstanceQuery.LIMIT_MAX)
+                                .build(),
+                        started);
         if (closed) {
             started.close();
         }

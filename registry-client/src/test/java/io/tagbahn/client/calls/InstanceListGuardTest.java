@@ -17,7 +17,7 @@ class InstanceListGuardTest {
     private static final Instance A = instance("10.0.0.1:80");
     private static final Instance B = instance("10.0.0.2:80");
 
-    private InstanceListGuard heard = new InstanceListGuard(EmptyList.SUSPECT);
+    private InstanceListGuard heard = new InstanceListGuard(EmptyList.SUSPECT, InstanceListGuard.GRACE_PERIOD);
     private Duration now = Duration.ofHours(1);
 
     private static Instance instance(String address) {
@@ -83,7 +83,7 @@ class InstanceListGuardTest {
 
     @Test
     void trustedEmptyListAppliesImmediatelyUnlessItIsIncomplete() {
-        heard = new InstanceListGuard(EmptyList.TRUSTED);
+        heard = new InstanceListGuard(EmptyList.TRUSTED, InstanceListGuard.GRACE_PERIOD);
         listed(true, A);
         listed(false);
         assertThat(believed()).containsExactly(A);
@@ -93,7 +93,7 @@ class InstanceListGuardTest {
 
     @Test
     void emptyListIsNotTrustedSoonAfterAFailedRequest() {
-        heard = new InstanceListGuard(EmptyList.TRUSTED);
+        heard = new InstanceListGuard(EmptyList.TRUSTED, InstanceListGuard.GRACE_PERIOD);
         listed(true, A);
         unheardFor(Duration.ZERO);
         listed(true);

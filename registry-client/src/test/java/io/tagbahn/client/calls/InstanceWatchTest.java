@@ -21,7 +21,7 @@ class InstanceWatchTest {
             TestingHosts.BOOKS,
             hosts,
             instances -> sizesTold.add(instances.size()),
-            EmptyList.SUSPECT,
+            new InstanceListGuard(EmptyList.SUSPECT, InstanceListGuard.GRACE_PERIOD),
             time,
             time::after,
             Runnable::run);

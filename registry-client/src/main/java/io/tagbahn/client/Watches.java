@@ -1,0 +1,81 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.client;
+
+import io.tagbahn.annotation.Internal;
+import io.tagbahn.model.InstanceQuery;
+import io.tagbahn.model.Locality;
+import io.tagbahn.model.QueryResult;
+import io.tagbahn.model.Tag;
+import io.tagbahn.model.TagPeers;
+import io.tagbahn.semantics.MatchQuery;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+
+/**
+ * Starts the watches of a client.
+ *
+ * @hidden
+ */
+@Internal
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know the tag @hidden
+public final class Watches {
+
+    private final ClientRuntime runtime;
+    private final boolean retains;
+
+    private Watches(ClientRuntime runtime, boolean retains) {
+        this.runtime = runtime;
+        this.retains = retains;
+    }
+
+    /** Returns watches that treat an outage as the client's lookups do. */
+    static Watches of(ClientRuntime runtime) {
+        return new Watches(runtime, runtime.config().kept().entriesMax() > 0);
+    }
+
+    /** Returns watches that deliver only what the registry sends, for tools and for code that retains instances itself. */
+    public static Watches raw(RegistryClient client) {
+        return new Watches(client.runtime(), false);
+    }
+
+    /** Returns how long the client retains missing instances after an outage. */
+    public Duration refillTime() {
+        return runtime.config().kept().refillTime();
+    }
+
+    /** Returns whether the client is closed, so that no watch gets a further result. */
+    public boolean isClosed() {
+        return runtime.isClosed();
+    }
+
+    public Watch watch(List<String> tags, WatchListener<TagPeers> listener) {
+        List<String> requested = List.copyOf(tags);
+        Tag.parseAll("serviceTags", requested);
+        return start(new WatchedTarget.Tags(requested), new LookupQuery.Tagged(requested), WatchUpdate::tags, listener);
+    }
+
+    public Watch watch(MatchQuery query, Optional<Locality> near, WatchListener<SemanticAnswer> listener) {
+        return start(
+                new WatchedTarget.Semantic(query, near),
+                new LookupQuery.Semantic(query, near),
+                WatchUpdate::semantic,
+                listener);
+    }
+
+    public Watch watch(InstanceQuery query, WatchListener<QueryResult> listener) {
+        return start(new WatchedTarget.Query(query), new LookupQuery.Ranked(query), WatchUpdate::query, listener);
+    }
+
+    private <A> Watch start(
+            WatchedTarget target,
+            LookupQuery<A> query,
+            Function<WatchUpdate, Optional<A>> resultOf,
+            WatchListener<A> listener) {
+        WatchDelivery<A> delivery = new WatchDelivery<>(runtime.callbacks(), runtime.timer(), resultOf, listener);
+        Watch.Observer observer = retains ? new RetainingObserver<>(runtime, query, resultOf, delivery) : delivery;
+        delivery.finishWith(runtime);
+        return new Watch(runtime.polling(), target, observer).start();
+    }
+}
