@@ -90,7 +90,8 @@ final class RouteCommandTest {
             assertThat(run.out()).as(run.err()).matches("ready http=127.0.0.1:[0-9]+\n");
             HttpClient client = HttpClient.newBuilder().sslContext(tls).build();
             var request = HttpRequest.newBuilder(URI.create(run.out().strip().replace("ready http=", "https://")))
-                    .header("X-Forwarded-For", "192.0.2.1");
+                    .header("Tagbahn-Caller", "check\"out")
+.header("X-Forwarded-For", "192.0.2.1");
 
             var verified = client.send(request.build(), HttpResponse.BodyHandlers.ofString());
             var misnamed = client.send(
@@ -102,7 +103,8 @@ final class RouteCommandTest {
             assertThat(misnamed.statusCode()).isEqualTo(503);
             assertThat(outcome.get(PATIENCE.toSeconds(), TimeUnit.SECONDS).exitCode())
                     .isZero();
-            assertThat(run.err()).contains("\"status\":\"204\"", "cannot connect to misnamed");
+            assertThat(run.err()).contains("\"status\":\"204\"", "cannot connect to misnamed")
+.contains("\"caller\":\"192.0.2.1\",\"callerName\":\"check\\\"out\"");
         } finally {
             run.stop().raise();
             backend.stop(0);

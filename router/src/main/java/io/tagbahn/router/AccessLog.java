@@ -29,6 +29,8 @@ final class AccessLog implements AutoCloseable {
     /** Bounds the memory of queued lines. */
     private static final int PATH_CHARS_MAX = 512;
 
+    private static final int NAME_CHARS_MAX = 255;
+
     private static final Duration POLL = Duration.ofMillis(100);
     private static final Duration CLOSE_BOUND = Duration.ofSeconds(2);
     private static final Logger log = LoggerFactory.getLogger(AccessLog.class);
@@ -38,6 +40,7 @@ final class AccessLog implements AutoCloseable {
             Instant time,
             String protocol,
             String caller,
+            @Nullable String callerName,
             String method,
             String path,
             @Nullable String target,
@@ -49,6 +52,9 @@ final class AccessLog implements AutoCloseable {
 
         Entry {
             path = path.substring(0, Math.min(path.length(), PATH_CHARS_MAX));
+            if (callerName != null && callerName.length() > NAME_CHARS_MAX) {
+ callerName = callerName.substring(0, NAME_CHARS_MAX);
+}
         }
     }
 
@@ -102,6 +108,7 @@ final class AccessLog implements AutoCloseable {
                 json.writeStringField("time", entry.time().toString());
                 json.writeStringField("protocol", entry.protocol());
                 json.writeStringField("caller", entry.caller());
+                json.writeStringField("callerName", entry.callerName());
                 json.writeStringField("method", entry.method());
                 json.writeStringField("path", entry.path());
                 json.writeStringField("target", entry.target());

@@ -81,13 +81,14 @@ public final class Dispatcher {
      * Starts the record of an incoming call, which must be {@linkplain RoutedCall#end ended}.
      *
      * @param caller identifies the caller for rate limits
+     * @param callerName the name that the caller claims, for the access log
      * @param traceParent the caller's W3C Trace Context header, if any
      */
     public RoutedCall begin(
-            Protocol protocol, String caller, String method, String path, @Nullable String traceParent) {
+            Protocol protocol, String caller, @Nullable String callerName, String method, String path, @Nullable String traceParent) {
         active.increment();
         return new RoutedCall(
-                this, protocol, caller, method, path, spans == null ? null : spans.start(method, traceParent));
+                this, protocol, caller, callerName, method, path, spans == null ? null : spans.start(method, traceParent));
     }
 
     /** Watches these targets even while they are idle, instead of those that were pinned for the protocol before. */

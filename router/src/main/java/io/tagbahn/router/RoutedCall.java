@@ -25,6 +25,7 @@ public final class RoutedCall {
     private final Dispatcher dispatcher;
     private final Protocol protocol;
     private final String caller;
+    private final @Nullable String callerName;
     private final String method;
     private final String path;
     private final @Nullable Span span;
@@ -35,10 +36,11 @@ public final class RoutedCall {
     private boolean ended;
 
     RoutedCall(
-            Dispatcher dispatcher, Protocol protocol, String caller, String method, String path, @Nullable Span span) {
+            Dispatcher dispatcher, Protocol protocol, String caller, @Nullable String callerName, String method, String path, @Nullable Span span) {
         this.dispatcher = dispatcher;
         this.protocol = protocol;
         this.caller = caller;
+        this.callerName = callerName;
         this.method = method;
         this.path = path;
         this.span = span;
@@ -110,6 +112,7 @@ public final class RoutedCall {
                     Instant.now(),
                     protocol.name(),
                     caller,
+                    callerName,
                     method,
                     path,
                     target,

@@ -89,6 +89,7 @@ final class Exchange implements RelayedCall<Attempt>, RequestBody.Observer {
         this.call = loop.dispatcher.begin(
                 HttpListener.HTTP,
                 loop.headers.caller(request, guard.peer()),
+                ProxyHeaders.callerName(request),
                 request.method().name(),
                 query < 0 ? uri : uri.substring(0, query),
                 request.getHeader(ProxyHeaders.TRACE_PARENT));

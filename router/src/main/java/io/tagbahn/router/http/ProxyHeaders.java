@@ -34,6 +34,7 @@ final class ProxyHeaders {
     static final CharSequence TRAILER = AsciiString.cached("trailer");
     static final CharSequence TE = AsciiString.cached("te");
 
+    private static final CharSequence CALLER = AsciiString.cached("tagbahn-caller");
     private static final CharSequence TRACE_STATE = AsciiString.cached("tracestate");
     private static final CharSequence MAX_FORWARDS = AsciiString.cached("max-forwards");
     private static final CharSequence VIA = AsciiString.cached("Via");
@@ -84,6 +85,12 @@ final class ProxyHeaders {
         String last =
                 chain == null ? "" : chain.substring(chain.lastIndexOf(',') + 1).strip();
         return last.isEmpty() || last.length() > CALLER_CHARS_MAX ? peer : last;
+    }
+
+    /** Returns the name that the client claims, decoded as UTF-8. */
+    static @Nullable String callerName(HttpServerRequest request) {
+        String name = request.getHeader(CALLER);
+        return name == null ? null : new String(name.getBytes(StandardCharsets.ISO_8859_1), StandardCharsets.UTF_8);
     }
 
     /**

@@ -61,9 +61,11 @@ abstract sealed class IncomingCall permits EndpointCall, CallRelay {
         this.deadlineNanos = connections.nowNanos() + ttl.toNanos();
         this.verifier = new MessageVerifier(first.checksumType());
         this.requestComplete = !first.more();
+        String callerName = request.headers().get(Headers.CALLER_NAME);
         this.routed = dispatcher.begin(
                 TChannelInstances.PROTOCOL,
-                request.headers().get(Headers.CALLER_NAME),
+                callerName,
+                callerName,
                 endpointForLog(first),
                 destination(request),
                 traceParent(request.tracing()));
