@@ -91,7 +91,7 @@ final class RouteCommandTest {
             HttpClient client = HttpClient.newBuilder().sslContext(tls).build();
             var request = HttpRequest.newBuilder(URI.create(run.out().strip().replace("ready http=", "https://")))
                     .header("Tagbahn-Caller", "check\"out")
-.header("X-Forwarded-For", "192.0.2.1");
+                    .header("X-Forwarded-For", "192.0.2.1");
 
             var verified = client.send(request.build(), HttpResponse.BodyHandlers.ofString());
             var misnamed = client.send(
@@ -103,8 +103,9 @@ final class RouteCommandTest {
             assertThat(misnamed.statusCode()).isEqualTo(503);
             assertThat(outcome.get(PATIENCE.toSeconds(), TimeUnit.SECONDS).exitCode())
                     .isZero();
-            assertThat(run.err()).contains("\"status\":\"204\"", "cannot connect to misnamed")
-.contains("\"caller\":\"192.0.2.1\",\"callerName\":\"check\\\"out\"");
+            assertThat(run.err())
+                    .contains("\"status\":\"204\"", "cannot connect to misnamed")
+                    .contains("\"caller\":\"192.0.2.1\",\"callerName\":\"check\\\"out\"");
         } finally {
             run.stop().raise();
             backend.stop(0);

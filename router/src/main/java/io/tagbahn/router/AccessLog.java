@@ -53,8 +53,8 @@ final class AccessLog implements AutoCloseable {
         Entry {
             path = path.substring(0, Math.min(path.length(), PATH_CHARS_MAX));
             if (callerName != null && callerName.length() > NAME_CHARS_MAX) {
- callerName = callerName.substring(0, NAME_CHARS_MAX);
-}
+                callerName = callerName.substring(0, NAME_CHARS_MAX);
+            }
         }
     }
 

@@ -85,10 +85,21 @@ public final class Dispatcher {
      * @param traceParent the caller's W3C Trace Context header, if any
      */
     public RoutedCall begin(
-            Protocol protocol, String caller, @Nullable String callerName, String method, String path, @Nullable String traceParent) {
+            Protocol protocol,
+            String caller,
+            @Nullable String callerName,
+            String method,
+            String path,
+            @Nullable String traceParent) {
         active.increment();
         return new RoutedCall(
-                this, protocol, caller, callerName, method, path, spans == null ? null : spans.start(method, traceParent));
+                this,
+                protocol,
+                caller,
+                callerName,
+                method,
+                path,
+                spans == null ? null : spans.start(method, traceParent));
     }
 
     /** Watches these targets even while they are idle, instead of those that were pinned for the protocol before. */

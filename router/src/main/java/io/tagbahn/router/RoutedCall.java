@@ -36,7 +36,13 @@ public final class RoutedCall {
     private boolean ended;
 
     RoutedCall(
-            Dispatcher dispatcher, Protocol protocol, String caller, @Nullable String callerName, String method, String path, @Nullable Span span) {
+            Dispatcher dispatcher,
+            Protocol protocol,
+            String caller,
+            @Nullable String callerName,
+            String method,
+            String path,
+            @Nullable Span span) {
         this.dispatcher = dispatcher;
         this.protocol = protocol;
         this.caller = caller;

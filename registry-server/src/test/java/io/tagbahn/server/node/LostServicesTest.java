@@ -124,6 +124,14 @@ final class LostServicesTest {
     }
 
     @Test
+    void onlyTheNarrowestConceptOfALostServiceIsReportedWithTheCause() {
+        assertThat(prod.metrics("/metrics/services").text().lines())
+                .filteredOn(line -> line.startsWith("tagbahn_concept_unavailable") && line.contains("cards"))
+                .containsExactly(
+                        "tagbahn_concept_unavailable{namespace=\"prod\",concept=\"payment\",service=\"cards\",cause=\"lost\"} 1");
+    }
+
+    @Test
     void metricsGiveTheAgeOfImportsAndTheExpiryOfTokens() {
         Client copies = in("copies");
         succeed(copies.http(

@@ -3,6 +3,7 @@ package io.tagbahn.server.edge.metrics;
 
 import io.tagbahn.model.DegradedReason;
 import io.tagbahn.model.InstanceCounts;
+import io.tagbahn.model.Iri;
 import io.tagbahn.model.Namespace;
 import io.tagbahn.model.ServiceSummary;
 import io.tagbahn.server.service.gateway.ServiceInventory;
@@ -22,6 +23,7 @@ final class ServiceSeries {
 
     private enum Family {
         CONCEPT_INSTANCES("Available instances that offer a concept or a narrower one."),
+        CONCEPT_UNAVAILABLE("1 if no available instance offers one of the narrowest concepts of a service."),
         IMPORT_AGE_SECONDS("Time since an import last confirmed its copies."),
         SERVICE_INSTANCES("Instances of a service, by status."),
         SERVICE_LOST("1 for an hour after the lease of a service's last instance expired."),
@@ -51,9 +53,8 @@ final class ServiceSeries {
         boolean isIncomplete = inventory.degradedReason() == DegradedReason.INCOMPLETE;
         add(Family.SERVICE_SERIES_INCOMPLETE, namespace, isIncomplete ? 1 : 0, true);
         Map<String, Integer> byConcept = new TreeMap<>();
-        inventory
-                .instancesByConcept()
-                .forEach((concept, count) -> byConcept.put(inventory.concepts().nameOf(concept), count));
+        Map<Iri, Integer> offered = inventory.instancesByConcept();
+        offered.forEach((concept, count) -> byConcept.put(inventory.concepts().nameOf(concept), count));
         byConcept.forEach((name, count) ->
                 add(Family.CONCEPT_INSTANCES, namespace + "," + label("concept", name), count, count == 0));
         inventory
@@ -62,7 +63,38 @@ final class ServiceSeries {
                         add(Family.IMPORT_AGE_SECONDS, namespace + "," + label("import", name), age.toSeconds(), true));
         inventory.services().stream()
                 .sorted(Comparator.comparing(ServiceSummary::health).thenComparing(ServiceSummary::name))
-                .forEach(service -> add(inventory.namespace(), service));
+                .forEach(service -> {
+                    add(inventory.namespace(), service);
+                    addUnavailableConcepts(inventory, service, offered);
+                });
+    }
+
+    /** Broader concepts are left out, because they would only repeat the cause. */
+    private void addUnavailableConcepts(ServiceInventory inventory, ServiceSummary service, Map<Iri, Integer> offered) {
+        if (service.counts().up() > 0) {
+            return;
+        }
+        for (Iri concept : inventory.narrowestConceptsOf(service)) {
+            if (offered.getOrDefault(concept, -1) == 0) { // absent if the token may not count it
+                String labels = String.join(
+                        ",",
+                        label("namespace", inventory.namespace().name()),
+                        label("concept", inventory.concepts().nameOf(concept)),
+                        label("service", service.name()),
+                        label("cause", cause(service)));
+                add(Family.CONCEPT_UNAVAILABLE, labels, 1, true);
+            }
+        }
+    }
+
+    private static String cause(ServiceSummary service) {
+        if (service.lost().isPresent()) {
+            return "lost";
+        }
+        if (service.counts().failing() > 0) {
+            return "failing";
+        }
+        return service.counts().draining() > 0 ? "draining" : "out_of_service";
     }
 
     /** Adds the series of one service. */
