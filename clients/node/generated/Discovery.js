@@ -1957,12 +1957,12 @@ const Discovery_findWithdrawn_result = class {
         case 0:
         if (ftype == Thrift.Type.LIST) {
           this.success = [];
-          const _rtmp3344 = input.readListBegin();
-          const _size343 = _rtmp3344.size || 0;
-          for (let _i345 = 0; _i345 < _size343; ++_i345) {
-            let elem346 = null;
-            elem346 = input.readString();
-            this.success.push(elem346);
+          const _rtmp3369 = input.readListBegin();
+          const _size368 = _rtmp3369.size || 0;
+          for (let _i370 = 0; _i370 < _size368; ++_i370) {
+            let elem371 = null;
+            elem371 = input.readString();
+            this.success.push(elem371);
           }
           input.readListEnd();
         } else {
@@ -2015,10 +2015,10 @@ const Discovery_findWithdrawn_result = class {
     if (this.success !== null && this.success !== undefined) {
       output.writeFieldBegin('success', Thrift.Type.LIST, 0);
       output.writeListBegin(Thrift.Type.STRING, this.success.length);
-      for (let iter347 in this.success) {
-        if (this.success.hasOwnProperty(iter347)) {
-          iter347 = this.success[iter347];
-          output.writeString(iter347);
+      for (let iter372 in this.success) {
+        if (this.success.hasOwnProperty(iter372)) {
+          iter372 = this.success[iter372];
+          output.writeString(iter372);
         }
       }
       output.writeListEnd();
@@ -2538,12 +2538,12 @@ const Discovery_explain_result = class {
         case 0:
         if (ftype == Thrift.Type.LIST) {
           this.success = [];
-          const _rtmp3349 = input.readListBegin();
-          const _size348 = _rtmp3349.size || 0;
-          for (let _i350 = 0; _i350 < _size348; ++_i350) {
-            let elem351 = null;
-            elem351 = input.readString();
-            this.success.push(elem351);
+          const _rtmp3374 = input.readListBegin();
+          const _size373 = _rtmp3374.size || 0;
+          for (let _i375 = 0; _i375 < _size373; ++_i375) {
+            let elem376 = null;
+            elem376 = input.readString();
+            this.success.push(elem376);
           }
           input.readListEnd();
         } else {
@@ -2596,10 +2596,10 @@ const Discovery_explain_result = class {
     if (this.success !== null && this.success !== undefined) {
       output.writeFieldBegin('success', Thrift.Type.LIST, 0);
       output.writeListBegin(Thrift.Type.STRING, this.success.length);
-      for (let iter352 in this.success) {
-        if (this.success.hasOwnProperty(iter352)) {
-          iter352 = this.success[iter352];
-          output.writeString(iter352);
+      for (let iter377 in this.success) {
+        if (this.success.hasOwnProperty(iter377)) {
+          iter377 = this.success[iter377];
+          output.writeString(iter377);
         }
       }
       output.writeListEnd();
@@ -3487,13 +3487,13 @@ const Discovery_listOntologies_result = class {
         case 0:
         if (ftype == Thrift.Type.LIST) {
           this.success = [];
-          const _rtmp3354 = input.readListBegin();
-          const _size353 = _rtmp3354.size || 0;
-          for (let _i355 = 0; _i355 < _size353; ++_i355) {
-            let elem356 = null;
-            elem356 = new ttypes.OntologyInfo();
-            elem356[Symbol.for("read")](input);
-            this.success.push(elem356);
+          const _rtmp3379 = input.readListBegin();
+          const _size378 = _rtmp3379.size || 0;
+          for (let _i380 = 0; _i380 < _size378; ++_i380) {
+            let elem381 = null;
+            elem381 = new ttypes.OntologyInfo();
+            elem381[Symbol.for("read")](input);
+            this.success.push(elem381);
           }
           input.readListEnd();
         } else {
@@ -3538,10 +3538,10 @@ const Discovery_listOntologies_result = class {
     if (this.success !== null && this.success !== undefined) {
       output.writeFieldBegin('success', Thrift.Type.LIST, 0);
       output.writeListBegin(Thrift.Type.STRUCT, this.success.length);
-      for (let iter357 in this.success) {
-        if (this.success.hasOwnProperty(iter357)) {
-          iter357 = this.success[iter357];
-          iter357[Symbol.for("write")](output);
+      for (let iter382 in this.success) {
+        if (this.success.hasOwnProperty(iter382)) {
+          iter382 = this.success[iter382];
+          iter382[Symbol.for("write")](output);
         }
       }
       output.writeListEnd();
@@ -4239,13 +4239,13 @@ const Discovery_members_result = class {
         case 0:
         if (ftype == Thrift.Type.LIST) {
           this.success = [];
-          const _rtmp3359 = input.readListBegin();
-          const _size358 = _rtmp3359.size || 0;
-          for (let _i360 = 0; _i360 < _size358; ++_i360) {
-            let elem361 = null;
-            elem361 = new ttypes.MemberInfo();
-            elem361[Symbol.for("read")](input);
-            this.success.push(elem361);
+          const _rtmp3384 = input.readListBegin();
+          const _size383 = _rtmp3384.size || 0;
+          for (let _i385 = 0; _i385 < _size383; ++_i385) {
+            let elem386 = null;
+            elem386 = new ttypes.MemberInfo();
+            elem386[Symbol.for("read")](input);
+            this.success.push(elem386);
           }
           input.readListEnd();
         } else {
@@ -4290,10 +4290,10 @@ const Discovery_members_result = class {
     if (this.success !== null && this.success !== undefined) {
       output.writeFieldBegin('success', Thrift.Type.LIST, 0);
       output.writeListBegin(Thrift.Type.STRUCT, this.success.length);
-      for (let iter362 in this.success) {
-        if (this.success.hasOwnProperty(iter362)) {
-          iter362 = this.success[iter362];
-          iter362[Symbol.for("write")](output);
+      for (let iter387 in this.success) {
+        if (this.success.hasOwnProperty(iter387)) {
+          iter387 = this.success[iter387];
+          iter387[Symbol.for("write")](output);
         }
       }
       output.writeListEnd();
@@ -4443,12 +4443,12 @@ const Discovery_owners_result = class {
         case 0:
         if (ftype == Thrift.Type.LIST) {
           this.success = [];
-          const _rtmp3364 = input.readListBegin();
-          const _size363 = _rtmp3364.size || 0;
-          for (let _i365 = 0; _i365 < _size363; ++_i365) {
-            let elem366 = null;
-            elem366 = input.readString();
-            this.success.push(elem366);
+          const _rtmp3389 = input.readListBegin();
+          const _size388 = _rtmp3389.size || 0;
+          for (let _i390 = 0; _i390 < _size388; ++_i390) {
+            let elem391 = null;
+            elem391 = input.readString();
+            this.success.push(elem391);
           }
           input.readListEnd();
         } else {
@@ -4501,10 +4501,10 @@ const Discovery_owners_result = class {
     if (this.success !== null && this.success !== undefined) {
       output.writeFieldBegin('success', Thrift.Type.LIST, 0);
       output.writeListBegin(Thrift.Type.STRING, this.success.length);
-      for (let iter367 in this.success) {
-        if (this.success.hasOwnProperty(iter367)) {
-          iter367 = this.success[iter367];
-          output.writeString(iter367);
+      for (let iter392 in this.success) {
+        if (this.success.hasOwnProperty(iter392)) {
+          iter392 = this.success[iter392];
+          output.writeString(iter392);
         }
       }
       output.writeListEnd();
@@ -5316,13 +5316,13 @@ const Discovery_listNamespaces_result = class {
         case 0:
         if (ftype == Thrift.Type.LIST) {
           this.success = [];
-          const _rtmp3369 = input.readListBegin();
-          const _size368 = _rtmp3369.size || 0;
-          for (let _i370 = 0; _i370 < _size368; ++_i370) {
-            let elem371 = null;
-            elem371 = new ttypes.NamespaceStatus();
-            elem371[Symbol.for("read")](input);
-            this.success.push(elem371);
+          const _rtmp3394 = input.readListBegin();
+          const _size393 = _rtmp3394.size || 0;
+          for (let _i395 = 0; _i395 < _size393; ++_i395) {
+            let elem396 = null;
+            elem396 = new ttypes.NamespaceStatus();
+            elem396[Symbol.for("read")](input);
+            this.success.push(elem396);
           }
           input.readListEnd();
         } else {
@@ -5375,10 +5375,10 @@ const Discovery_listNamespaces_result = class {
     if (this.success !== null && this.success !== undefined) {
       output.writeFieldBegin('success', Thrift.Type.LIST, 0);
       output.writeListBegin(Thrift.Type.STRUCT, this.success.length);
-      for (let iter372 in this.success) {
-        if (this.success.hasOwnProperty(iter372)) {
-          iter372 = this.success[iter372];
-          iter372[Symbol.for("write")](output);
+      for (let iter397 in this.success) {
+        if (this.success.hasOwnProperty(iter397)) {
+          iter397 = this.success[iter397];
+          iter397[Symbol.for("write")](output);
         }
       }
       output.writeListEnd();
@@ -5625,13 +5625,13 @@ const Discovery_putNamespaces_args = class {
         case 1:
         if (ftype == Thrift.Type.LIST) {
           this.definitions = [];
-          const _rtmp3374 = input.readListBegin();
-          const _size373 = _rtmp3374.size || 0;
-          for (let _i375 = 0; _i375 < _size373; ++_i375) {
-            let elem376 = null;
-            elem376 = new ttypes.NamespaceDefinition();
-            elem376[Symbol.for("read")](input);
-            this.definitions.push(elem376);
+          const _rtmp3399 = input.readListBegin();
+          const _size398 = _rtmp3399.size || 0;
+          for (let _i400 = 0; _i400 < _size398; ++_i400) {
+            let elem401 = null;
+            elem401 = new ttypes.NamespaceDefinition();
+            elem401[Symbol.for("read")](input);
+            this.definitions.push(elem401);
           }
           input.readListEnd();
         } else {
@@ -5660,10 +5660,10 @@ const Discovery_putNamespaces_args = class {
     if (this.definitions !== null && this.definitions !== undefined) {
       output.writeFieldBegin('definitions', Thrift.Type.LIST, 1);
       output.writeListBegin(Thrift.Type.STRUCT, this.definitions.length);
-      for (let iter377 in this.definitions) {
-        if (this.definitions.hasOwnProperty(iter377)) {
-          iter377 = this.definitions[iter377];
-          iter377[Symbol.for("write")](output);
+      for (let iter402 in this.definitions) {
+        if (this.definitions.hasOwnProperty(iter402)) {
+          iter402 = this.definitions[iter402];
+          iter402[Symbol.for("write")](output);
         }
       }
       output.writeListEnd();
@@ -6279,13 +6279,13 @@ const Discovery_listTokens_result = class {
         case 0:
         if (ftype == Thrift.Type.LIST) {
           this.success = [];
-          const _rtmp3379 = input.readListBegin();
-          const _size378 = _rtmp3379.size || 0;
-          for (let _i380 = 0; _i380 < _size378; ++_i380) {
-            let elem381 = null;
-            elem381 = new ttypes.TokenInfo();
-            elem381[Symbol.for("read")](input);
-            this.success.push(elem381);
+          const _rtmp3404 = input.readListBegin();
+          const _size403 = _rtmp3404.size || 0;
+          for (let _i405 = 0; _i405 < _size403; ++_i405) {
+            let elem406 = null;
+            elem406 = new ttypes.TokenInfo();
+            elem406[Symbol.for("read")](input);
+            this.success.push(elem406);
           }
           input.readListEnd();
         } else {
@@ -6330,10 +6330,10 @@ const Discovery_listTokens_result = class {
     if (this.success !== null && this.success !== undefined) {
       output.writeFieldBegin('success', Thrift.Type.LIST, 0);
       output.writeListBegin(Thrift.Type.STRUCT, this.success.length);
-      for (let iter382 in this.success) {
-        if (this.success.hasOwnProperty(iter382)) {
-          iter382 = this.success[iter382];
-          iter382[Symbol.for("write")](output);
+      for (let iter407 in this.success) {
+        if (this.success.hasOwnProperty(iter407)) {
+          iter407 = this.success[iter407];
+          iter407[Symbol.for("write")](output);
         }
       }
       output.writeListEnd();
@@ -6478,12 +6478,12 @@ const Discovery_revokeToken_result = class {
         case 0:
         if (ftype == Thrift.Type.LIST) {
           this.success = [];
-          const _rtmp3384 = input.readListBegin();
-          const _size383 = _rtmp3384.size || 0;
-          for (let _i385 = 0; _i385 < _size383; ++_i385) {
-            let elem386 = null;
-            elem386 = input.readString();
-            this.success.push(elem386);
+          const _rtmp3409 = input.readListBegin();
+          const _size408 = _rtmp3409.size || 0;
+          for (let _i410 = 0; _i410 < _size408; ++_i410) {
+            let elem411 = null;
+            elem411 = input.readString();
+            this.success.push(elem411);
           }
           input.readListEnd();
         } else {
@@ -6544,10 +6544,10 @@ const Discovery_revokeToken_result = class {
     if (this.success !== null && this.success !== undefined) {
       output.writeFieldBegin('success', Thrift.Type.LIST, 0);
       output.writeListBegin(Thrift.Type.STRING, this.success.length);
-      for (let iter387 in this.success) {
-        if (this.success.hasOwnProperty(iter387)) {
-          iter387 = this.success[iter387];
-          output.writeString(iter387);
+      for (let iter412 in this.success) {
+        if (this.success.hasOwnProperty(iter412)) {
+          iter412 = this.success[iter412];
+          output.writeString(iter412);
         }
       }
       output.writeListEnd();

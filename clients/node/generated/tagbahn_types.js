@@ -15,6 +15,11 @@ ttypes.Criticality = {
   'NORMAL' : 1,
   'CRITICAL' : 2
 };
+ttypes.CallerKind = {
+  'CONFIGURED' : 0,
+  'AUTOMATIC' : 1,
+  'PERSON' : 2
+};
 ttypes.Signal = {
   'TRY_ELSEWHERE' : 1,
   'RETRY_AFTER' : 2,
@@ -83,6 +88,7 @@ const CallContext = module.exports.CallContext = class {
     this.ns = null;
     this.fallback = null;
     this.stale = null;
+    this.callerKind = null;
     if (args) {
       if (args.deadlineMillis !== undefined && args.deadlineMillis !== null) {
         this.deadlineMillis = args.deadlineMillis;
@@ -110,6 +116,9 @@ const CallContext = module.exports.CallContext = class {
       }
       if (args.stale !== undefined && args.stale !== null) {
         this.stale = args.stale;
+      }
+      if (args.callerKind !== undefined && args.callerKind !== null) {
+        this.callerKind = args.callerKind;
       }
     }
   }
@@ -187,6 +196,13 @@ const CallContext = module.exports.CallContext = class {
           input.skip(ftype);
         }
         break;
+        case 10:
+        if (ftype == Thrift.Type.I32) {
+          this.callerKind = input.readI32();
+        } else {
+          input.skip(ftype);
+        }
+        break;
         default:
           input.skip(ftype);
       }
@@ -241,6 +257,11 @@ const CallContext = module.exports.CallContext = class {
     if (this.stale !== null && this.stale !== undefined) {
       output.writeFieldBegin('stale', Thrift.Type.BOOL, 9);
       output.writeBool(this.stale);
+      output.writeFieldEnd();
+    }
+    if (this.callerKind !== null && this.callerKind !== undefined) {
+      output.writeFieldBegin('callerKind', Thrift.Type.I32, 10);
+      output.writeI32(this.callerKind);
       output.writeFieldEnd();
     }
     output.writeFieldStop();
@@ -5362,6 +5383,564 @@ const ListInstancesResult = module.exports.ListInstancesResult = class {
   }
 
 };
+const CallersQuery = module.exports.CallersQuery = class {
+  constructor(args) {
+    this.serviceName = null;
+    this.conceptName = null;
+    this.sinceMillis = null;
+    this.unmet = null;
+    this.withoutInstances = null;
+    this.limit = null;
+    this.context = null;
+    if (args) {
+      if (args.serviceName !== undefined && args.serviceName !== null) {
+        this.serviceName = args.serviceName;
+      }
+      if (args.conceptName !== undefined && args.conceptName !== null) {
+        this.conceptName = args.conceptName;
+      }
+      if (args.sinceMillis !== undefined && args.sinceMillis !== null) {
+        this.sinceMillis = args.sinceMillis;
+      }
+      if (args.unmet !== undefined && args.unmet !== null) {
+        this.unmet = args.unmet;
+      }
+      if (args.withoutInstances !== undefined && args.withoutInstances !== null) {
+        this.withoutInstances = Thrift.copyList(args.withoutInstances, [null]);
+      }
+      if (args.limit !== undefined && args.limit !== null) {
+        this.limit = args.limit;
+      }
+      if (args.context !== undefined && args.context !== null) {
+        this.context = new ttypes.CallContext(args.context);
+      }
+    }
+  }
+
+  [Symbol.for("read")] (input) {
+    input.readStructBegin();
+    while (true) {
+      const ret = input.readFieldBegin();
+      const ftype = ret.ftype;
+      const fid = ret.fid;
+      if (ftype == Thrift.Type.STOP) {
+        break;
+      }
+      switch (fid) {
+        case 1:
+        if (ftype == Thrift.Type.STRING) {
+          this.serviceName = input.readString();
+        } else {
+          input.skip(ftype);
+        }
+        break;
+        case 2:
+        if (ftype == Thrift.Type.STRING) {
+          this.conceptName = input.readString();
+        } else {
+          input.skip(ftype);
+        }
+        break;
+        case 3:
+        if (ftype == Thrift.Type.I64) {
+          this.sinceMillis = input.readI64();
+        } else {
+          input.skip(ftype);
+        }
+        break;
+        case 4:
+        if (ftype == Thrift.Type.BOOL) {
+          this.unmet = input.readBool();
+        } else {
+          input.skip(ftype);
+        }
+        break;
+        case 5:
+        if (ftype == Thrift.Type.LIST) {
+          this.withoutInstances = [];
+          const _rtmp3159 = input.readListBegin();
+          const _size158 = _rtmp3159.size || 0;
+          for (let _i160 = 0; _i160 < _size158; ++_i160) {
+            let elem161 = null;
+            elem161 = input.readString();
+            this.withoutInstances.push(elem161);
+          }
+          input.readListEnd();
+        } else {
+          input.skip(ftype);
+        }
+        break;
+        case 6:
+        if (ftype == Thrift.Type.I32) {
+          this.limit = input.readI32();
+        } else {
+          input.skip(ftype);
+        }
+        break;
+        case 10:
+        if (ftype == Thrift.Type.STRUCT) {
+          this.context = new ttypes.CallContext();
+          this.context[Symbol.for("read")](input);
+        } else {
+          input.skip(ftype);
+        }
+        break;
+        default:
+          input.skip(ftype);
+      }
+      input.readFieldEnd();
+    }
+    input.readStructEnd();
+    return;
+  }
+
+  [Symbol.for("write")] (output) {
+    output.writeStructBegin('CallersQuery');
+    if (this.serviceName !== null && this.serviceName !== undefined) {
+      output.writeFieldBegin('serviceName', Thrift.Type.STRING, 1);
+      output.writeString(this.serviceName);
+      output.writeFieldEnd();
+    }
+    if (this.conceptName !== null && this.conceptName !== undefined) {
+      output.writeFieldBegin('conceptName', Thrift.Type.STRING, 2);
+      output.writeString(this.conceptName);
+      output.writeFieldEnd();
+    }
+    if (this.sinceMillis !== null && this.sinceMillis !== undefined) {
+      output.writeFieldBegin('sinceMillis', Thrift.Type.I64, 3);
+      output.writeI64(this.sinceMillis);
+      output.writeFieldEnd();
+    }
+    if (this.unmet !== null && this.unmet !== undefined) {
+      output.writeFieldBegin('unmet', Thrift.Type.BOOL, 4);
+      output.writeBool(this.unmet);
+      output.writeFieldEnd();
+    }
+    if (this.withoutInstances !== null && this.withoutInstances !== undefined) {
+      output.writeFieldBegin('withoutInstances', Thrift.Type.LIST, 5);
+      output.writeListBegin(Thrift.Type.STRING, this.withoutInstances.length);
+      for (let iter162 in this.withoutInstances) {
+        if (this.withoutInstances.hasOwnProperty(iter162)) {
+          iter162 = this.withoutInstances[iter162];
+          output.writeString(iter162);
+        }
+      }
+      output.writeListEnd();
+      output.writeFieldEnd();
+    }
+    if (this.limit !== null && this.limit !== undefined) {
+      output.writeFieldBegin('limit', Thrift.Type.I32, 6);
+      output.writeI32(this.limit);
+      output.writeFieldEnd();
+    }
+    if (this.context !== null && this.context !== undefined) {
+      output.writeFieldBegin('context', Thrift.Type.STRUCT, 10);
+      this.context[Symbol.for("write")](output);
+      output.writeFieldEnd();
+    }
+    output.writeFieldStop();
+    output.writeStructEnd();
+    return;
+  }
+
+};
+const CallerInfo = module.exports.CallerInfo = class {
+  constructor(args) {
+    this.caller = null;
+    this.ns = null;
+    this.api = null;
+    this.query = null;
+    this.services = null;
+    this.unavailableServices = null;
+    this.servicesOmitted = null;
+    this.lastSeenMillis = null;
+    this.watching = null;
+    this.unmet = null;
+    this.interactive = null;
+    if (args) {
+      if (args.caller !== undefined && args.caller !== null) {
+        this.caller = args.caller;
+      } else {
+        throw new Thrift.TProtocolException(Thrift.TProtocolExceptionType.UNKNOWN, 'Required field caller is unset!');
+      }
+      if (args.ns !== undefined && args.ns !== null) {
+        this.ns = args.ns;
+      } else {
+        throw new Thrift.TProtocolException(Thrift.TProtocolExceptionType.UNKNOWN, 'Required field ns is unset!');
+      }
+      if (args.api !== undefined && args.api !== null) {
+        this.api = args.api;
+      } else {
+        throw new Thrift.TProtocolException(Thrift.TProtocolExceptionType.UNKNOWN, 'Required field api is unset!');
+      }
+      if (args.query !== undefined && args.query !== null) {
+        this.query = args.query;
+      } else {
+        throw new Thrift.TProtocolException(Thrift.TProtocolExceptionType.UNKNOWN, 'Required field query is unset!');
+      }
+      if (args.services !== undefined && args.services !== null) {
+        this.services = Thrift.copyList(args.services, [null]);
+      } else {
+        throw new Thrift.TProtocolException(Thrift.TProtocolExceptionType.UNKNOWN, 'Required field services is unset!');
+      }
+      if (args.unavailableServices !== undefined && args.unavailableServices !== null) {
+        this.unavailableServices = Thrift.copyList(args.unavailableServices, [null]);
+      } else {
+        throw new Thrift.TProtocolException(Thrift.TProtocolExceptionType.UNKNOWN, 'Required field unavailableServices is unset!');
+      }
+      if (args.servicesOmitted !== undefined && args.servicesOmitted !== null) {
+        this.servicesOmitted = args.servicesOmitted;
+      } else {
+        throw new Thrift.TProtocolException(Thrift.TProtocolExceptionType.UNKNOWN, 'Required field servicesOmitted is unset!');
+      }
+      if (args.lastSeenMillis !== undefined && args.lastSeenMillis !== null) {
+        this.lastSeenMillis = args.lastSeenMillis;
+      } else {
+        throw new Thrift.TProtocolException(Thrift.TProtocolExceptionType.UNKNOWN, 'Required field lastSeenMillis is unset!');
+      }
+      if (args.watching !== undefined && args.watching !== null) {
+        this.watching = args.watching;
+      } else {
+        throw new Thrift.TProtocolException(Thrift.TProtocolExceptionType.UNKNOWN, 'Required field watching is unset!');
+      }
+      if (args.unmet !== undefined && args.unmet !== null) {
+        this.unmet = args.unmet;
+      } else {
+        throw new Thrift.TProtocolException(Thrift.TProtocolExceptionType.UNKNOWN, 'Required field unmet is unset!');
+      }
+      if (args.interactive !== undefined && args.interactive !== null) {
+        this.interactive = args.interactive;
+      } else {
+        throw new Thrift.TProtocolException(Thrift.TProtocolExceptionType.UNKNOWN, 'Required field interactive is unset!');
+      }
+    }
+  }
+
+  [Symbol.for("read")] (input) {
+    input.readStructBegin();
+    while (true) {
+      const ret = input.readFieldBegin();
+      const ftype = ret.ftype;
+      const fid = ret.fid;
+      if (ftype == Thrift.Type.STOP) {
+        break;
+      }
+      switch (fid) {
+        case 1:
+        if (ftype == Thrift.Type.STRING) {
+          this.caller = input.readString();
+        } else {
+          input.skip(ftype);
+        }
+        break;
+        case 2:
+        if (ftype == Thrift.Type.STRING) {
+          this.ns = input.readString();
+        } else {
+          input.skip(ftype);
+        }
+        break;
+        case 3:
+        if (ftype == Thrift.Type.STRING) {
+          this.api = input.readString();
+        } else {
+          input.skip(ftype);
+        }
+        break;
+        case 4:
+        if (ftype == Thrift.Type.STRING) {
+          this.query = input.readString();
+        } else {
+          input.skip(ftype);
+        }
+        break;
+        case 5:
+        if (ftype == Thrift.Type.LIST) {
+          this.services = [];
+          const _rtmp3164 = input.readListBegin();
+          const _size163 = _rtmp3164.size || 0;
+          for (let _i165 = 0; _i165 < _size163; ++_i165) {
+            let elem166 = null;
+            elem166 = input.readString();
+            this.services.push(elem166);
+          }
+          input.readListEnd();
+        } else {
+          input.skip(ftype);
+        }
+        break;
+        case 6:
+        if (ftype == Thrift.Type.LIST) {
+          this.unavailableServices = [];
+          const _rtmp3168 = input.readListBegin();
+          const _size167 = _rtmp3168.size || 0;
+          for (let _i169 = 0; _i169 < _size167; ++_i169) {
+            let elem170 = null;
+            elem170 = input.readString();
+            this.unavailableServices.push(elem170);
+          }
+          input.readListEnd();
+        } else {
+          input.skip(ftype);
+        }
+        break;
+        case 7:
+        if (ftype == Thrift.Type.I32) {
+          this.servicesOmitted = input.readI32();
+        } else {
+          input.skip(ftype);
+        }
+        break;
+        case 8:
+        if (ftype == Thrift.Type.I64) {
+          this.lastSeenMillis = input.readI64();
+        } else {
+          input.skip(ftype);
+        }
+        break;
+        case 9:
+        if (ftype == Thrift.Type.BOOL) {
+          this.watching = input.readBool();
+        } else {
+          input.skip(ftype);
+        }
+        break;
+        case 10:
+        if (ftype == Thrift.Type.BOOL) {
+          this.unmet = input.readBool();
+        } else {
+          input.skip(ftype);
+        }
+        break;
+        case 11:
+        if (ftype == Thrift.Type.BOOL) {
+          this.interactive = input.readBool();
+        } else {
+          input.skip(ftype);
+        }
+        break;
+        default:
+          input.skip(ftype);
+      }
+      input.readFieldEnd();
+    }
+    input.readStructEnd();
+    return;
+  }
+
+  [Symbol.for("write")] (output) {
+    output.writeStructBegin('CallerInfo');
+    if (this.caller !== null && this.caller !== undefined) {
+      output.writeFieldBegin('caller', Thrift.Type.STRING, 1);
+      output.writeString(this.caller);
+      output.writeFieldEnd();
+    }
+    if (this.ns !== null && this.ns !== undefined) {
+      output.writeFieldBegin('ns', Thrift.Type.STRING, 2);
+      output.writeString(this.ns);
+      output.writeFieldEnd();
+    }
+    if (this.api !== null && this.api !== undefined) {
+      output.writeFieldBegin('api', Thrift.Type.STRING, 3);
+      output.writeString(this.api);
+      output.writeFieldEnd();
+    }
+    if (this.query !== null && this.query !== undefined) {
+      output.writeFieldBegin('query', Thrift.Type.STRING, 4);
+      output.writeString(this.query);
+      output.writeFieldEnd();
+    }
+    if (this.services !== null && this.services !== undefined) {
+      output.writeFieldBegin('services', Thrift.Type.LIST, 5);
+      output.writeListBegin(Thrift.Type.STRING, this.services.length);
+      for (let iter171 in this.services) {
+        if (this.services.hasOwnProperty(iter171)) {
+          iter171 = this.services[iter171];
+          output.writeString(iter171);
+        }
+      }
+      output.writeListEnd();
+      output.writeFieldEnd();
+    }
+    if (this.unavailableServices !== null && this.unavailableServices !== undefined) {
+      output.writeFieldBegin('unavailableServices', Thrift.Type.LIST, 6);
+      output.writeListBegin(Thrift.Type.STRING, this.unavailableServices.length);
+      for (let iter172 in this.unavailableServices) {
+        if (this.unavailableServices.hasOwnProperty(iter172)) {
+          iter172 = this.unavailableServices[iter172];
+          output.writeString(iter172);
+        }
+      }
+      output.writeListEnd();
+      output.writeFieldEnd();
+    }
+    if (this.servicesOmitted !== null && this.servicesOmitted !== undefined) {
+      output.writeFieldBegin('servicesOmitted', Thrift.Type.I32, 7);
+      output.writeI32(this.servicesOmitted);
+      output.writeFieldEnd();
+    }
+    if (this.lastSeenMillis !== null && this.lastSeenMillis !== undefined) {
+      output.writeFieldBegin('lastSeenMillis', Thrift.Type.I64, 8);
+      output.writeI64(this.lastSeenMillis);
+      output.writeFieldEnd();
+    }
+    if (this.watching !== null && this.watching !== undefined) {
+      output.writeFieldBegin('watching', Thrift.Type.BOOL, 9);
+      output.writeBool(this.watching);
+      output.writeFieldEnd();
+    }
+    if (this.unmet !== null && this.unmet !== undefined) {
+      output.writeFieldBegin('unmet', Thrift.Type.BOOL, 10);
+      output.writeBool(this.unmet);
+      output.writeFieldEnd();
+    }
+    if (this.interactive !== null && this.interactive !== undefined) {
+      output.writeFieldBegin('interactive', Thrift.Type.BOOL, 11);
+      output.writeBool(this.interactive);
+      output.writeFieldEnd();
+    }
+    output.writeFieldStop();
+    output.writeStructEnd();
+    return;
+  }
+
+};
+const CallersResult = module.exports.CallersResult = class {
+  constructor(args) {
+    this.callers = null;
+    this.total = null;
+    this.knownSinceMillis = null;
+    this.incomplete = null;
+    if (args) {
+      if (args.callers !== undefined && args.callers !== null) {
+        this.callers = Thrift.copyList(args.callers, [ttypes.CallerInfo]);
+      } else {
+        throw new Thrift.TProtocolException(Thrift.TProtocolExceptionType.UNKNOWN, 'Required field callers is unset!');
+      }
+      if (args.total !== undefined && args.total !== null) {
+        this.total = args.total;
+      } else {
+        throw new Thrift.TProtocolException(Thrift.TProtocolExceptionType.UNKNOWN, 'Required field total is unset!');
+      }
+      if (args.knownSinceMillis !== undefined && args.knownSinceMillis !== null) {
+        this.knownSinceMillis = args.knownSinceMillis;
+      } else {
+        throw new Thrift.TProtocolException(Thrift.TProtocolExceptionType.UNKNOWN, 'Required field knownSinceMillis is unset!');
+      }
+      if (args.incomplete !== undefined && args.incomplete !== null) {
+        this.incomplete = Thrift.copyList(args.incomplete, [null]);
+      } else {
+        throw new Thrift.TProtocolException(Thrift.TProtocolExceptionType.UNKNOWN, 'Required field incomplete is unset!');
+      }
+    }
+  }
+
+  [Symbol.for("read")] (input) {
+    input.readStructBegin();
+    while (true) {
+      const ret = input.readFieldBegin();
+      const ftype = ret.ftype;
+      const fid = ret.fid;
+      if (ftype == Thrift.Type.STOP) {
+        break;
+      }
+      switch (fid) {
+        case 1:
+        if (ftype == Thrift.Type.LIST) {
+          this.callers = [];
+          const _rtmp3174 = input.readListBegin();
+          const _size173 = _rtmp3174.size || 0;
+          for (let _i175 = 0; _i175 < _size173; ++_i175) {
+            let elem176 = null;
+            elem176 = new ttypes.CallerInfo();
+            elem176[Symbol.for("read")](input);
+            this.callers.push(elem176);
+          }
+          input.readListEnd();
+        } else {
+          input.skip(ftype);
+        }
+        break;
+        case 2:
+        if (ftype == Thrift.Type.I32) {
+          this.total = input.readI32();
+        } else {
+          input.skip(ftype);
+        }
+        break;
+        case 3:
+        if (ftype == Thrift.Type.I64) {
+          this.knownSinceMillis = input.readI64();
+        } else {
+          input.skip(ftype);
+        }
+        break;
+        case 4:
+        if (ftype == Thrift.Type.LIST) {
+          this.incomplete = [];
+          const _rtmp3178 = input.readListBegin();
+          const _size177 = _rtmp3178.size || 0;
+          for (let _i179 = 0; _i179 < _size177; ++_i179) {
+            let elem180 = null;
+            elem180 = input.readString();
+            this.incomplete.push(elem180);
+          }
+          input.readListEnd();
+        } else {
+          input.skip(ftype);
+        }
+        break;
+        default:
+          input.skip(ftype);
+      }
+      input.readFieldEnd();
+    }
+    input.readStructEnd();
+    return;
+  }
+
+  [Symbol.for("write")] (output) {
+    output.writeStructBegin('CallersResult');
+    if (this.callers !== null && this.callers !== undefined) {
+      output.writeFieldBegin('callers', Thrift.Type.LIST, 1);
+      output.writeListBegin(Thrift.Type.STRUCT, this.callers.length);
+      for (let iter181 in this.callers) {
+        if (this.callers.hasOwnProperty(iter181)) {
+          iter181 = this.callers[iter181];
+          iter181[Symbol.for("write")](output);
+        }
+      }
+      output.writeListEnd();
+      output.writeFieldEnd();
+    }
+    if (this.total !== null && this.total !== undefined) {
+      output.writeFieldBegin('total', Thrift.Type.I32, 2);
+      output.writeI32(this.total);
+      output.writeFieldEnd();
+    }
+    if (this.knownSinceMillis !== null && this.knownSinceMillis !== undefined) {
+      output.writeFieldBegin('knownSinceMillis', Thrift.Type.I64, 3);
+      output.writeI64(this.knownSinceMillis);
+      output.writeFieldEnd();
+    }
+    if (this.incomplete !== null && this.incomplete !== undefined) {
+      output.writeFieldBegin('incomplete', Thrift.Type.LIST, 4);
+      output.writeListBegin(Thrift.Type.STRING, this.incomplete.length);
+      for (let iter182 in this.incomplete) {
+        if (this.incomplete.hasOwnProperty(iter182)) {
+          iter182 = this.incomplete[iter182];
+          output.writeString(iter182);
+        }
+      }
+      output.writeListEnd();
+      output.writeFieldEnd();
+    }
+    output.writeFieldStop();
+    output.writeStructEnd();
+    return;
+  }
+
+};
 const WithdrawnQuery = module.exports.WithdrawnQuery = class {
   constructor(args) {
     this.instanceIds = null;
@@ -5391,12 +5970,12 @@ const WithdrawnQuery = module.exports.WithdrawnQuery = class {
         case 1:
         if (ftype == Thrift.Type.LIST) {
           this.instanceIds = [];
-          const _rtmp3159 = input.readListBegin();
-          const _size158 = _rtmp3159.size || 0;
-          for (let _i160 = 0; _i160 < _size158; ++_i160) {
-            let elem161 = null;
-            elem161 = input.readString();
-            this.instanceIds.push(elem161);
+          const _rtmp3184 = input.readListBegin();
+          const _size183 = _rtmp3184.size || 0;
+          for (let _i185 = 0; _i185 < _size183; ++_i185) {
+            let elem186 = null;
+            elem186 = input.readString();
+            this.instanceIds.push(elem186);
           }
           input.readListEnd();
         } else {
@@ -5425,10 +6004,10 @@ const WithdrawnQuery = module.exports.WithdrawnQuery = class {
     if (this.instanceIds !== null && this.instanceIds !== undefined) {
       output.writeFieldBegin('instanceIds', Thrift.Type.LIST, 1);
       output.writeListBegin(Thrift.Type.STRING, this.instanceIds.length);
-      for (let iter162 in this.instanceIds) {
-        if (this.instanceIds.hasOwnProperty(iter162)) {
-          iter162 = this.instanceIds[iter162];
-          output.writeString(iter162);
+      for (let iter187 in this.instanceIds) {
+        if (this.instanceIds.hasOwnProperty(iter187)) {
+          iter187 = this.instanceIds[iter187];
+          output.writeString(iter187);
         }
       }
       output.writeListEnd();
@@ -5592,12 +6171,12 @@ const CatalogPage = module.exports.CatalogPage = class {
         case 1:
         if (ftype == Thrift.Type.LIST) {
           this.added = [];
-          const _rtmp3164 = input.readListBegin();
-          const _size163 = _rtmp3164.size || 0;
-          for (let _i165 = 0; _i165 < _size163; ++_i165) {
-            let elem166 = null;
-            elem166 = input.readString();
-            this.added.push(elem166);
+          const _rtmp3189 = input.readListBegin();
+          const _size188 = _rtmp3189.size || 0;
+          for (let _i190 = 0; _i190 < _size188; ++_i190) {
+            let elem191 = null;
+            elem191 = input.readString();
+            this.added.push(elem191);
           }
           input.readListEnd();
         } else {
@@ -5607,12 +6186,12 @@ const CatalogPage = module.exports.CatalogPage = class {
         case 2:
         if (ftype == Thrift.Type.LIST) {
           this.removed = [];
-          const _rtmp3168 = input.readListBegin();
-          const _size167 = _rtmp3168.size || 0;
-          for (let _i169 = 0; _i169 < _size167; ++_i169) {
-            let elem170 = null;
-            elem170 = input.readString();
-            this.removed.push(elem170);
+          const _rtmp3193 = input.readListBegin();
+          const _size192 = _rtmp3193.size || 0;
+          for (let _i194 = 0; _i194 < _size192; ++_i194) {
+            let elem195 = null;
+            elem195 = input.readString();
+            this.removed.push(elem195);
           }
           input.readListEnd();
         } else {
@@ -5654,10 +6233,10 @@ const CatalogPage = module.exports.CatalogPage = class {
     if (this.added !== null && this.added !== undefined) {
       output.writeFieldBegin('added', Thrift.Type.LIST, 1);
       output.writeListBegin(Thrift.Type.STRING, this.added.length);
-      for (let iter171 in this.added) {
-        if (this.added.hasOwnProperty(iter171)) {
-          iter171 = this.added[iter171];
-          output.writeString(iter171);
+      for (let iter196 in this.added) {
+        if (this.added.hasOwnProperty(iter196)) {
+          iter196 = this.added[iter196];
+          output.writeString(iter196);
         }
       }
       output.writeListEnd();
@@ -5666,10 +6245,10 @@ const CatalogPage = module.exports.CatalogPage = class {
     if (this.removed !== null && this.removed !== undefined) {
       output.writeFieldBegin('removed', Thrift.Type.LIST, 2);
       output.writeListBegin(Thrift.Type.STRING, this.removed.length);
-      for (let iter172 in this.removed) {
-        if (this.removed.hasOwnProperty(iter172)) {
-          iter172 = this.removed[iter172];
-          output.writeString(iter172);
+      for (let iter197 in this.removed) {
+        if (this.removed.hasOwnProperty(iter197)) {
+          iter197 = this.removed[iter197];
+          output.writeString(iter197);
         }
       }
       output.writeListEnd();
@@ -5727,12 +6306,12 @@ const WatchTarget = module.exports.WatchTarget = class {
         case 1:
         if (ftype == Thrift.Type.LIST) {
           this.serviceTags = [];
-          const _rtmp3174 = input.readListBegin();
-          const _size173 = _rtmp3174.size || 0;
-          for (let _i175 = 0; _i175 < _size173; ++_i175) {
-            let elem176 = null;
-            elem176 = input.readString();
-            this.serviceTags.push(elem176);
+          const _rtmp3199 = input.readListBegin();
+          const _size198 = _rtmp3199.size || 0;
+          for (let _i200 = 0; _i200 < _size198; ++_i200) {
+            let elem201 = null;
+            elem201 = input.readString();
+            this.serviceTags.push(elem201);
           }
           input.readListEnd();
         } else {
@@ -5769,10 +6348,10 @@ const WatchTarget = module.exports.WatchTarget = class {
     if (this.serviceTags !== null && this.serviceTags !== undefined) {
       output.writeFieldBegin('serviceTags', Thrift.Type.LIST, 1);
       output.writeListBegin(Thrift.Type.STRING, this.serviceTags.length);
-      for (let iter177 in this.serviceTags) {
-        if (this.serviceTags.hasOwnProperty(iter177)) {
-          iter177 = this.serviceTags[iter177];
-          output.writeString(iter177);
+      for (let iter202 in this.serviceTags) {
+        if (this.serviceTags.hasOwnProperty(iter202)) {
+          iter202 = this.serviceTags[iter202];
+          output.writeString(iter202);
         }
       }
       output.writeListEnd();
@@ -6037,13 +6616,13 @@ const WatchDelta = module.exports.WatchDelta = class {
         case 3:
         if (ftype == Thrift.Type.LIST) {
           this.ranges = [];
-          const _rtmp3179 = input.readListBegin();
-          const _size178 = _rtmp3179.size || 0;
-          for (let _i180 = 0; _i180 < _size178; ++_i180) {
-            let elem181 = null;
-            elem181 = new ttypes.RowRange();
-            elem181[Symbol.for("read")](input);
-            this.ranges.push(elem181);
+          const _rtmp3204 = input.readListBegin();
+          const _size203 = _rtmp3204.size || 0;
+          for (let _i205 = 0; _i205 < _size203; ++_i205) {
+            let elem206 = null;
+            elem206 = new ttypes.RowRange();
+            elem206[Symbol.for("read")](input);
+            this.ranges.push(elem206);
           }
           input.readListEnd();
         } else {
@@ -6053,12 +6632,12 @@ const WatchDelta = module.exports.WatchDelta = class {
         case 4:
         if (ftype == Thrift.Type.LIST) {
           this.removed = [];
-          const _rtmp3183 = input.readListBegin();
-          const _size182 = _rtmp3183.size || 0;
-          for (let _i184 = 0; _i184 < _size182; ++_i184) {
-            let elem185 = null;
-            elem185 = input.readString();
-            this.removed.push(elem185);
+          const _rtmp3208 = input.readListBegin();
+          const _size207 = _rtmp3208.size || 0;
+          for (let _i209 = 0; _i209 < _size207; ++_i209) {
+            let elem210 = null;
+            elem210 = input.readString();
+            this.removed.push(elem210);
           }
           input.readListEnd();
         } else {
@@ -6089,10 +6668,10 @@ const WatchDelta = module.exports.WatchDelta = class {
     if (this.ranges !== null && this.ranges !== undefined) {
       output.writeFieldBegin('ranges', Thrift.Type.LIST, 3);
       output.writeListBegin(Thrift.Type.STRUCT, this.ranges.length);
-      for (let iter186 in this.ranges) {
-        if (this.ranges.hasOwnProperty(iter186)) {
-          iter186 = this.ranges[iter186];
-          iter186[Symbol.for("write")](output);
+      for (let iter211 in this.ranges) {
+        if (this.ranges.hasOwnProperty(iter211)) {
+          iter211 = this.ranges[iter211];
+          iter211[Symbol.for("write")](output);
         }
       }
       output.writeListEnd();
@@ -6101,10 +6680,10 @@ const WatchDelta = module.exports.WatchDelta = class {
     if (this.removed !== null && this.removed !== undefined) {
       output.writeFieldBegin('removed', Thrift.Type.LIST, 4);
       output.writeListBegin(Thrift.Type.STRING, this.removed.length);
-      for (let iter187 in this.removed) {
-        if (this.removed.hasOwnProperty(iter187)) {
-          iter187 = this.removed[iter187];
-          output.writeString(iter187);
+      for (let iter212 in this.removed) {
+        if (this.removed.hasOwnProperty(iter212)) {
+          iter212 = this.removed[iter212];
+          output.writeString(iter212);
         }
       }
       output.writeListEnd();
@@ -6597,12 +7176,12 @@ const OntologyEffect = module.exports.OntologyEffect = class {
         case 3:
         if (ftype == Thrift.Type.LIST) {
           this.examples = [];
-          const _rtmp3189 = input.readListBegin();
-          const _size188 = _rtmp3189.size || 0;
-          for (let _i190 = 0; _i190 < _size188; ++_i190) {
-            let elem191 = null;
-            elem191 = input.readString();
-            this.examples.push(elem191);
+          const _rtmp3214 = input.readListBegin();
+          const _size213 = _rtmp3214.size || 0;
+          for (let _i215 = 0; _i215 < _size213; ++_i215) {
+            let elem216 = null;
+            elem216 = input.readString();
+            this.examples.push(elem216);
           }
           input.readListEnd();
         } else {
@@ -6633,10 +7212,10 @@ const OntologyEffect = module.exports.OntologyEffect = class {
     if (this.examples !== null && this.examples !== undefined) {
       output.writeFieldBegin('examples', Thrift.Type.LIST, 3);
       output.writeListBegin(Thrift.Type.STRING, this.examples.length);
-      for (let iter192 in this.examples) {
-        if (this.examples.hasOwnProperty(iter192)) {
-          iter192 = this.examples[iter192];
-          output.writeString(iter192);
+      for (let iter217 in this.examples) {
+        if (this.examples.hasOwnProperty(iter217)) {
+          iter217 = this.examples[iter217];
+          output.writeString(iter217);
         }
       }
       output.writeListEnd();
@@ -6770,12 +7349,12 @@ const ImpactChange = module.exports.ImpactChange = class {
         case 6:
         if (ftype == Thrift.Type.LIST) {
           this.services = [];
-          const _rtmp3194 = input.readListBegin();
-          const _size193 = _rtmp3194.size || 0;
-          for (let _i195 = 0; _i195 < _size193; ++_i195) {
-            let elem196 = null;
-            elem196 = input.readString();
-            this.services.push(elem196);
+          const _rtmp3219 = input.readListBegin();
+          const _size218 = _rtmp3219.size || 0;
+          for (let _i220 = 0; _i220 < _size218; ++_i220) {
+            let elem221 = null;
+            elem221 = input.readString();
+            this.services.push(elem221);
           }
           input.readListEnd();
         } else {
@@ -6785,12 +7364,12 @@ const ImpactChange = module.exports.ImpactChange = class {
         case 7:
         if (ftype == Thrift.Type.LIST) {
           this.tokens = [];
-          const _rtmp3198 = input.readListBegin();
-          const _size197 = _rtmp3198.size || 0;
-          for (let _i199 = 0; _i199 < _size197; ++_i199) {
-            let elem200 = null;
-            elem200 = input.readString();
-            this.tokens.push(elem200);
+          const _rtmp3223 = input.readListBegin();
+          const _size222 = _rtmp3223.size || 0;
+          for (let _i224 = 0; _i224 < _size222; ++_i224) {
+            let elem225 = null;
+            elem225 = input.readString();
+            this.tokens.push(elem225);
           }
           input.readListEnd();
         } else {
@@ -6800,12 +7379,12 @@ const ImpactChange = module.exports.ImpactChange = class {
         case 8:
         if (ftype == Thrift.Type.LIST) {
           this.watches = [];
-          const _rtmp3202 = input.readListBegin();
-          const _size201 = _rtmp3202.size || 0;
-          for (let _i203 = 0; _i203 < _size201; ++_i203) {
-            let elem204 = null;
-            elem204 = input.readString();
-            this.watches.push(elem204);
+          const _rtmp3227 = input.readListBegin();
+          const _size226 = _rtmp3227.size || 0;
+          for (let _i228 = 0; _i228 < _size226; ++_i228) {
+            let elem229 = null;
+            elem229 = input.readString();
+            this.watches.push(elem229);
           }
           input.readListEnd();
         } else {
@@ -6815,12 +7394,12 @@ const ImpactChange = module.exports.ImpactChange = class {
         case 9:
         if (ftype == Thrift.Type.LIST) {
           this.callers = [];
-          const _rtmp3206 = input.readListBegin();
-          const _size205 = _rtmp3206.size || 0;
-          for (let _i207 = 0; _i207 < _size205; ++_i207) {
-            let elem208 = null;
-            elem208 = input.readString();
-            this.callers.push(elem208);
+          const _rtmp3231 = input.readListBegin();
+          const _size230 = _rtmp3231.size || 0;
+          for (let _i232 = 0; _i232 < _size230; ++_i232) {
+            let elem233 = null;
+            elem233 = input.readString();
+            this.callers.push(elem233);
           }
           input.readListEnd();
         } else {
@@ -6894,10 +7473,10 @@ const ImpactChange = module.exports.ImpactChange = class {
     if (this.services !== null && this.services !== undefined) {
       output.writeFieldBegin('services', Thrift.Type.LIST, 6);
       output.writeListBegin(Thrift.Type.STRING, this.services.length);
-      for (let iter209 in this.services) {
-        if (this.services.hasOwnProperty(iter209)) {
-          iter209 = this.services[iter209];
-          output.writeString(iter209);
+      for (let iter234 in this.services) {
+        if (this.services.hasOwnProperty(iter234)) {
+          iter234 = this.services[iter234];
+          output.writeString(iter234);
         }
       }
       output.writeListEnd();
@@ -6906,10 +7485,10 @@ const ImpactChange = module.exports.ImpactChange = class {
     if (this.tokens !== null && this.tokens !== undefined) {
       output.writeFieldBegin('tokens', Thrift.Type.LIST, 7);
       output.writeListBegin(Thrift.Type.STRING, this.tokens.length);
-      for (let iter210 in this.tokens) {
-        if (this.tokens.hasOwnProperty(iter210)) {
-          iter210 = this.tokens[iter210];
-          output.writeString(iter210);
+      for (let iter235 in this.tokens) {
+        if (this.tokens.hasOwnProperty(iter235)) {
+          iter235 = this.tokens[iter235];
+          output.writeString(iter235);
         }
       }
       output.writeListEnd();
@@ -6918,10 +7497,10 @@ const ImpactChange = module.exports.ImpactChange = class {
     if (this.watches !== null && this.watches !== undefined) {
       output.writeFieldBegin('watches', Thrift.Type.LIST, 8);
       output.writeListBegin(Thrift.Type.STRING, this.watches.length);
-      for (let iter211 in this.watches) {
-        if (this.watches.hasOwnProperty(iter211)) {
-          iter211 = this.watches[iter211];
-          output.writeString(iter211);
+      for (let iter236 in this.watches) {
+        if (this.watches.hasOwnProperty(iter236)) {
+          iter236 = this.watches[iter236];
+          output.writeString(iter236);
         }
       }
       output.writeListEnd();
@@ -6930,10 +7509,10 @@ const ImpactChange = module.exports.ImpactChange = class {
     if (this.callers !== null && this.callers !== undefined) {
       output.writeFieldBegin('callers', Thrift.Type.LIST, 9);
       output.writeListBegin(Thrift.Type.STRING, this.callers.length);
-      for (let iter212 in this.callers) {
-        if (this.callers.hasOwnProperty(iter212)) {
-          iter212 = this.callers[iter212];
-          output.writeString(iter212);
+      for (let iter237 in this.callers) {
+        if (this.callers.hasOwnProperty(iter237)) {
+          iter237 = this.callers[iter237];
+          output.writeString(iter237);
         }
       }
       output.writeListEnd();
@@ -7021,13 +7600,13 @@ const OntologyImpact = module.exports.OntologyImpact = class {
         case 2:
         if (ftype == Thrift.Type.LIST) {
           this.changes = [];
-          const _rtmp3214 = input.readListBegin();
-          const _size213 = _rtmp3214.size || 0;
-          for (let _i215 = 0; _i215 < _size213; ++_i215) {
-            let elem216 = null;
-            elem216 = new ttypes.ImpactChange();
-            elem216[Symbol.for("read")](input);
-            this.changes.push(elem216);
+          const _rtmp3239 = input.readListBegin();
+          const _size238 = _rtmp3239.size || 0;
+          for (let _i240 = 0; _i240 < _size238; ++_i240) {
+            let elem241 = null;
+            elem241 = new ttypes.ImpactChange();
+            elem241[Symbol.for("read")](input);
+            this.changes.push(elem241);
           }
           input.readListEnd();
         } else {
@@ -7051,12 +7630,12 @@ const OntologyImpact = module.exports.OntologyImpact = class {
         case 5:
         if (ftype == Thrift.Type.LIST) {
           this.incomplete = [];
-          const _rtmp3218 = input.readListBegin();
-          const _size217 = _rtmp3218.size || 0;
-          for (let _i219 = 0; _i219 < _size217; ++_i219) {
-            let elem220 = null;
-            elem220 = input.readString();
-            this.incomplete.push(elem220);
+          const _rtmp3243 = input.readListBegin();
+          const _size242 = _rtmp3243.size || 0;
+          for (let _i244 = 0; _i244 < _size242; ++_i244) {
+            let elem245 = null;
+            elem245 = input.readString();
+            this.incomplete.push(elem245);
           }
           input.readListEnd();
         } else {
@@ -7082,10 +7661,10 @@ const OntologyImpact = module.exports.OntologyImpact = class {
     if (this.changes !== null && this.changes !== undefined) {
       output.writeFieldBegin('changes', Thrift.Type.LIST, 2);
       output.writeListBegin(Thrift.Type.STRUCT, this.changes.length);
-      for (let iter221 in this.changes) {
-        if (this.changes.hasOwnProperty(iter221)) {
-          iter221 = this.changes[iter221];
-          iter221[Symbol.for("write")](output);
+      for (let iter246 in this.changes) {
+        if (this.changes.hasOwnProperty(iter246)) {
+          iter246 = this.changes[iter246];
+          iter246[Symbol.for("write")](output);
         }
       }
       output.writeListEnd();
@@ -7104,10 +7683,10 @@ const OntologyImpact = module.exports.OntologyImpact = class {
     if (this.incomplete !== null && this.incomplete !== undefined) {
       output.writeFieldBegin('incomplete', Thrift.Type.LIST, 5);
       output.writeListBegin(Thrift.Type.STRING, this.incomplete.length);
-      for (let iter222 in this.incomplete) {
-        if (this.incomplete.hasOwnProperty(iter222)) {
-          iter222 = this.incomplete[iter222];
-          output.writeString(iter222);
+      for (let iter247 in this.incomplete) {
+        if (this.incomplete.hasOwnProperty(iter247)) {
+          iter247 = this.incomplete[iter247];
+          output.writeString(iter247);
         }
       }
       output.writeListEnd();
@@ -7170,12 +7749,12 @@ const OntologyReceipt = module.exports.OntologyReceipt = class {
         case 2:
         if (ftype == Thrift.Type.LIST) {
           this.warnings = [];
-          const _rtmp3224 = input.readListBegin();
-          const _size223 = _rtmp3224.size || 0;
-          for (let _i225 = 0; _i225 < _size223; ++_i225) {
-            let elem226 = null;
-            elem226 = input.readString();
-            this.warnings.push(elem226);
+          const _rtmp3249 = input.readListBegin();
+          const _size248 = _rtmp3249.size || 0;
+          for (let _i250 = 0; _i250 < _size248; ++_i250) {
+            let elem251 = null;
+            elem251 = input.readString();
+            this.warnings.push(elem251);
           }
           input.readListEnd();
         } else {
@@ -7224,10 +7803,10 @@ const OntologyReceipt = module.exports.OntologyReceipt = class {
     if (this.warnings !== null && this.warnings !== undefined) {
       output.writeFieldBegin('warnings', Thrift.Type.LIST, 2);
       output.writeListBegin(Thrift.Type.STRING, this.warnings.length);
-      for (let iter227 in this.warnings) {
-        if (this.warnings.hasOwnProperty(iter227)) {
-          iter227 = this.warnings[iter227];
-          output.writeString(iter227);
+      for (let iter252 in this.warnings) {
+        if (this.warnings.hasOwnProperty(iter252)) {
+          iter252 = this.warnings[iter252];
+          output.writeString(iter252);
         }
       }
       output.writeListEnd();
@@ -7702,12 +8281,12 @@ const FormerName = module.exports.FormerName = class {
         case 2:
         if (ftype == Thrift.Type.LIST) {
           this.services = [];
-          const _rtmp3229 = input.readListBegin();
-          const _size228 = _rtmp3229.size || 0;
-          for (let _i230 = 0; _i230 < _size228; ++_i230) {
-            let elem231 = null;
-            elem231 = input.readString();
-            this.services.push(elem231);
+          const _rtmp3254 = input.readListBegin();
+          const _size253 = _rtmp3254.size || 0;
+          for (let _i255 = 0; _i255 < _size253; ++_i255) {
+            let elem256 = null;
+            elem256 = input.readString();
+            this.services.push(elem256);
           }
           input.readListEnd();
         } else {
@@ -7733,10 +8312,10 @@ const FormerName = module.exports.FormerName = class {
     if (this.services !== null && this.services !== undefined) {
       output.writeFieldBegin('services', Thrift.Type.LIST, 2);
       output.writeListBegin(Thrift.Type.STRING, this.services.length);
-      for (let iter232 in this.services) {
-        if (this.services.hasOwnProperty(iter232)) {
-          iter232 = this.services[iter232];
-          output.writeString(iter232);
+      for (let iter257 in this.services) {
+        if (this.services.hasOwnProperty(iter257)) {
+          iter257 = this.services[iter257];
+          output.writeString(iter257);
         }
       }
       output.writeListEnd();
@@ -7829,12 +8408,12 @@ const ConceptSummary = module.exports.ConceptSummary = class {
         case 3:
         if (ftype == Thrift.Type.LIST) {
           this.synonyms = [];
-          const _rtmp3234 = input.readListBegin();
-          const _size233 = _rtmp3234.size || 0;
-          for (let _i235 = 0; _i235 < _size233; ++_i235) {
-            let elem236 = null;
-            elem236 = input.readString();
-            this.synonyms.push(elem236);
+          const _rtmp3259 = input.readListBegin();
+          const _size258 = _rtmp3259.size || 0;
+          for (let _i260 = 0; _i260 < _size258; ++_i260) {
+            let elem261 = null;
+            elem261 = input.readString();
+            this.synonyms.push(elem261);
           }
           input.readListEnd();
         } else {
@@ -7844,12 +8423,12 @@ const ConceptSummary = module.exports.ConceptSummary = class {
         case 4:
         if (ftype == Thrift.Type.LIST) {
           this.parents = [];
-          const _rtmp3238 = input.readListBegin();
-          const _size237 = _rtmp3238.size || 0;
-          for (let _i239 = 0; _i239 < _size237; ++_i239) {
-            let elem240 = null;
-            elem240 = input.readString();
-            this.parents.push(elem240);
+          const _rtmp3263 = input.readListBegin();
+          const _size262 = _rtmp3263.size || 0;
+          for (let _i264 = 0; _i264 < _size262; ++_i264) {
+            let elem265 = null;
+            elem265 = input.readString();
+            this.parents.push(elem265);
           }
           input.readListEnd();
         } else {
@@ -7859,12 +8438,12 @@ const ConceptSummary = module.exports.ConceptSummary = class {
         case 5:
         if (ftype == Thrift.Type.LIST) {
           this.children = [];
-          const _rtmp3242 = input.readListBegin();
-          const _size241 = _rtmp3242.size || 0;
-          for (let _i243 = 0; _i243 < _size241; ++_i243) {
-            let elem244 = null;
-            elem244 = input.readString();
-            this.children.push(elem244);
+          const _rtmp3267 = input.readListBegin();
+          const _size266 = _rtmp3267.size || 0;
+          for (let _i268 = 0; _i268 < _size266; ++_i268) {
+            let elem269 = null;
+            elem269 = input.readString();
+            this.children.push(elem269);
           }
           input.readListEnd();
         } else {
@@ -7895,13 +8474,13 @@ const ConceptSummary = module.exports.ConceptSummary = class {
         case 9:
         if (ftype == Thrift.Type.LIST) {
           this.was = [];
-          const _rtmp3246 = input.readListBegin();
-          const _size245 = _rtmp3246.size || 0;
-          for (let _i247 = 0; _i247 < _size245; ++_i247) {
-            let elem248 = null;
-            elem248 = new ttypes.FormerName();
-            elem248[Symbol.for("read")](input);
-            this.was.push(elem248);
+          const _rtmp3271 = input.readListBegin();
+          const _size270 = _rtmp3271.size || 0;
+          for (let _i272 = 0; _i272 < _size270; ++_i272) {
+            let elem273 = null;
+            elem273 = new ttypes.FormerName();
+            elem273[Symbol.for("read")](input);
+            this.was.push(elem273);
           }
           input.readListEnd();
         } else {
@@ -7932,10 +8511,10 @@ const ConceptSummary = module.exports.ConceptSummary = class {
     if (this.synonyms !== null && this.synonyms !== undefined) {
       output.writeFieldBegin('synonyms', Thrift.Type.LIST, 3);
       output.writeListBegin(Thrift.Type.STRING, this.synonyms.length);
-      for (let iter249 in this.synonyms) {
-        if (this.synonyms.hasOwnProperty(iter249)) {
-          iter249 = this.synonyms[iter249];
-          output.writeString(iter249);
+      for (let iter274 in this.synonyms) {
+        if (this.synonyms.hasOwnProperty(iter274)) {
+          iter274 = this.synonyms[iter274];
+          output.writeString(iter274);
         }
       }
       output.writeListEnd();
@@ -7944,10 +8523,10 @@ const ConceptSummary = module.exports.ConceptSummary = class {
     if (this.parents !== null && this.parents !== undefined) {
       output.writeFieldBegin('parents', Thrift.Type.LIST, 4);
       output.writeListBegin(Thrift.Type.STRING, this.parents.length);
-      for (let iter250 in this.parents) {
-        if (this.parents.hasOwnProperty(iter250)) {
-          iter250 = this.parents[iter250];
-          output.writeString(iter250);
+      for (let iter275 in this.parents) {
+        if (this.parents.hasOwnProperty(iter275)) {
+          iter275 = this.parents[iter275];
+          output.writeString(iter275);
         }
       }
       output.writeListEnd();
@@ -7956,10 +8535,10 @@ const ConceptSummary = module.exports.ConceptSummary = class {
     if (this.children !== null && this.children !== undefined) {
       output.writeFieldBegin('children', Thrift.Type.LIST, 5);
       output.writeListBegin(Thrift.Type.STRING, this.children.length);
-      for (let iter251 in this.children) {
-        if (this.children.hasOwnProperty(iter251)) {
-          iter251 = this.children[iter251];
-          output.writeString(iter251);
+      for (let iter276 in this.children) {
+        if (this.children.hasOwnProperty(iter276)) {
+          iter276 = this.children[iter276];
+          output.writeString(iter276);
         }
       }
       output.writeListEnd();
@@ -7983,10 +8562,10 @@ const ConceptSummary = module.exports.ConceptSummary = class {
     if (this.was !== null && this.was !== undefined) {
       output.writeFieldBegin('was', Thrift.Type.LIST, 9);
       output.writeListBegin(Thrift.Type.STRUCT, this.was.length);
-      for (let iter252 in this.was) {
-        if (this.was.hasOwnProperty(iter252)) {
-          iter252 = this.was[iter252];
-          iter252[Symbol.for("write")](output);
+      for (let iter277 in this.was) {
+        if (this.was.hasOwnProperty(iter277)) {
+          iter277 = this.was[iter277];
+          iter277[Symbol.for("write")](output);
         }
       }
       output.writeListEnd();
@@ -8037,13 +8616,13 @@ const ConceptList = module.exports.ConceptList = class {
         case 1:
         if (ftype == Thrift.Type.LIST) {
           this.concepts = [];
-          const _rtmp3254 = input.readListBegin();
-          const _size253 = _rtmp3254.size || 0;
-          for (let _i255 = 0; _i255 < _size253; ++_i255) {
-            let elem256 = null;
-            elem256 = new ttypes.ConceptSummary();
-            elem256[Symbol.for("read")](input);
-            this.concepts.push(elem256);
+          const _rtmp3279 = input.readListBegin();
+          const _size278 = _rtmp3279.size || 0;
+          for (let _i280 = 0; _i280 < _size278; ++_i280) {
+            let elem281 = null;
+            elem281 = new ttypes.ConceptSummary();
+            elem281[Symbol.for("read")](input);
+            this.concepts.push(elem281);
           }
           input.readListEnd();
         } else {
@@ -8085,10 +8664,10 @@ const ConceptList = module.exports.ConceptList = class {
     if (this.concepts !== null && this.concepts !== undefined) {
       output.writeFieldBegin('concepts', Thrift.Type.LIST, 1);
       output.writeListBegin(Thrift.Type.STRUCT, this.concepts.length);
-      for (let iter257 in this.concepts) {
-        if (this.concepts.hasOwnProperty(iter257)) {
-          iter257 = this.concepts[iter257];
-          iter257[Symbol.for("write")](output);
+      for (let iter282 in this.concepts) {
+        if (this.concepts.hasOwnProperty(iter282)) {
+          iter282 = this.concepts[iter282];
+          iter282[Symbol.for("write")](output);
         }
       }
       output.writeListEnd();
@@ -8254,12 +8833,12 @@ const TokenLimits = module.exports.TokenLimits = class {
         case 1:
         if (ftype == Thrift.Type.LIST) {
           this.names = [];
-          const _rtmp3259 = input.readListBegin();
-          const _size258 = _rtmp3259.size || 0;
-          for (let _i260 = 0; _i260 < _size258; ++_i260) {
-            let elem261 = null;
-            elem261 = input.readString();
-            this.names.push(elem261);
+          const _rtmp3284 = input.readListBegin();
+          const _size283 = _rtmp3284.size || 0;
+          for (let _i285 = 0; _i285 < _size283; ++_i285) {
+            let elem286 = null;
+            elem286 = input.readString();
+            this.names.push(elem286);
           }
           input.readListEnd();
         } else {
@@ -8269,12 +8848,12 @@ const TokenLimits = module.exports.TokenLimits = class {
         case 2:
         if (ftype == Thrift.Type.LIST) {
           this.namePrefixes = [];
-          const _rtmp3263 = input.readListBegin();
-          const _size262 = _rtmp3263.size || 0;
-          for (let _i264 = 0; _i264 < _size262; ++_i264) {
-            let elem265 = null;
-            elem265 = input.readString();
-            this.namePrefixes.push(elem265);
+          const _rtmp3288 = input.readListBegin();
+          const _size287 = _rtmp3288.size || 0;
+          for (let _i289 = 0; _i289 < _size287; ++_i289) {
+            let elem290 = null;
+            elem290 = input.readString();
+            this.namePrefixes.push(elem290);
           }
           input.readListEnd();
         } else {
@@ -8284,12 +8863,12 @@ const TokenLimits = module.exports.TokenLimits = class {
         case 3:
         if (ftype == Thrift.Type.LIST) {
           this.tagPrefixes = [];
-          const _rtmp3267 = input.readListBegin();
-          const _size266 = _rtmp3267.size || 0;
-          for (let _i268 = 0; _i268 < _size266; ++_i268) {
-            let elem269 = null;
-            elem269 = input.readString();
-            this.tagPrefixes.push(elem269);
+          const _rtmp3292 = input.readListBegin();
+          const _size291 = _rtmp3292.size || 0;
+          for (let _i293 = 0; _i293 < _size291; ++_i293) {
+            let elem294 = null;
+            elem294 = input.readString();
+            this.tagPrefixes.push(elem294);
           }
           input.readListEnd();
         } else {
@@ -8299,12 +8878,12 @@ const TokenLimits = module.exports.TokenLimits = class {
         case 4:
         if (ftype == Thrift.Type.LIST) {
           this.concepts = [];
-          const _rtmp3271 = input.readListBegin();
-          const _size270 = _rtmp3271.size || 0;
-          for (let _i272 = 0; _i272 < _size270; ++_i272) {
-            let elem273 = null;
-            elem273 = input.readString();
-            this.concepts.push(elem273);
+          const _rtmp3296 = input.readListBegin();
+          const _size295 = _rtmp3296.size || 0;
+          for (let _i297 = 0; _i297 < _size295; ++_i297) {
+            let elem298 = null;
+            elem298 = input.readString();
+            this.concepts.push(elem298);
           }
           input.readListEnd();
         } else {
@@ -8325,10 +8904,10 @@ const TokenLimits = module.exports.TokenLimits = class {
     if (this.names !== null && this.names !== undefined) {
       output.writeFieldBegin('names', Thrift.Type.LIST, 1);
       output.writeListBegin(Thrift.Type.STRING, this.names.length);
-      for (let iter274 in this.names) {
-        if (this.names.hasOwnProperty(iter274)) {
-          iter274 = this.names[iter274];
-          output.writeString(iter274);
+      for (let iter299 in this.names) {
+        if (this.names.hasOwnProperty(iter299)) {
+          iter299 = this.names[iter299];
+          output.writeString(iter299);
         }
       }
       output.writeListEnd();
@@ -8337,10 +8916,10 @@ const TokenLimits = module.exports.TokenLimits = class {
     if (this.namePrefixes !== null && this.namePrefixes !== undefined) {
       output.writeFieldBegin('namePrefixes', Thrift.Type.LIST, 2);
       output.writeListBegin(Thrift.Type.STRING, this.namePrefixes.length);
-      for (let iter275 in this.namePrefixes) {
-        if (this.namePrefixes.hasOwnProperty(iter275)) {
-          iter275 = this.namePrefixes[iter275];
-          output.writeString(iter275);
+      for (let iter300 in this.namePrefixes) {
+        if (this.namePrefixes.hasOwnProperty(iter300)) {
+          iter300 = this.namePrefixes[iter300];
+          output.writeString(iter300);
         }
       }
       output.writeListEnd();
@@ -8349,10 +8928,10 @@ const TokenLimits = module.exports.TokenLimits = class {
     if (this.tagPrefixes !== null && this.tagPrefixes !== undefined) {
       output.writeFieldBegin('tagPrefixes', Thrift.Type.LIST, 3);
       output.writeListBegin(Thrift.Type.STRING, this.tagPrefixes.length);
-      for (let iter276 in this.tagPrefixes) {
-        if (this.tagPrefixes.hasOwnProperty(iter276)) {
-          iter276 = this.tagPrefixes[iter276];
-          output.writeString(iter276);
+      for (let iter301 in this.tagPrefixes) {
+        if (this.tagPrefixes.hasOwnProperty(iter301)) {
+          iter301 = this.tagPrefixes[iter301];
+          output.writeString(iter301);
         }
       }
       output.writeListEnd();
@@ -8361,10 +8940,10 @@ const TokenLimits = module.exports.TokenLimits = class {
     if (this.concepts !== null && this.concepts !== undefined) {
       output.writeFieldBegin('concepts', Thrift.Type.LIST, 4);
       output.writeListBegin(Thrift.Type.STRING, this.concepts.length);
-      for (let iter277 in this.concepts) {
-        if (this.concepts.hasOwnProperty(iter277)) {
-          iter277 = this.concepts[iter277];
-          output.writeString(iter277);
+      for (let iter302 in this.concepts) {
+        if (this.concepts.hasOwnProperty(iter302)) {
+          iter302 = this.concepts[iter302];
+          output.writeString(iter302);
         }
       }
       output.writeListEnd();
@@ -8413,12 +8992,12 @@ const TokenRule = module.exports.TokenRule = class {
         case 1:
         if (ftype == Thrift.Type.LIST) {
           this.scopes = [];
-          const _rtmp3279 = input.readListBegin();
-          const _size278 = _rtmp3279.size || 0;
-          for (let _i280 = 0; _i280 < _size278; ++_i280) {
-            let elem281 = null;
-            elem281 = input.readI32();
-            this.scopes.push(elem281);
+          const _rtmp3304 = input.readListBegin();
+          const _size303 = _rtmp3304.size || 0;
+          for (let _i305 = 0; _i305 < _size303; ++_i305) {
+            let elem306 = null;
+            elem306 = input.readI32();
+            this.scopes.push(elem306);
           }
           input.readListEnd();
         } else {
@@ -8436,12 +9015,12 @@ const TokenRule = module.exports.TokenRule = class {
         case 3:
         if (ftype == Thrift.Type.LIST) {
           this.namespaces = [];
-          const _rtmp3283 = input.readListBegin();
-          const _size282 = _rtmp3283.size || 0;
-          for (let _i284 = 0; _i284 < _size282; ++_i284) {
-            let elem285 = null;
-            elem285 = input.readString();
-            this.namespaces.push(elem285);
+          const _rtmp3308 = input.readListBegin();
+          const _size307 = _rtmp3308.size || 0;
+          for (let _i309 = 0; _i309 < _size307; ++_i309) {
+            let elem310 = null;
+            elem310 = input.readString();
+            this.namespaces.push(elem310);
           }
           input.readListEnd();
         } else {
@@ -8451,12 +9030,12 @@ const TokenRule = module.exports.TokenRule = class {
         case 4:
         if (ftype == Thrift.Type.LIST) {
           this.tags = [];
-          const _rtmp3287 = input.readListBegin();
-          const _size286 = _rtmp3287.size || 0;
-          for (let _i288 = 0; _i288 < _size286; ++_i288) {
-            let elem289 = null;
-            elem289 = input.readString();
-            this.tags.push(elem289);
+          const _rtmp3312 = input.readListBegin();
+          const _size311 = _rtmp3312.size || 0;
+          for (let _i313 = 0; _i313 < _size311; ++_i313) {
+            let elem314 = null;
+            elem314 = input.readString();
+            this.tags.push(elem314);
           }
           input.readListEnd();
         } else {
@@ -8477,10 +9056,10 @@ const TokenRule = module.exports.TokenRule = class {
     if (this.scopes !== null && this.scopes !== undefined) {
       output.writeFieldBegin('scopes', Thrift.Type.LIST, 1);
       output.writeListBegin(Thrift.Type.I32, this.scopes.length);
-      for (let iter290 in this.scopes) {
-        if (this.scopes.hasOwnProperty(iter290)) {
-          iter290 = this.scopes[iter290];
-          output.writeI32(iter290);
+      for (let iter315 in this.scopes) {
+        if (this.scopes.hasOwnProperty(iter315)) {
+          iter315 = this.scopes[iter315];
+          output.writeI32(iter315);
         }
       }
       output.writeListEnd();
@@ -8494,10 +9073,10 @@ const TokenRule = module.exports.TokenRule = class {
     if (this.namespaces !== null && this.namespaces !== undefined) {
       output.writeFieldBegin('namespaces', Thrift.Type.LIST, 3);
       output.writeListBegin(Thrift.Type.STRING, this.namespaces.length);
-      for (let iter291 in this.namespaces) {
-        if (this.namespaces.hasOwnProperty(iter291)) {
-          iter291 = this.namespaces[iter291];
-          output.writeString(iter291);
+      for (let iter316 in this.namespaces) {
+        if (this.namespaces.hasOwnProperty(iter316)) {
+          iter316 = this.namespaces[iter316];
+          output.writeString(iter316);
         }
       }
       output.writeListEnd();
@@ -8506,10 +9085,10 @@ const TokenRule = module.exports.TokenRule = class {
     if (this.tags !== null && this.tags !== undefined) {
       output.writeFieldBegin('tags', Thrift.Type.LIST, 4);
       output.writeListBegin(Thrift.Type.STRING, this.tags.length);
-      for (let iter292 in this.tags) {
-        if (this.tags.hasOwnProperty(iter292)) {
-          iter292 = this.tags[iter292];
-          output.writeString(iter292);
+      for (let iter317 in this.tags) {
+        if (this.tags.hasOwnProperty(iter317)) {
+          iter317 = this.tags[iter317];
+          output.writeString(iter317);
         }
       }
       output.writeListEnd();
@@ -8566,12 +9145,12 @@ const TokenQuery = module.exports.TokenQuery = class {
         case 1:
         if (ftype == Thrift.Type.LIST) {
           this.scopes = [];
-          const _rtmp3294 = input.readListBegin();
-          const _size293 = _rtmp3294.size || 0;
-          for (let _i295 = 0; _i295 < _size293; ++_i295) {
-            let elem296 = null;
-            elem296 = input.readI32();
-            this.scopes.push(elem296);
+          const _rtmp3319 = input.readListBegin();
+          const _size318 = _rtmp3319.size || 0;
+          for (let _i320 = 0; _i320 < _size318; ++_i320) {
+            let elem321 = null;
+            elem321 = input.readI32();
+            this.scopes.push(elem321);
           }
           input.readListEnd();
         } else {
@@ -8603,13 +9182,13 @@ const TokenQuery = module.exports.TokenQuery = class {
         case 5:
         if (ftype == Thrift.Type.LIST) {
           this.rules = [];
-          const _rtmp3298 = input.readListBegin();
-          const _size297 = _rtmp3298.size || 0;
-          for (let _i299 = 0; _i299 < _size297; ++_i299) {
-            let elem300 = null;
-            elem300 = new ttypes.TokenRule();
-            elem300[Symbol.for("read")](input);
-            this.rules.push(elem300);
+          const _rtmp3323 = input.readListBegin();
+          const _size322 = _rtmp3323.size || 0;
+          for (let _i324 = 0; _i324 < _size322; ++_i324) {
+            let elem325 = null;
+            elem325 = new ttypes.TokenRule();
+            elem325[Symbol.for("read")](input);
+            this.rules.push(elem325);
           }
           input.readListEnd();
         } else {
@@ -8638,10 +9217,10 @@ const TokenQuery = module.exports.TokenQuery = class {
     if (this.scopes !== null && this.scopes !== undefined) {
       output.writeFieldBegin('scopes', Thrift.Type.LIST, 1);
       output.writeListBegin(Thrift.Type.I32, this.scopes.length);
-      for (let iter301 in this.scopes) {
-        if (this.scopes.hasOwnProperty(iter301)) {
-          iter301 = this.scopes[iter301];
-          output.writeI32(iter301);
+      for (let iter326 in this.scopes) {
+        if (this.scopes.hasOwnProperty(iter326)) {
+          iter326 = this.scopes[iter326];
+          output.writeI32(iter326);
         }
       }
       output.writeListEnd();
@@ -8665,10 +9244,10 @@ const TokenQuery = module.exports.TokenQuery = class {
     if (this.rules !== null && this.rules !== undefined) {
       output.writeFieldBegin('rules', Thrift.Type.LIST, 5);
       output.writeListBegin(Thrift.Type.STRUCT, this.rules.length);
-      for (let iter302 in this.rules) {
-        if (this.rules.hasOwnProperty(iter302)) {
-          iter302 = this.rules[iter302];
-          iter302[Symbol.for("write")](output);
+      for (let iter327 in this.rules) {
+        if (this.rules.hasOwnProperty(iter327)) {
+          iter327 = this.rules[iter327];
+          iter327[Symbol.for("write")](output);
         }
       }
       output.writeListEnd();
@@ -8765,12 +9344,12 @@ const TokenInfo = module.exports.TokenInfo = class {
         case 2:
         if (ftype == Thrift.Type.LIST) {
           this.scopes = [];
-          const _rtmp3304 = input.readListBegin();
-          const _size303 = _rtmp3304.size || 0;
-          for (let _i305 = 0; _i305 < _size303; ++_i305) {
-            let elem306 = null;
-            elem306 = input.readI32();
-            this.scopes.push(elem306);
+          const _rtmp3329 = input.readListBegin();
+          const _size328 = _rtmp3329.size || 0;
+          for (let _i330 = 0; _i330 < _size328; ++_i330) {
+            let elem331 = null;
+            elem331 = input.readI32();
+            this.scopes.push(elem331);
           }
           input.readListEnd();
         } else {
@@ -8823,13 +9402,13 @@ const TokenInfo = module.exports.TokenInfo = class {
         case 9:
         if (ftype == Thrift.Type.LIST) {
           this.rules = [];
-          const _rtmp3308 = input.readListBegin();
-          const _size307 = _rtmp3308.size || 0;
-          for (let _i309 = 0; _i309 < _size307; ++_i309) {
-            let elem310 = null;
-            elem310 = new ttypes.TokenRule();
-            elem310[Symbol.for("read")](input);
-            this.rules.push(elem310);
+          const _rtmp3333 = input.readListBegin();
+          const _size332 = _rtmp3333.size || 0;
+          for (let _i334 = 0; _i334 < _size332; ++_i334) {
+            let elem335 = null;
+            elem335 = new ttypes.TokenRule();
+            elem335[Symbol.for("read")](input);
+            this.rules.push(elem335);
           }
           input.readListEnd();
         } else {
@@ -8869,10 +9448,10 @@ const TokenInfo = module.exports.TokenInfo = class {
     if (this.scopes !== null && this.scopes !== undefined) {
       output.writeFieldBegin('scopes', Thrift.Type.LIST, 2);
       output.writeListBegin(Thrift.Type.I32, this.scopes.length);
-      for (let iter311 in this.scopes) {
-        if (this.scopes.hasOwnProperty(iter311)) {
-          iter311 = this.scopes[iter311];
-          output.writeI32(iter311);
+      for (let iter336 in this.scopes) {
+        if (this.scopes.hasOwnProperty(iter336)) {
+          iter336 = this.scopes[iter336];
+          output.writeI32(iter336);
         }
       }
       output.writeListEnd();
@@ -8911,10 +9490,10 @@ const TokenInfo = module.exports.TokenInfo = class {
     if (this.rules !== null && this.rules !== undefined) {
       output.writeFieldBegin('rules', Thrift.Type.LIST, 9);
       output.writeListBegin(Thrift.Type.STRUCT, this.rules.length);
-      for (let iter312 in this.rules) {
-        if (this.rules.hasOwnProperty(iter312)) {
-          iter312 = this.rules[iter312];
-          iter312[Symbol.for("write")](output);
+      for (let iter337 in this.rules) {
+        if (this.rules.hasOwnProperty(iter337)) {
+          iter337 = this.rules[iter337];
+          iter337[Symbol.for("write")](output);
         }
       }
       output.writeListEnd();
@@ -8988,12 +9567,12 @@ const NewToken = module.exports.NewToken = class {
         case 3:
         if (ftype == Thrift.Type.LIST) {
           this.warnings = [];
-          const _rtmp3314 = input.readListBegin();
-          const _size313 = _rtmp3314.size || 0;
-          for (let _i315 = 0; _i315 < _size313; ++_i315) {
-            let elem316 = null;
-            elem316 = input.readString();
-            this.warnings.push(elem316);
+          const _rtmp3339 = input.readListBegin();
+          const _size338 = _rtmp3339.size || 0;
+          for (let _i340 = 0; _i340 < _size338; ++_i340) {
+            let elem341 = null;
+            elem341 = input.readString();
+            this.warnings.push(elem341);
           }
           input.readListEnd();
         } else {
@@ -9024,10 +9603,10 @@ const NewToken = module.exports.NewToken = class {
     if (this.warnings !== null && this.warnings !== undefined) {
       output.writeFieldBegin('warnings', Thrift.Type.LIST, 3);
       output.writeListBegin(Thrift.Type.STRING, this.warnings.length);
-      for (let iter317 in this.warnings) {
-        if (this.warnings.hasOwnProperty(iter317)) {
-          iter317 = this.warnings[iter317];
-          output.writeString(iter317);
+      for (let iter342 in this.warnings) {
+        if (this.warnings.hasOwnProperty(iter342)) {
+          iter342 = this.warnings[iter342];
+          output.writeString(iter342);
         }
       }
       output.writeListEnd();
@@ -9147,12 +9726,12 @@ const NamespaceDefinition = module.exports.NamespaceDefinition = class {
         case 2:
         if (ftype == Thrift.Type.LIST) {
           this.fallback = [];
-          const _rtmp3319 = input.readListBegin();
-          const _size318 = _rtmp3319.size || 0;
-          for (let _i320 = 0; _i320 < _size318; ++_i320) {
-            let elem321 = null;
-            elem321 = input.readString();
-            this.fallback.push(elem321);
+          const _rtmp3344 = input.readListBegin();
+          const _size343 = _rtmp3344.size || 0;
+          for (let _i345 = 0; _i345 < _size343; ++_i345) {
+            let elem346 = null;
+            elem346 = input.readString();
+            this.fallback.push(elem346);
           }
           input.readListEnd();
         } else {
@@ -9185,10 +9764,10 @@ const NamespaceDefinition = module.exports.NamespaceDefinition = class {
     if (this.fallback !== null && this.fallback !== undefined) {
       output.writeFieldBegin('fallback', Thrift.Type.LIST, 2);
       output.writeListBegin(Thrift.Type.STRING, this.fallback.length);
-      for (let iter322 in this.fallback) {
-        if (this.fallback.hasOwnProperty(iter322)) {
-          iter322 = this.fallback[iter322];
-          output.writeString(iter322);
+      for (let iter347 in this.fallback) {
+        if (this.fallback.hasOwnProperty(iter347)) {
+          iter347 = this.fallback[iter347];
+          output.writeString(iter347);
         }
       }
       output.writeListEnd();
@@ -9550,13 +10129,13 @@ const PersistentListing = module.exports.PersistentListing = class {
         case 1:
         if (ftype == Thrift.Type.LIST) {
           this.registrations = [];
-          const _rtmp3324 = input.readListBegin();
-          const _size323 = _rtmp3324.size || 0;
-          for (let _i325 = 0; _i325 < _size323; ++_i325) {
-            let elem326 = null;
-            elem326 = new ttypes.RegisterQuery();
-            elem326[Symbol.for("read")](input);
-            this.registrations.push(elem326);
+          const _rtmp3349 = input.readListBegin();
+          const _size348 = _rtmp3349.size || 0;
+          for (let _i350 = 0; _i350 < _size348; ++_i350) {
+            let elem351 = null;
+            elem351 = new ttypes.RegisterQuery();
+            elem351[Symbol.for("read")](input);
+            this.registrations.push(elem351);
           }
           input.readListEnd();
         } else {
@@ -9584,10 +10163,10 @@ const PersistentListing = module.exports.PersistentListing = class {
     if (this.registrations !== null && this.registrations !== undefined) {
       output.writeFieldBegin('registrations', Thrift.Type.LIST, 1);
       output.writeListBegin(Thrift.Type.STRUCT, this.registrations.length);
-      for (let iter327 in this.registrations) {
-        if (this.registrations.hasOwnProperty(iter327)) {
-          iter327 = this.registrations[iter327];
-          iter327[Symbol.for("write")](output);
+      for (let iter352 in this.registrations) {
+        if (this.registrations.hasOwnProperty(iter352)) {
+          iter352 = this.registrations[iter352];
+          iter352[Symbol.for("write")](output);
         }
       }
       output.writeListEnd();
@@ -9639,12 +10218,12 @@ const AdminState = module.exports.AdminState = class {
         case 1:
         if (ftype == Thrift.Type.LIST) {
           this.tokens = [];
-          const _rtmp3329 = input.readListBegin();
-          const _size328 = _rtmp3329.size || 0;
-          for (let _i330 = 0; _i330 < _size328; ++_i330) {
-            let elem331 = null;
-            elem331 = input.readString();
-            this.tokens.push(elem331);
+          const _rtmp3354 = input.readListBegin();
+          const _size353 = _rtmp3354.size || 0;
+          for (let _i355 = 0; _i355 < _size353; ++_i355) {
+            let elem356 = null;
+            elem356 = input.readString();
+            this.tokens.push(elem356);
           }
           input.readListEnd();
         } else {
@@ -9654,13 +10233,13 @@ const AdminState = module.exports.AdminState = class {
         case 2:
         if (ftype == Thrift.Type.LIST) {
           this.overrides = [];
-          const _rtmp3333 = input.readListBegin();
-          const _size332 = _rtmp3333.size || 0;
-          for (let _i334 = 0; _i334 < _size332; ++_i334) {
-            let elem335 = null;
-            elem335 = new ttypes.StatusQuery();
-            elem335[Symbol.for("read")](input);
-            this.overrides.push(elem335);
+          const _rtmp3358 = input.readListBegin();
+          const _size357 = _rtmp3358.size || 0;
+          for (let _i359 = 0; _i359 < _size357; ++_i359) {
+            let elem360 = null;
+            elem360 = new ttypes.StatusQuery();
+            elem360[Symbol.for("read")](input);
+            this.overrides.push(elem360);
           }
           input.readListEnd();
         } else {
@@ -9688,10 +10267,10 @@ const AdminState = module.exports.AdminState = class {
     if (this.tokens !== null && this.tokens !== undefined) {
       output.writeFieldBegin('tokens', Thrift.Type.LIST, 1);
       output.writeListBegin(Thrift.Type.STRING, this.tokens.length);
-      for (let iter336 in this.tokens) {
-        if (this.tokens.hasOwnProperty(iter336)) {
-          iter336 = this.tokens[iter336];
-          output.writeString(iter336);
+      for (let iter361 in this.tokens) {
+        if (this.tokens.hasOwnProperty(iter361)) {
+          iter361 = this.tokens[iter361];
+          output.writeString(iter361);
         }
       }
       output.writeListEnd();
@@ -9700,10 +10279,10 @@ const AdminState = module.exports.AdminState = class {
     if (this.overrides !== null && this.overrides !== undefined) {
       output.writeFieldBegin('overrides', Thrift.Type.LIST, 2);
       output.writeListBegin(Thrift.Type.STRUCT, this.overrides.length);
-      for (let iter337 in this.overrides) {
-        if (this.overrides.hasOwnProperty(iter337)) {
-          iter337 = this.overrides[iter337];
-          iter337[Symbol.for("write")](output);
+      for (let iter362 in this.overrides) {
+        if (this.overrides.hasOwnProperty(iter362)) {
+          iter362 = this.overrides[iter362];
+          iter362[Symbol.for("write")](output);
         }
       }
       output.writeListEnd();
@@ -10048,12 +10627,12 @@ const NodeStatus = module.exports.NodeStatus = class {
         case 10:
         if (ftype == Thrift.Type.LIST) {
           this.voters = [];
-          const _rtmp3339 = input.readListBegin();
-          const _size338 = _rtmp3339.size || 0;
-          for (let _i340 = 0; _i340 < _size338; ++_i340) {
-            let elem341 = null;
-            elem341 = input.readString();
-            this.voters.push(elem341);
+          const _rtmp3364 = input.readListBegin();
+          const _size363 = _rtmp3364.size || 0;
+          for (let _i365 = 0; _i365 < _size363; ++_i365) {
+            let elem366 = null;
+            elem366 = input.readString();
+            this.voters.push(elem366);
           }
           input.readListEnd();
         } else {
@@ -10126,10 +10705,10 @@ const NodeStatus = module.exports.NodeStatus = class {
     if (this.voters !== null && this.voters !== undefined) {
       output.writeFieldBegin('voters', Thrift.Type.LIST, 10);
       output.writeListBegin(Thrift.Type.STRING, this.voters.length);
-      for (let iter342 in this.voters) {
-        if (this.voters.hasOwnProperty(iter342)) {
-          iter342 = this.voters[iter342];
-          output.writeString(iter342);
+      for (let iter367 in this.voters) {
+        if (this.voters.hasOwnProperty(iter367)) {
+          iter367 = this.voters[iter367];
+          output.writeString(iter367);
         }
       }
       output.writeListEnd();

@@ -4844,10 +4844,10 @@ class findWithdrawn_result(object):
             if fid == 0:
                 if ftype == TType.LIST:
                     self.success = []
-                    (_etype480, _size477) = iprot.readListBegin()
-                    for _i481 in range(_size477):
-                        _elem482 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.success.append(_elem482)
+                    (_etype515, _size512) = iprot.readListBegin()
+                    for _i516 in range(_size512):
+                        _elem517 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.success.append(_elem517)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -4885,8 +4885,8 @@ class findWithdrawn_result(object):
         if self.success is not None:
             oprot.writeFieldBegin('success', TType.LIST, 0)
             oprot.writeListBegin(TType.STRING, len(self.success))
-            for iter483 in self.success:
-                oprot.writeString(iter483.encode('utf-8') if sys.version_info[0] == 2 else iter483)
+            for iter518 in self.success:
+                oprot.writeString(iter518.encode('utf-8') if sys.version_info[0] == 2 else iter518)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.invalidArgument is not None:
@@ -5391,10 +5391,10 @@ class explain_result(object):
             if fid == 0:
                 if ftype == TType.LIST:
                     self.success = []
-                    (_etype487, _size484) = iprot.readListBegin()
-                    for _i488 in range(_size484):
-                        _elem489 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.success.append(_elem489)
+                    (_etype522, _size519) = iprot.readListBegin()
+                    for _i523 in range(_size519):
+                        _elem524 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.success.append(_elem524)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -5432,8 +5432,8 @@ class explain_result(object):
         if self.success is not None:
             oprot.writeFieldBegin('success', TType.LIST, 0)
             oprot.writeListBegin(TType.STRING, len(self.success))
-            for iter490 in self.success:
-                oprot.writeString(iter490.encode('utf-8') if sys.version_info[0] == 2 else iter490)
+            for iter525 in self.success:
+                oprot.writeString(iter525.encode('utf-8') if sys.version_info[0] == 2 else iter525)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.invalidArgument is not None:
@@ -6294,11 +6294,11 @@ class listOntologies_result(object):
             if fid == 0:
                 if ftype == TType.LIST:
                     self.success = []
-                    (_etype494, _size491) = iprot.readListBegin()
-                    for _i495 in range(_size491):
-                        _elem496 = OntologyInfo()
-                        _elem496.read(iprot)
-                        self.success.append(_elem496)
+                    (_etype529, _size526) = iprot.readListBegin()
+                    for _i530 in range(_size526):
+                        _elem531 = OntologyInfo()
+                        _elem531.read(iprot)
+                        self.success.append(_elem531)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -6331,8 +6331,8 @@ class listOntologies_result(object):
         if self.success is not None:
             oprot.writeFieldBegin('success', TType.LIST, 0)
             oprot.writeListBegin(TType.STRUCT, len(self.success))
-            for iter497 in self.success:
-                iter497.write(oprot)
+            for iter532 in self.success:
+                iter532.write(oprot)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.notReady is not None:
@@ -7008,11 +7008,11 @@ class members_result(object):
             if fid == 0:
                 if ftype == TType.LIST:
                     self.success = []
-                    (_etype501, _size498) = iprot.readListBegin()
-                    for _i502 in range(_size498):
-                        _elem503 = MemberInfo()
-                        _elem503.read(iprot)
-                        self.success.append(_elem503)
+                    (_etype536, _size533) = iprot.readListBegin()
+                    for _i537 in range(_size533):
+                        _elem538 = MemberInfo()
+                        _elem538.read(iprot)
+                        self.success.append(_elem538)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -7045,8 +7045,8 @@ class members_result(object):
         if self.success is not None:
             oprot.writeFieldBegin('success', TType.LIST, 0)
             oprot.writeListBegin(TType.STRUCT, len(self.success))
-            for iter504 in self.success:
-                iter504.write(oprot)
+            for iter539 in self.success:
+                iter539.write(oprot)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.notReady is not None:
@@ -7199,10 +7199,10 @@ class owners_result(object):
             if fid == 0:
                 if ftype == TType.LIST:
                     self.success = []
-                    (_etype508, _size505) = iprot.readListBegin()
-                    for _i509 in range(_size505):
-                        _elem510 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.success.append(_elem510)
+                    (_etype543, _size540) = iprot.readListBegin()
+                    for _i544 in range(_size540):
+                        _elem545 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.success.append(_elem545)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -7240,8 +7240,8 @@ class owners_result(object):
         if self.success is not None:
             oprot.writeFieldBegin('success', TType.LIST, 0)
             oprot.writeListBegin(TType.STRING, len(self.success))
-            for iter511 in self.success:
-                oprot.writeString(iter511.encode('utf-8') if sys.version_info[0] == 2 else iter511)
+            for iter546 in self.success:
+                oprot.writeString(iter546.encode('utf-8') if sys.version_info[0] == 2 else iter546)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.invalidArgument is not None:
@@ -8056,11 +8056,11 @@ class listNamespaces_result(object):
             if fid == 0:
                 if ftype == TType.LIST:
                     self.success = []
-                    (_etype515, _size512) = iprot.readListBegin()
-                    for _i516 in range(_size512):
-                        _elem517 = NamespaceStatus()
-                        _elem517.read(iprot)
-                        self.success.append(_elem517)
+                    (_etype550, _size547) = iprot.readListBegin()
+                    for _i551 in range(_size547):
+                        _elem552 = NamespaceStatus()
+                        _elem552.read(iprot)
+                        self.success.append(_elem552)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -8098,8 +8098,8 @@ class listNamespaces_result(object):
         if self.success is not None:
             oprot.writeFieldBegin('success', TType.LIST, 0)
             oprot.writeListBegin(TType.STRUCT, len(self.success))
-            for iter518 in self.success:
-                iter518.write(oprot)
+            for iter553 in self.success:
+                iter553.write(oprot)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.invalidArgument is not None:
@@ -8352,11 +8352,11 @@ class putNamespaces_args(object):
             if fid == 1:
                 if ftype == TType.LIST:
                     self.definitions = []
-                    (_etype522, _size519) = iprot.readListBegin()
-                    for _i523 in range(_size519):
-                        _elem524 = NamespaceDefinition()
-                        _elem524.read(iprot)
-                        self.definitions.append(_elem524)
+                    (_etype557, _size554) = iprot.readListBegin()
+                    for _i558 in range(_size554):
+                        _elem559 = NamespaceDefinition()
+                        _elem559.read(iprot)
+                        self.definitions.append(_elem559)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -8380,8 +8380,8 @@ class putNamespaces_args(object):
         if self.definitions is not None:
             oprot.writeFieldBegin('definitions', TType.LIST, 1)
             oprot.writeListBegin(TType.STRUCT, len(self.definitions))
-            for iter525 in self.definitions:
-                iter525.write(oprot)
+            for iter560 in self.definitions:
+                iter560.write(oprot)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.context is not None:
@@ -8969,11 +8969,11 @@ class listTokens_result(object):
             if fid == 0:
                 if ftype == TType.LIST:
                     self.success = []
-                    (_etype529, _size526) = iprot.readListBegin()
-                    for _i530 in range(_size526):
-                        _elem531 = TokenInfo()
-                        _elem531.read(iprot)
-                        self.success.append(_elem531)
+                    (_etype564, _size561) = iprot.readListBegin()
+                    for _i565 in range(_size561):
+                        _elem566 = TokenInfo()
+                        _elem566.read(iprot)
+                        self.success.append(_elem566)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -9006,8 +9006,8 @@ class listTokens_result(object):
         if self.success is not None:
             oprot.writeFieldBegin('success', TType.LIST, 0)
             oprot.writeListBegin(TType.STRUCT, len(self.success))
-            for iter532 in self.success:
-                iter532.write(oprot)
+            for iter567 in self.success:
+                iter567.write(oprot)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.notReady is not None:
@@ -9150,10 +9150,10 @@ class revokeToken_result(object):
             if fid == 0:
                 if ftype == TType.LIST:
                     self.success = []
-                    (_etype536, _size533) = iprot.readListBegin()
-                    for _i537 in range(_size533):
-                        _elem538 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.success.append(_elem538)
+                    (_etype571, _size568) = iprot.readListBegin()
+                    for _i572 in range(_size568):
+                        _elem573 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.success.append(_elem573)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -9196,8 +9196,8 @@ class revokeToken_result(object):
         if self.success is not None:
             oprot.writeFieldBegin('success', TType.LIST, 0)
             oprot.writeListBegin(TType.STRING, len(self.success))
-            for iter539 in self.success:
-                oprot.writeString(iter539.encode('utf-8') if sys.version_info[0] == 2 else iter539)
+            for iter574 in self.success:
+                oprot.writeString(iter574.encode('utf-8') if sys.version_info[0] == 2 else iter574)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.notFound is not None:

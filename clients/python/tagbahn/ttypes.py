@@ -35,6 +35,28 @@ class Criticality(object):
     }
 
 
+class CallerKind(object):
+    """
+    How a call got its `caller`.
+
+    """
+    CONFIGURED = 0
+    AUTOMATIC = 1
+    PERSON = 2
+
+    _VALUES_TO_NAMES = {
+        0: "CONFIGURED",
+        1: "AUTOMATIC",
+        2: "PERSON",
+    }
+
+    _NAMES_TO_VALUES = {
+        "CONFIGURED": 0,
+        "AUTOMATIC": 1,
+        "PERSON": 2,
+    }
+
+
 class Signal(object):
     """
     Tells a caller what to do after its request was shed.
@@ -259,7 +281,7 @@ class CallContext(object):
      - deadlineMillis: Milliseconds that the caller will still wait; work is dropped after that. Default: 1000 for reads, 10000 for
     writes, 60000 for putOntology, and waitMillis + 5000 for long polls.
      - criticality
-     - caller: Name of the calling service, for quotas and metrics.
+     - caller: Name of the calling service, for `listCallers`, quotas and metrics. It is a claim, and grants nothing.
      - traceParent: W3C trace context, the value of a `traceparent` header.
      - token: Access token, if the cluster requires one.
      - attempt: 0 for the first attempt, 1 for the first retry, and so on.
@@ -268,12 +290,13 @@ class CallContext(object):
     NotFound, or InvalidArgument with the field `context.ns` from a method that does not declare NotFound.
      - fallback: False to keep a lookup from using the namespace's fallback list. Default true.
      - stale: True to let a lookup or query return a cached result that was current within the last second. Default false.
+     - callerKind: Default CONFIGURED.
 
     """
     thrift_spec = None
 
 
-    def __init__(self, deadlineMillis = None, criticality = None, caller = None, traceParent = None, token = None, attempt = None, ns = None, fallback = None, stale = None,):
+    def __init__(self, deadlineMillis = None, criticality = None, caller = None, traceParent = None, token = None, attempt = None, ns = None, fallback = None, stale = None, callerKind = None,):
         self.deadlineMillis = deadlineMillis
         self.criticality = criticality
         self.caller = caller
@@ -283,6 +306,7 @@ class CallContext(object):
         self.ns = ns
         self.fallback = fallback
         self.stale = stale
+        self.callerKind = callerKind
 
     def read(self, iprot):
         if iprot._fast_decode is not None and isinstance(iprot.trans, TTransport.CReadableTransport) and self.thrift_spec is not None:
@@ -338,6 +362,11 @@ class CallContext(object):
                     self.stale = iprot.readBool()
                 else:
                     iprot.skip(ftype)
+            elif fid == 10:
+                if ftype == TType.I32:
+                    self.callerKind = iprot.readI32()
+                else:
+                    iprot.skip(ftype)
             else:
                 iprot.skip(ftype)
             iprot.readFieldEnd()
@@ -384,6 +413,10 @@ class CallContext(object):
         if self.stale is not None:
             oprot.writeFieldBegin('stale', TType.BOOL, 9)
             oprot.writeBool(self.stale)
+            oprot.writeFieldEnd()
+        if self.callerKind is not None:
+            oprot.writeFieldBegin('callerKind', TType.I32, 10)
+            oprot.writeI32(self.callerKind)
             oprot.writeFieldEnd()
         oprot.writeFieldStop()
         oprot.writeStructEnd()
@@ -5231,6 +5264,468 @@ class ListInstancesResult(object):
         return not (self == other)
 
 
+class CallersQuery(object):
+    """
+    Selects recorded lookups and watches. All conditions must hold.
+
+    Attributes:
+     - serviceName: Only queries that match this service, even if it has no available instance.
+     - conceptName: Only queries that name this concept or match a service that offers it.
+     - sinceMillis: Only those seen since this time, in milliseconds since the epoch.
+     - unmet
+     - withoutInstances: Only queries that find instances now and would find none without these. At most 1000 instance ids.
+     - limit: 1 to 100000; default 10000.
+     - context
+
+    """
+    thrift_spec = None
+
+
+    def __init__(self, serviceName = None, conceptName = None, sinceMillis = None, unmet = None, withoutInstances = None, limit = None, context = None,):
+        self.serviceName = serviceName
+        self.conceptName = conceptName
+        self.sinceMillis = sinceMillis
+        self.unmet = unmet
+        self.withoutInstances = withoutInstances
+        self.limit = limit
+        self.context = context
+
+    def read(self, iprot):
+        if iprot._fast_decode is not None and isinstance(iprot.trans, TTransport.CReadableTransport) and self.thrift_spec is not None:
+            iprot._fast_decode(self, iprot, [self.__class__, self.thrift_spec])
+            return
+        iprot.readStructBegin()
+        while True:
+            (fname, ftype, fid) = iprot.readFieldBegin()
+            if ftype == TType.STOP:
+                break
+            if fid == 1:
+                if ftype == TType.STRING:
+                    self.serviceName = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                else:
+                    iprot.skip(ftype)
+            elif fid == 2:
+                if ftype == TType.STRING:
+                    self.conceptName = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                else:
+                    iprot.skip(ftype)
+            elif fid == 3:
+                if ftype == TType.I64:
+                    self.sinceMillis = iprot.readI64()
+                else:
+                    iprot.skip(ftype)
+            elif fid == 4:
+                if ftype == TType.BOOL:
+                    self.unmet = iprot.readBool()
+                else:
+                    iprot.skip(ftype)
+            elif fid == 5:
+                if ftype == TType.LIST:
+                    self.withoutInstances = []
+                    (_etype221, _size218) = iprot.readListBegin()
+                    for _i222 in range(_size218):
+                        _elem223 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.withoutInstances.append(_elem223)
+                    iprot.readListEnd()
+                else:
+                    iprot.skip(ftype)
+            elif fid == 6:
+                if ftype == TType.I32:
+                    self.limit = iprot.readI32()
+                else:
+                    iprot.skip(ftype)
+            elif fid == 10:
+                if ftype == TType.STRUCT:
+                    self.context = CallContext()
+                    self.context.read(iprot)
+                else:
+                    iprot.skip(ftype)
+            else:
+                iprot.skip(ftype)
+            iprot.readFieldEnd()
+        iprot.readStructEnd()
+
+    def write(self, oprot):
+        self.validate()
+        if oprot._fast_encode is not None and self.thrift_spec is not None:
+            oprot.trans.write(oprot._fast_encode(self, [self.__class__, self.thrift_spec]))
+            return
+        oprot.writeStructBegin('CallersQuery')
+        if self.serviceName is not None:
+            oprot.writeFieldBegin('serviceName', TType.STRING, 1)
+            oprot.writeString(self.serviceName.encode('utf-8') if sys.version_info[0] == 2 else self.serviceName)
+            oprot.writeFieldEnd()
+        if self.conceptName is not None:
+            oprot.writeFieldBegin('conceptName', TType.STRING, 2)
+            oprot.writeString(self.conceptName.encode('utf-8') if sys.version_info[0] == 2 else self.conceptName)
+            oprot.writeFieldEnd()
+        if self.sinceMillis is not None:
+            oprot.writeFieldBegin('sinceMillis', TType.I64, 3)
+            oprot.writeI64(self.sinceMillis)
+            oprot.writeFieldEnd()
+        if self.unmet is not None:
+            oprot.writeFieldBegin('unmet', TType.BOOL, 4)
+            oprot.writeBool(self.unmet)
+            oprot.writeFieldEnd()
+        if self.withoutInstances is not None:
+            oprot.writeFieldBegin('withoutInstances', TType.LIST, 5)
+            oprot.writeListBegin(TType.STRING, len(self.withoutInstances))
+            for iter224 in self.withoutInstances:
+                oprot.writeString(iter224.encode('utf-8') if sys.version_info[0] == 2 else iter224)
+            oprot.writeListEnd()
+            oprot.writeFieldEnd()
+        if self.limit is not None:
+            oprot.writeFieldBegin('limit', TType.I32, 6)
+            oprot.writeI32(self.limit)
+            oprot.writeFieldEnd()
+        if self.context is not None:
+            oprot.writeFieldBegin('context', TType.STRUCT, 10)
+            self.context.write(oprot)
+            oprot.writeFieldEnd()
+        oprot.writeFieldStop()
+        oprot.writeStructEnd()
+
+    def validate(self):
+        return
+
+    def __repr__(self):
+        L = ['%s=%r' % (key, value)
+             for key, value in self.__dict__.items()]
+        return '%s(%s)' % (self.__class__.__name__, ', '.join(L))
+
+    def __eq__(self, other):
+        return isinstance(other, self.__class__) and self.__dict__ == other.__dict__
+
+    def __ne__(self, other):
+        return not (self == other)
+
+
+class CallerInfo(object):
+    """
+    What one caller has asked for through one interface.
+
+    Attributes:
+     - caller: The name that it gave; otherwise the one service at its address, its token or its address.
+     - ns
+     - api: `thrift`, `http`, `dns`, `consul` or `eureka`.
+     - query: As `tagbahn discover` takes it, or `*` for a whole listing.
+     - services: The services that the query finds now.
+     - unavailableServices: Those that it matches but that have no available instance, and those that an unmet query found last.
+     - servicesOmitted: The number of names that the two lists lack, because each has at most 100.
+     - lastSeenMillis
+     - watching
+     - unmet: The query has found instances before, and finds none now.
+     - interactive: A person asked.
+
+    """
+    thrift_spec = None
+
+
+    def __init__(self, caller = None, ns = None, api = None, query = None, services = None, unavailableServices = None, servicesOmitted = None, lastSeenMillis = None, watching = None, unmet = None, interactive = None,):
+        self.caller = caller
+        self.ns = ns
+        self.api = api
+        self.query = query
+        self.services = services
+        self.unavailableServices = unavailableServices
+        self.servicesOmitted = servicesOmitted
+        self.lastSeenMillis = lastSeenMillis
+        self.watching = watching
+        self.unmet = unmet
+        self.interactive = interactive
+
+    def read(self, iprot):
+        if iprot._fast_decode is not None and isinstance(iprot.trans, TTransport.CReadableTransport) and self.thrift_spec is not None:
+            iprot._fast_decode(self, iprot, [self.__class__, self.thrift_spec])
+            return
+        iprot.readStructBegin()
+        while True:
+            (fname, ftype, fid) = iprot.readFieldBegin()
+            if ftype == TType.STOP:
+                break
+            if fid == 1:
+                if ftype == TType.STRING:
+                    self.caller = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                else:
+                    iprot.skip(ftype)
+            elif fid == 2:
+                if ftype == TType.STRING:
+                    self.ns = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                else:
+                    iprot.skip(ftype)
+            elif fid == 3:
+                if ftype == TType.STRING:
+                    self.api = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                else:
+                    iprot.skip(ftype)
+            elif fid == 4:
+                if ftype == TType.STRING:
+                    self.query = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                else:
+                    iprot.skip(ftype)
+            elif fid == 5:
+                if ftype == TType.LIST:
+                    self.services = []
+                    (_etype228, _size225) = iprot.readListBegin()
+                    for _i229 in range(_size225):
+                        _elem230 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.services.append(_elem230)
+                    iprot.readListEnd()
+                else:
+                    iprot.skip(ftype)
+            elif fid == 6:
+                if ftype == TType.LIST:
+                    self.unavailableServices = []
+                    (_etype234, _size231) = iprot.readListBegin()
+                    for _i235 in range(_size231):
+                        _elem236 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.unavailableServices.append(_elem236)
+                    iprot.readListEnd()
+                else:
+                    iprot.skip(ftype)
+            elif fid == 7:
+                if ftype == TType.I32:
+                    self.servicesOmitted = iprot.readI32()
+                else:
+                    iprot.skip(ftype)
+            elif fid == 8:
+                if ftype == TType.I64:
+                    self.lastSeenMillis = iprot.readI64()
+                else:
+                    iprot.skip(ftype)
+            elif fid == 9:
+                if ftype == TType.BOOL:
+                    self.watching = iprot.readBool()
+                else:
+                    iprot.skip(ftype)
+            elif fid == 10:
+                if ftype == TType.BOOL:
+                    self.unmet = iprot.readBool()
+                else:
+                    iprot.skip(ftype)
+            elif fid == 11:
+                if ftype == TType.BOOL:
+                    self.interactive = iprot.readBool()
+                else:
+                    iprot.skip(ftype)
+            else:
+                iprot.skip(ftype)
+            iprot.readFieldEnd()
+        iprot.readStructEnd()
+
+    def write(self, oprot):
+        self.validate()
+        if oprot._fast_encode is not None and self.thrift_spec is not None:
+            oprot.trans.write(oprot._fast_encode(self, [self.__class__, self.thrift_spec]))
+            return
+        oprot.writeStructBegin('CallerInfo')
+        if self.caller is not None:
+            oprot.writeFieldBegin('caller', TType.STRING, 1)
+            oprot.writeString(self.caller.encode('utf-8') if sys.version_info[0] == 2 else self.caller)
+            oprot.writeFieldEnd()
+        if self.ns is not None:
+            oprot.writeFieldBegin('ns', TType.STRING, 2)
+            oprot.writeString(self.ns.encode('utf-8') if sys.version_info[0] == 2 else self.ns)
+            oprot.writeFieldEnd()
+        if self.api is not None:
+            oprot.writeFieldBegin('api', TType.STRING, 3)
+            oprot.writeString(self.api.encode('utf-8') if sys.version_info[0] == 2 else self.api)
+            oprot.writeFieldEnd()
+        if self.query is not None:
+            oprot.writeFieldBegin('query', TType.STRING, 4)
+            oprot.writeString(self.query.encode('utf-8') if sys.version_info[0] == 2 else self.query)
+            oprot.writeFieldEnd()
+        if self.services is not None:
+            oprot.writeFieldBegin('services', TType.LIST, 5)
+            oprot.writeListBegin(TType.STRING, len(self.services))
+            for iter237 in self.services:
+                oprot.writeString(iter237.encode('utf-8') if sys.version_info[0] == 2 else iter237)
+            oprot.writeListEnd()
+            oprot.writeFieldEnd()
+        if self.unavailableServices is not None:
+            oprot.writeFieldBegin('unavailableServices', TType.LIST, 6)
+            oprot.writeListBegin(TType.STRING, len(self.unavailableServices))
+            for iter238 in self.unavailableServices:
+                oprot.writeString(iter238.encode('utf-8') if sys.version_info[0] == 2 else iter238)
+            oprot.writeListEnd()
+            oprot.writeFieldEnd()
+        if self.servicesOmitted is not None:
+            oprot.writeFieldBegin('servicesOmitted', TType.I32, 7)
+            oprot.writeI32(self.servicesOmitted)
+            oprot.writeFieldEnd()
+        if self.lastSeenMillis is not None:
+            oprot.writeFieldBegin('lastSeenMillis', TType.I64, 8)
+            oprot.writeI64(self.lastSeenMillis)
+            oprot.writeFieldEnd()
+        if self.watching is not None:
+            oprot.writeFieldBegin('watching', TType.BOOL, 9)
+            oprot.writeBool(self.watching)
+            oprot.writeFieldEnd()
+        if self.unmet is not None:
+            oprot.writeFieldBegin('unmet', TType.BOOL, 10)
+            oprot.writeBool(self.unmet)
+            oprot.writeFieldEnd()
+        if self.interactive is not None:
+            oprot.writeFieldBegin('interactive', TType.BOOL, 11)
+            oprot.writeBool(self.interactive)
+            oprot.writeFieldEnd()
+        oprot.writeFieldStop()
+        oprot.writeStructEnd()
+
+    def validate(self):
+        if self.caller is None:
+            raise TProtocolException(message='Required field caller is unset!')
+        if self.ns is None:
+            raise TProtocolException(message='Required field ns is unset!')
+        if self.api is None:
+            raise TProtocolException(message='Required field api is unset!')
+        if self.query is None:
+            raise TProtocolException(message='Required field query is unset!')
+        if self.services is None:
+            raise TProtocolException(message='Required field services is unset!')
+        if self.unavailableServices is None:
+            raise TProtocolException(message='Required field unavailableServices is unset!')
+        if self.servicesOmitted is None:
+            raise TProtocolException(message='Required field servicesOmitted is unset!')
+        if self.lastSeenMillis is None:
+            raise TProtocolException(message='Required field lastSeenMillis is unset!')
+        if self.watching is None:
+            raise TProtocolException(message='Required field watching is unset!')
+        if self.unmet is None:
+            raise TProtocolException(message='Required field unmet is unset!')
+        if self.interactive is None:
+            raise TProtocolException(message='Required field interactive is unset!')
+        return
+
+    def __repr__(self):
+        L = ['%s=%r' % (key, value)
+             for key, value in self.__dict__.items()]
+        return '%s(%s)' % (self.__class__.__name__, ', '.join(L))
+
+    def __eq__(self, other):
+        return isinstance(other, self.__class__) and self.__dict__ == other.__dict__
+
+    def __ne__(self, other):
+        return not (self == other)
+
+
+class CallersResult(object):
+    """
+    Attributes:
+     - callers
+     - total: The number of rows, including those beyond the limit.
+     - knownSinceMillis: The result has every caller since this time, unless `incomplete` gives a reason.
+     - incomplete
+
+    """
+    thrift_spec = None
+
+
+    def __init__(self, callers = None, total = None, knownSinceMillis = None, incomplete = None,):
+        self.callers = callers
+        self.total = total
+        self.knownSinceMillis = knownSinceMillis
+        self.incomplete = incomplete
+
+    def read(self, iprot):
+        if iprot._fast_decode is not None and isinstance(iprot.trans, TTransport.CReadableTransport) and self.thrift_spec is not None:
+            iprot._fast_decode(self, iprot, [self.__class__, self.thrift_spec])
+            return
+        iprot.readStructBegin()
+        while True:
+            (fname, ftype, fid) = iprot.readFieldBegin()
+            if ftype == TType.STOP:
+                break
+            if fid == 1:
+                if ftype == TType.LIST:
+                    self.callers = []
+                    (_etype242, _size239) = iprot.readListBegin()
+                    for _i243 in range(_size239):
+                        _elem244 = CallerInfo()
+                        _elem244.read(iprot)
+                        self.callers.append(_elem244)
+                    iprot.readListEnd()
+                else:
+                    iprot.skip(ftype)
+            elif fid == 2:
+                if ftype == TType.I32:
+                    self.total = iprot.readI32()
+                else:
+                    iprot.skip(ftype)
+            elif fid == 3:
+                if ftype == TType.I64:
+                    self.knownSinceMillis = iprot.readI64()
+                else:
+                    iprot.skip(ftype)
+            elif fid == 4:
+                if ftype == TType.LIST:
+                    self.incomplete = []
+                    (_etype248, _size245) = iprot.readListBegin()
+                    for _i249 in range(_size245):
+                        _elem250 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.incomplete.append(_elem250)
+                    iprot.readListEnd()
+                else:
+                    iprot.skip(ftype)
+            else:
+                iprot.skip(ftype)
+            iprot.readFieldEnd()
+        iprot.readStructEnd()
+
+    def write(self, oprot):
+        self.validate()
+        if oprot._fast_encode is not None and self.thrift_spec is not None:
+            oprot.trans.write(oprot._fast_encode(self, [self.__class__, self.thrift_spec]))
+            return
+        oprot.writeStructBegin('CallersResult')
+        if self.callers is not None:
+            oprot.writeFieldBegin('callers', TType.LIST, 1)
+            oprot.writeListBegin(TType.STRUCT, len(self.callers))
+            for iter251 in self.callers:
+                iter251.write(oprot)
+            oprot.writeListEnd()
+            oprot.writeFieldEnd()
+        if self.total is not None:
+            oprot.writeFieldBegin('total', TType.I32, 2)
+            oprot.writeI32(self.total)
+            oprot.writeFieldEnd()
+        if self.knownSinceMillis is not None:
+            oprot.writeFieldBegin('knownSinceMillis', TType.I64, 3)
+            oprot.writeI64(self.knownSinceMillis)
+            oprot.writeFieldEnd()
+        if self.incomplete is not None:
+            oprot.writeFieldBegin('incomplete', TType.LIST, 4)
+            oprot.writeListBegin(TType.STRING, len(self.incomplete))
+            for iter252 in self.incomplete:
+                oprot.writeString(iter252.encode('utf-8') if sys.version_info[0] == 2 else iter252)
+            oprot.writeListEnd()
+            oprot.writeFieldEnd()
+        oprot.writeFieldStop()
+        oprot.writeStructEnd()
+
+    def validate(self):
+        if self.callers is None:
+            raise TProtocolException(message='Required field callers is unset!')
+        if self.total is None:
+            raise TProtocolException(message='Required field total is unset!')
+        if self.knownSinceMillis is None:
+            raise TProtocolException(message='Required field knownSinceMillis is unset!')
+        if self.incomplete is None:
+            raise TProtocolException(message='Required field incomplete is unset!')
+        return
+
+    def __repr__(self):
+        L = ['%s=%r' % (key, value)
+             for key, value in self.__dict__.items()]
+        return '%s(%s)' % (self.__class__.__name__, ', '.join(L))
+
+    def __eq__(self, other):
+        return isinstance(other, self.__class__) and self.__dict__ == other.__dict__
+
+    def __ne__(self, other):
+        return not (self == other)
+
+
 class WithdrawnQuery(object):
     """
     Attributes:
@@ -5257,10 +5752,10 @@ class WithdrawnQuery(object):
             if fid == 1:
                 if ftype == TType.LIST:
                     self.instanceIds = []
-                    (_etype221, _size218) = iprot.readListBegin()
-                    for _i222 in range(_size218):
-                        _elem223 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.instanceIds.append(_elem223)
+                    (_etype256, _size253) = iprot.readListBegin()
+                    for _i257 in range(_size253):
+                        _elem258 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.instanceIds.append(_elem258)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -5284,8 +5779,8 @@ class WithdrawnQuery(object):
         if self.instanceIds is not None:
             oprot.writeFieldBegin('instanceIds', TType.LIST, 1)
             oprot.writeListBegin(TType.STRING, len(self.instanceIds))
-            for iter224 in self.instanceIds:
-                oprot.writeString(iter224.encode('utf-8') if sys.version_info[0] == 2 else iter224)
+            for iter259 in self.instanceIds:
+                oprot.writeString(iter259.encode('utf-8') if sys.version_info[0] == 2 else iter259)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.context is not None:
@@ -5439,20 +5934,20 @@ class CatalogPage(object):
             if fid == 1:
                 if ftype == TType.LIST:
                     self.added = []
-                    (_etype228, _size225) = iprot.readListBegin()
-                    for _i229 in range(_size225):
-                        _elem230 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.added.append(_elem230)
+                    (_etype263, _size260) = iprot.readListBegin()
+                    for _i264 in range(_size260):
+                        _elem265 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.added.append(_elem265)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
             elif fid == 2:
                 if ftype == TType.LIST:
                     self.removed = []
-                    (_etype234, _size231) = iprot.readListBegin()
-                    for _i235 in range(_size231):
-                        _elem236 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.removed.append(_elem236)
+                    (_etype269, _size266) = iprot.readListBegin()
+                    for _i270 in range(_size266):
+                        _elem271 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.removed.append(_elem271)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -5485,15 +5980,15 @@ class CatalogPage(object):
         if self.added is not None:
             oprot.writeFieldBegin('added', TType.LIST, 1)
             oprot.writeListBegin(TType.STRING, len(self.added))
-            for iter237 in self.added:
-                oprot.writeString(iter237.encode('utf-8') if sys.version_info[0] == 2 else iter237)
+            for iter272 in self.added:
+                oprot.writeString(iter272.encode('utf-8') if sys.version_info[0] == 2 else iter272)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.removed is not None:
             oprot.writeFieldBegin('removed', TType.LIST, 2)
             oprot.writeListBegin(TType.STRING, len(self.removed))
-            for iter238 in self.removed:
-                oprot.writeString(iter238.encode('utf-8') if sys.version_info[0] == 2 else iter238)
+            for iter273 in self.removed:
+                oprot.writeString(iter273.encode('utf-8') if sys.version_info[0] == 2 else iter273)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.token is not None:
@@ -5564,10 +6059,10 @@ class WatchTarget(object):
             if fid == 1:
                 if ftype == TType.LIST:
                     self.serviceTags = []
-                    (_etype242, _size239) = iprot.readListBegin()
-                    for _i243 in range(_size239):
-                        _elem244 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.serviceTags.append(_elem244)
+                    (_etype277, _size274) = iprot.readListBegin()
+                    for _i278 in range(_size274):
+                        _elem279 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.serviceTags.append(_elem279)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -5597,8 +6092,8 @@ class WatchTarget(object):
         if self.serviceTags is not None:
             oprot.writeFieldBegin('serviceTags', TType.LIST, 1)
             oprot.writeListBegin(TType.STRING, len(self.serviceTags))
-            for iter245 in self.serviceTags:
-                oprot.writeString(iter245.encode('utf-8') if sys.version_info[0] == 2 else iter245)
+            for iter280 in self.serviceTags:
+                oprot.writeString(iter280.encode('utf-8') if sys.version_info[0] == 2 else iter280)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.semantic is not None:
@@ -5857,21 +6352,21 @@ class WatchDelta(object):
             elif fid == 3:
                 if ftype == TType.LIST:
                     self.ranges = []
-                    (_etype249, _size246) = iprot.readListBegin()
-                    for _i250 in range(_size246):
-                        _elem251 = RowRange()
-                        _elem251.read(iprot)
-                        self.ranges.append(_elem251)
+                    (_etype284, _size281) = iprot.readListBegin()
+                    for _i285 in range(_size281):
+                        _elem286 = RowRange()
+                        _elem286.read(iprot)
+                        self.ranges.append(_elem286)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
             elif fid == 4:
                 if ftype == TType.LIST:
                     self.removed = []
-                    (_etype255, _size252) = iprot.readListBegin()
-                    for _i256 in range(_size252):
-                        _elem257 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.removed.append(_elem257)
+                    (_etype290, _size287) = iprot.readListBegin()
+                    for _i291 in range(_size287):
+                        _elem292 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.removed.append(_elem292)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -5897,15 +6392,15 @@ class WatchDelta(object):
         if self.ranges is not None:
             oprot.writeFieldBegin('ranges', TType.LIST, 3)
             oprot.writeListBegin(TType.STRUCT, len(self.ranges))
-            for iter258 in self.ranges:
-                iter258.write(oprot)
+            for iter293 in self.ranges:
+                iter293.write(oprot)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.removed is not None:
             oprot.writeFieldBegin('removed', TType.LIST, 4)
             oprot.writeListBegin(TType.STRING, len(self.removed))
-            for iter259 in self.removed:
-                oprot.writeString(iter259.encode('utf-8') if sys.version_info[0] == 2 else iter259)
+            for iter294 in self.removed:
+                oprot.writeString(iter294.encode('utf-8') if sys.version_info[0] == 2 else iter294)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         oprot.writeFieldStop()
@@ -6354,10 +6849,10 @@ class OntologyEffect(object):
             elif fid == 3:
                 if ftype == TType.LIST:
                     self.examples = []
-                    (_etype263, _size260) = iprot.readListBegin()
-                    for _i264 in range(_size260):
-                        _elem265 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.examples.append(_elem265)
+                    (_etype298, _size295) = iprot.readListBegin()
+                    for _i299 in range(_size295):
+                        _elem300 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.examples.append(_elem300)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -6383,8 +6878,8 @@ class OntologyEffect(object):
         if self.examples is not None:
             oprot.writeFieldBegin('examples', TType.LIST, 3)
             oprot.writeListBegin(TType.STRING, len(self.examples))
-            for iter266 in self.examples:
-                oprot.writeString(iter266.encode('utf-8') if sys.version_info[0] == 2 else iter266)
+            for iter301 in self.examples:
+                oprot.writeString(iter301.encode('utf-8') if sys.version_info[0] == 2 else iter301)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         oprot.writeFieldStop()
@@ -6486,40 +6981,40 @@ class ImpactChange(object):
             elif fid == 6:
                 if ftype == TType.LIST:
                     self.services = []
-                    (_etype270, _size267) = iprot.readListBegin()
-                    for _i271 in range(_size267):
-                        _elem272 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.services.append(_elem272)
+                    (_etype305, _size302) = iprot.readListBegin()
+                    for _i306 in range(_size302):
+                        _elem307 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.services.append(_elem307)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
             elif fid == 7:
                 if ftype == TType.LIST:
                     self.tokens = []
-                    (_etype276, _size273) = iprot.readListBegin()
-                    for _i277 in range(_size273):
-                        _elem278 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.tokens.append(_elem278)
+                    (_etype311, _size308) = iprot.readListBegin()
+                    for _i312 in range(_size308):
+                        _elem313 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.tokens.append(_elem313)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
             elif fid == 8:
                 if ftype == TType.LIST:
                     self.watches = []
-                    (_etype282, _size279) = iprot.readListBegin()
-                    for _i283 in range(_size279):
-                        _elem284 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.watches.append(_elem284)
+                    (_etype317, _size314) = iprot.readListBegin()
+                    for _i318 in range(_size314):
+                        _elem319 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.watches.append(_elem319)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
             elif fid == 9:
                 if ftype == TType.LIST:
                     self.callers = []
-                    (_etype288, _size285) = iprot.readListBegin()
-                    for _i289 in range(_size285):
-                        _elem290 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.callers.append(_elem290)
+                    (_etype323, _size320) = iprot.readListBegin()
+                    for _i324 in range(_size320):
+                        _elem325 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.callers.append(_elem325)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -6577,29 +7072,29 @@ class ImpactChange(object):
         if self.services is not None:
             oprot.writeFieldBegin('services', TType.LIST, 6)
             oprot.writeListBegin(TType.STRING, len(self.services))
-            for iter291 in self.services:
-                oprot.writeString(iter291.encode('utf-8') if sys.version_info[0] == 2 else iter291)
+            for iter326 in self.services:
+                oprot.writeString(iter326.encode('utf-8') if sys.version_info[0] == 2 else iter326)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.tokens is not None:
             oprot.writeFieldBegin('tokens', TType.LIST, 7)
             oprot.writeListBegin(TType.STRING, len(self.tokens))
-            for iter292 in self.tokens:
-                oprot.writeString(iter292.encode('utf-8') if sys.version_info[0] == 2 else iter292)
+            for iter327 in self.tokens:
+                oprot.writeString(iter327.encode('utf-8') if sys.version_info[0] == 2 else iter327)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.watches is not None:
             oprot.writeFieldBegin('watches', TType.LIST, 8)
             oprot.writeListBegin(TType.STRING, len(self.watches))
-            for iter293 in self.watches:
-                oprot.writeString(iter293.encode('utf-8') if sys.version_info[0] == 2 else iter293)
+            for iter328 in self.watches:
+                oprot.writeString(iter328.encode('utf-8') if sys.version_info[0] == 2 else iter328)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.callers is not None:
             oprot.writeFieldBegin('callers', TType.LIST, 9)
             oprot.writeListBegin(TType.STRING, len(self.callers))
-            for iter294 in self.callers:
-                oprot.writeString(iter294.encode('utf-8') if sys.version_info[0] == 2 else iter294)
+            for iter329 in self.callers:
+                oprot.writeString(iter329.encode('utf-8') if sys.version_info[0] == 2 else iter329)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.omitted is not None:
@@ -6689,11 +7184,11 @@ class OntologyImpact(object):
             elif fid == 2:
                 if ftype == TType.LIST:
                     self.changes = []
-                    (_etype298, _size295) = iprot.readListBegin()
-                    for _i299 in range(_size295):
-                        _elem300 = ImpactChange()
-                        _elem300.read(iprot)
-                        self.changes.append(_elem300)
+                    (_etype333, _size330) = iprot.readListBegin()
+                    for _i334 in range(_size330):
+                        _elem335 = ImpactChange()
+                        _elem335.read(iprot)
+                        self.changes.append(_elem335)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -6710,10 +7205,10 @@ class OntologyImpact(object):
             elif fid == 5:
                 if ftype == TType.LIST:
                     self.incomplete = []
-                    (_etype304, _size301) = iprot.readListBegin()
-                    for _i305 in range(_size301):
-                        _elem306 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.incomplete.append(_elem306)
+                    (_etype339, _size336) = iprot.readListBegin()
+                    for _i340 in range(_size336):
+                        _elem341 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.incomplete.append(_elem341)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -6735,8 +7230,8 @@ class OntologyImpact(object):
         if self.changes is not None:
             oprot.writeFieldBegin('changes', TType.LIST, 2)
             oprot.writeListBegin(TType.STRUCT, len(self.changes))
-            for iter307 in self.changes:
-                iter307.write(oprot)
+            for iter342 in self.changes:
+                iter342.write(oprot)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.omitted is not None:
@@ -6750,8 +7245,8 @@ class OntologyImpact(object):
         if self.incomplete is not None:
             oprot.writeFieldBegin('incomplete', TType.LIST, 5)
             oprot.writeListBegin(TType.STRING, len(self.incomplete))
-            for iter308 in self.incomplete:
-                oprot.writeString(iter308.encode('utf-8') if sys.version_info[0] == 2 else iter308)
+            for iter343 in self.incomplete:
+                oprot.writeString(iter343.encode('utf-8') if sys.version_info[0] == 2 else iter343)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         oprot.writeFieldStop()
@@ -6820,10 +7315,10 @@ class OntologyReceipt(object):
             elif fid == 2:
                 if ftype == TType.LIST:
                     self.warnings = []
-                    (_etype312, _size309) = iprot.readListBegin()
-                    for _i313 in range(_size309):
-                        _elem314 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.warnings.append(_elem314)
+                    (_etype347, _size344) = iprot.readListBegin()
+                    for _i348 in range(_size344):
+                        _elem349 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.warnings.append(_elem349)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -6862,8 +7357,8 @@ class OntologyReceipt(object):
         if self.warnings is not None:
             oprot.writeFieldBegin('warnings', TType.LIST, 2)
             oprot.writeListBegin(TType.STRING, len(self.warnings))
-            for iter315 in self.warnings:
-                oprot.writeString(iter315.encode('utf-8') if sys.version_info[0] == 2 else iter315)
+            for iter350 in self.warnings:
+                oprot.writeString(iter350.encode('utf-8') if sys.version_info[0] == 2 else iter350)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.effect is not None:
@@ -7297,10 +7792,10 @@ class FormerName(object):
             elif fid == 2:
                 if ftype == TType.LIST:
                     self.services = []
-                    (_etype319, _size316) = iprot.readListBegin()
-                    for _i320 in range(_size316):
-                        _elem321 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.services.append(_elem321)
+                    (_etype354, _size351) = iprot.readListBegin()
+                    for _i355 in range(_size351):
+                        _elem356 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.services.append(_elem356)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -7322,8 +7817,8 @@ class FormerName(object):
         if self.services is not None:
             oprot.writeFieldBegin('services', TType.LIST, 2)
             oprot.writeListBegin(TType.STRING, len(self.services))
-            for iter322 in self.services:
-                oprot.writeString(iter322.encode('utf-8') if sys.version_info[0] == 2 else iter322)
+            for iter357 in self.services:
+                oprot.writeString(iter357.encode('utf-8') if sys.version_info[0] == 2 else iter357)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         oprot.writeFieldStop()
@@ -7398,30 +7893,30 @@ class ConceptSummary(object):
             elif fid == 3:
                 if ftype == TType.LIST:
                     self.synonyms = []
-                    (_etype326, _size323) = iprot.readListBegin()
-                    for _i327 in range(_size323):
-                        _elem328 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.synonyms.append(_elem328)
+                    (_etype361, _size358) = iprot.readListBegin()
+                    for _i362 in range(_size358):
+                        _elem363 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.synonyms.append(_elem363)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
             elif fid == 4:
                 if ftype == TType.LIST:
                     self.parents = []
-                    (_etype332, _size329) = iprot.readListBegin()
-                    for _i333 in range(_size329):
-                        _elem334 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.parents.append(_elem334)
+                    (_etype367, _size364) = iprot.readListBegin()
+                    for _i368 in range(_size364):
+                        _elem369 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.parents.append(_elem369)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
             elif fid == 5:
                 if ftype == TType.LIST:
                     self.children = []
-                    (_etype338, _size335) = iprot.readListBegin()
-                    for _i339 in range(_size335):
-                        _elem340 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.children.append(_elem340)
+                    (_etype373, _size370) = iprot.readListBegin()
+                    for _i374 in range(_size370):
+                        _elem375 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.children.append(_elem375)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -7443,11 +7938,11 @@ class ConceptSummary(object):
             elif fid == 9:
                 if ftype == TType.LIST:
                     self.was = []
-                    (_etype344, _size341) = iprot.readListBegin()
-                    for _i345 in range(_size341):
-                        _elem346 = FormerName()
-                        _elem346.read(iprot)
-                        self.was.append(_elem346)
+                    (_etype379, _size376) = iprot.readListBegin()
+                    for _i380 in range(_size376):
+                        _elem381 = FormerName()
+                        _elem381.read(iprot)
+                        self.was.append(_elem381)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -7473,22 +7968,22 @@ class ConceptSummary(object):
         if self.synonyms is not None:
             oprot.writeFieldBegin('synonyms', TType.LIST, 3)
             oprot.writeListBegin(TType.STRING, len(self.synonyms))
-            for iter347 in self.synonyms:
-                oprot.writeString(iter347.encode('utf-8') if sys.version_info[0] == 2 else iter347)
+            for iter382 in self.synonyms:
+                oprot.writeString(iter382.encode('utf-8') if sys.version_info[0] == 2 else iter382)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.parents is not None:
             oprot.writeFieldBegin('parents', TType.LIST, 4)
             oprot.writeListBegin(TType.STRING, len(self.parents))
-            for iter348 in self.parents:
-                oprot.writeString(iter348.encode('utf-8') if sys.version_info[0] == 2 else iter348)
+            for iter383 in self.parents:
+                oprot.writeString(iter383.encode('utf-8') if sys.version_info[0] == 2 else iter383)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.children is not None:
             oprot.writeFieldBegin('children', TType.LIST, 5)
             oprot.writeListBegin(TType.STRING, len(self.children))
-            for iter349 in self.children:
-                oprot.writeString(iter349.encode('utf-8') if sys.version_info[0] == 2 else iter349)
+            for iter384 in self.children:
+                oprot.writeString(iter384.encode('utf-8') if sys.version_info[0] == 2 else iter384)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.childCount is not None:
@@ -7506,8 +8001,8 @@ class ConceptSummary(object):
         if self.was is not None:
             oprot.writeFieldBegin('was', TType.LIST, 9)
             oprot.writeListBegin(TType.STRUCT, len(self.was))
-            for iter350 in self.was:
-                iter350.write(oprot)
+            for iter385 in self.was:
+                iter385.write(oprot)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         oprot.writeFieldStop()
@@ -7570,11 +8065,11 @@ class ConceptList(object):
             if fid == 1:
                 if ftype == TType.LIST:
                     self.concepts = []
-                    (_etype354, _size351) = iprot.readListBegin()
-                    for _i355 in range(_size351):
-                        _elem356 = ConceptSummary()
-                        _elem356.read(iprot)
-                        self.concepts.append(_elem356)
+                    (_etype389, _size386) = iprot.readListBegin()
+                    for _i390 in range(_size386):
+                        _elem391 = ConceptSummary()
+                        _elem391.read(iprot)
+                        self.concepts.append(_elem391)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -7607,8 +8102,8 @@ class ConceptList(object):
         if self.concepts is not None:
             oprot.writeFieldBegin('concepts', TType.LIST, 1)
             oprot.writeListBegin(TType.STRUCT, len(self.concepts))
-            for iter357 in self.concepts:
-                iter357.write(oprot)
+            for iter392 in self.concepts:
+                iter392.write(oprot)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.total is not None:
@@ -7776,40 +8271,40 @@ class TokenLimits(object):
             if fid == 1:
                 if ftype == TType.LIST:
                     self.names = []
-                    (_etype361, _size358) = iprot.readListBegin()
-                    for _i362 in range(_size358):
-                        _elem363 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.names.append(_elem363)
+                    (_etype396, _size393) = iprot.readListBegin()
+                    for _i397 in range(_size393):
+                        _elem398 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.names.append(_elem398)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
             elif fid == 2:
                 if ftype == TType.LIST:
                     self.namePrefixes = []
-                    (_etype367, _size364) = iprot.readListBegin()
-                    for _i368 in range(_size364):
-                        _elem369 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.namePrefixes.append(_elem369)
+                    (_etype402, _size399) = iprot.readListBegin()
+                    for _i403 in range(_size399):
+                        _elem404 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.namePrefixes.append(_elem404)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
             elif fid == 3:
                 if ftype == TType.LIST:
                     self.tagPrefixes = []
-                    (_etype373, _size370) = iprot.readListBegin()
-                    for _i374 in range(_size370):
-                        _elem375 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.tagPrefixes.append(_elem375)
+                    (_etype408, _size405) = iprot.readListBegin()
+                    for _i409 in range(_size405):
+                        _elem410 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.tagPrefixes.append(_elem410)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
             elif fid == 4:
                 if ftype == TType.LIST:
                     self.concepts = []
-                    (_etype379, _size376) = iprot.readListBegin()
-                    for _i380 in range(_size376):
-                        _elem381 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.concepts.append(_elem381)
+                    (_etype414, _size411) = iprot.readListBegin()
+                    for _i415 in range(_size411):
+                        _elem416 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.concepts.append(_elem416)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -7827,29 +8322,29 @@ class TokenLimits(object):
         if self.names is not None:
             oprot.writeFieldBegin('names', TType.LIST, 1)
             oprot.writeListBegin(TType.STRING, len(self.names))
-            for iter382 in self.names:
-                oprot.writeString(iter382.encode('utf-8') if sys.version_info[0] == 2 else iter382)
+            for iter417 in self.names:
+                oprot.writeString(iter417.encode('utf-8') if sys.version_info[0] == 2 else iter417)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.namePrefixes is not None:
             oprot.writeFieldBegin('namePrefixes', TType.LIST, 2)
             oprot.writeListBegin(TType.STRING, len(self.namePrefixes))
-            for iter383 in self.namePrefixes:
-                oprot.writeString(iter383.encode('utf-8') if sys.version_info[0] == 2 else iter383)
+            for iter418 in self.namePrefixes:
+                oprot.writeString(iter418.encode('utf-8') if sys.version_info[0] == 2 else iter418)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.tagPrefixes is not None:
             oprot.writeFieldBegin('tagPrefixes', TType.LIST, 3)
             oprot.writeListBegin(TType.STRING, len(self.tagPrefixes))
-            for iter384 in self.tagPrefixes:
-                oprot.writeString(iter384.encode('utf-8') if sys.version_info[0] == 2 else iter384)
+            for iter419 in self.tagPrefixes:
+                oprot.writeString(iter419.encode('utf-8') if sys.version_info[0] == 2 else iter419)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.concepts is not None:
             oprot.writeFieldBegin('concepts', TType.LIST, 4)
             oprot.writeListBegin(TType.STRING, len(self.concepts))
-            for iter385 in self.concepts:
-                oprot.writeString(iter385.encode('utf-8') if sys.version_info[0] == 2 else iter385)
+            for iter420 in self.concepts:
+                oprot.writeString(iter420.encode('utf-8') if sys.version_info[0] == 2 else iter420)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         oprot.writeFieldStop()
@@ -7902,10 +8397,10 @@ class TokenRule(object):
             if fid == 1:
                 if ftype == TType.LIST:
                     self.scopes = []
-                    (_etype389, _size386) = iprot.readListBegin()
-                    for _i390 in range(_size386):
-                        _elem391 = iprot.readI32()
-                        self.scopes.append(_elem391)
+                    (_etype424, _size421) = iprot.readListBegin()
+                    for _i425 in range(_size421):
+                        _elem426 = iprot.readI32()
+                        self.scopes.append(_elem426)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -7918,20 +8413,20 @@ class TokenRule(object):
             elif fid == 3:
                 if ftype == TType.LIST:
                     self.namespaces = []
-                    (_etype395, _size392) = iprot.readListBegin()
-                    for _i396 in range(_size392):
-                        _elem397 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.namespaces.append(_elem397)
+                    (_etype430, _size427) = iprot.readListBegin()
+                    for _i431 in range(_size427):
+                        _elem432 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.namespaces.append(_elem432)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
             elif fid == 4:
                 if ftype == TType.LIST:
                     self.tags = []
-                    (_etype401, _size398) = iprot.readListBegin()
-                    for _i402 in range(_size398):
-                        _elem403 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.tags.append(_elem403)
+                    (_etype436, _size433) = iprot.readListBegin()
+                    for _i437 in range(_size433):
+                        _elem438 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.tags.append(_elem438)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -7949,8 +8444,8 @@ class TokenRule(object):
         if self.scopes is not None:
             oprot.writeFieldBegin('scopes', TType.LIST, 1)
             oprot.writeListBegin(TType.I32, len(self.scopes))
-            for iter404 in self.scopes:
-                oprot.writeI32(iter404)
+            for iter439 in self.scopes:
+                oprot.writeI32(iter439)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.limits is not None:
@@ -7960,15 +8455,15 @@ class TokenRule(object):
         if self.namespaces is not None:
             oprot.writeFieldBegin('namespaces', TType.LIST, 3)
             oprot.writeListBegin(TType.STRING, len(self.namespaces))
-            for iter405 in self.namespaces:
-                oprot.writeString(iter405.encode('utf-8') if sys.version_info[0] == 2 else iter405)
+            for iter440 in self.namespaces:
+                oprot.writeString(iter440.encode('utf-8') if sys.version_info[0] == 2 else iter440)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.tags is not None:
             oprot.writeFieldBegin('tags', TType.LIST, 4)
             oprot.writeListBegin(TType.STRING, len(self.tags))
-            for iter406 in self.tags:
-                oprot.writeString(iter406.encode('utf-8') if sys.version_info[0] == 2 else iter406)
+            for iter441 in self.tags:
+                oprot.writeString(iter441.encode('utf-8') if sys.version_info[0] == 2 else iter441)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         oprot.writeFieldStop()
@@ -8025,10 +8520,10 @@ class TokenQuery(object):
             if fid == 1:
                 if ftype == TType.LIST:
                     self.scopes = []
-                    (_etype410, _size407) = iprot.readListBegin()
-                    for _i411 in range(_size407):
-                        _elem412 = iprot.readI32()
-                        self.scopes.append(_elem412)
+                    (_etype445, _size442) = iprot.readListBegin()
+                    for _i446 in range(_size442):
+                        _elem447 = iprot.readI32()
+                        self.scopes.append(_elem447)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -8051,11 +8546,11 @@ class TokenQuery(object):
             elif fid == 5:
                 if ftype == TType.LIST:
                     self.rules = []
-                    (_etype416, _size413) = iprot.readListBegin()
-                    for _i417 in range(_size413):
-                        _elem418 = TokenRule()
-                        _elem418.read(iprot)
-                        self.rules.append(_elem418)
+                    (_etype451, _size448) = iprot.readListBegin()
+                    for _i452 in range(_size448):
+                        _elem453 = TokenRule()
+                        _elem453.read(iprot)
+                        self.rules.append(_elem453)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -8079,8 +8574,8 @@ class TokenQuery(object):
         if self.scopes is not None:
             oprot.writeFieldBegin('scopes', TType.LIST, 1)
             oprot.writeListBegin(TType.I32, len(self.scopes))
-            for iter419 in self.scopes:
-                oprot.writeI32(iter419)
+            for iter454 in self.scopes:
+                oprot.writeI32(iter454)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.limits is not None:
@@ -8098,8 +8593,8 @@ class TokenQuery(object):
         if self.rules is not None:
             oprot.writeFieldBegin('rules', TType.LIST, 5)
             oprot.writeListBegin(TType.STRUCT, len(self.rules))
-            for iter420 in self.rules:
-                iter420.write(oprot)
+            for iter455 in self.rules:
+                iter455.write(oprot)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.context is not None:
@@ -8176,10 +8671,10 @@ class TokenInfo(object):
             elif fid == 2:
                 if ftype == TType.LIST:
                     self.scopes = []
-                    (_etype424, _size421) = iprot.readListBegin()
-                    for _i425 in range(_size421):
-                        _elem426 = iprot.readI32()
-                        self.scopes.append(_elem426)
+                    (_etype459, _size456) = iprot.readListBegin()
+                    for _i460 in range(_size456):
+                        _elem461 = iprot.readI32()
+                        self.scopes.append(_elem461)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -8217,11 +8712,11 @@ class TokenInfo(object):
             elif fid == 9:
                 if ftype == TType.LIST:
                     self.rules = []
-                    (_etype430, _size427) = iprot.readListBegin()
-                    for _i431 in range(_size427):
-                        _elem432 = TokenRule()
-                        _elem432.read(iprot)
-                        self.rules.append(_elem432)
+                    (_etype465, _size462) = iprot.readListBegin()
+                    for _i466 in range(_size462):
+                        _elem467 = TokenRule()
+                        _elem467.read(iprot)
+                        self.rules.append(_elem467)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -8253,8 +8748,8 @@ class TokenInfo(object):
         if self.scopes is not None:
             oprot.writeFieldBegin('scopes', TType.LIST, 2)
             oprot.writeListBegin(TType.I32, len(self.scopes))
-            for iter433 in self.scopes:
-                oprot.writeI32(iter433)
+            for iter468 in self.scopes:
+                oprot.writeI32(iter468)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.limits is not None:
@@ -8284,8 +8779,8 @@ class TokenInfo(object):
         if self.rules is not None:
             oprot.writeFieldBegin('rules', TType.LIST, 9)
             oprot.writeListBegin(TType.STRUCT, len(self.rules))
-            for iter434 in self.rules:
-                iter434.write(oprot)
+            for iter469 in self.rules:
+                iter469.write(oprot)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.lastUsedMillis is not None:
@@ -8363,10 +8858,10 @@ class NewToken(object):
             elif fid == 3:
                 if ftype == TType.LIST:
                     self.warnings = []
-                    (_etype438, _size435) = iprot.readListBegin()
-                    for _i439 in range(_size435):
-                        _elem440 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.warnings.append(_elem440)
+                    (_etype473, _size470) = iprot.readListBegin()
+                    for _i474 in range(_size470):
+                        _elem475 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.warnings.append(_elem475)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -8392,8 +8887,8 @@ class NewToken(object):
         if self.warnings is not None:
             oprot.writeFieldBegin('warnings', TType.LIST, 3)
             oprot.writeListBegin(TType.STRING, len(self.warnings))
-            for iter441 in self.warnings:
-                oprot.writeString(iter441.encode('utf-8') if sys.version_info[0] == 2 else iter441)
+            for iter476 in self.warnings:
+                oprot.writeString(iter476.encode('utf-8') if sys.version_info[0] == 2 else iter476)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         oprot.writeFieldStop()
@@ -8526,10 +9021,10 @@ class NamespaceDefinition(object):
             elif fid == 2:
                 if ftype == TType.LIST:
                     self.fallback = []
-                    (_etype445, _size442) = iprot.readListBegin()
-                    for _i446 in range(_size442):
-                        _elem447 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.fallback.append(_elem447)
+                    (_etype480, _size477) = iprot.readListBegin()
+                    for _i481 in range(_size477):
+                        _elem482 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.fallback.append(_elem482)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -8556,8 +9051,8 @@ class NamespaceDefinition(object):
         if self.fallback is not None:
             oprot.writeFieldBegin('fallback', TType.LIST, 2)
             oprot.writeListBegin(TType.STRING, len(self.fallback))
-            for iter448 in self.fallback:
-                oprot.writeString(iter448.encode('utf-8') if sys.version_info[0] == 2 else iter448)
+            for iter483 in self.fallback:
+                oprot.writeString(iter483.encode('utf-8') if sys.version_info[0] == 2 else iter483)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.instancesMax is not None:
@@ -8931,11 +9426,11 @@ class PersistentListing(object):
             if fid == 1:
                 if ftype == TType.LIST:
                     self.registrations = []
-                    (_etype452, _size449) = iprot.readListBegin()
-                    for _i453 in range(_size449):
-                        _elem454 = RegisterQuery()
-                        _elem454.read(iprot)
-                        self.registrations.append(_elem454)
+                    (_etype487, _size484) = iprot.readListBegin()
+                    for _i488 in range(_size484):
+                        _elem489 = RegisterQuery()
+                        _elem489.read(iprot)
+                        self.registrations.append(_elem489)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -8958,8 +9453,8 @@ class PersistentListing(object):
         if self.registrations is not None:
             oprot.writeFieldBegin('registrations', TType.LIST, 1)
             oprot.writeListBegin(TType.STRUCT, len(self.registrations))
-            for iter455 in self.registrations:
-                iter455.write(oprot)
+            for iter490 in self.registrations:
+                iter490.write(oprot)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.nextCursor is not None:
@@ -9016,21 +9511,21 @@ class AdminState(object):
             if fid == 1:
                 if ftype == TType.LIST:
                     self.tokens = []
-                    (_etype459, _size456) = iprot.readListBegin()
-                    for _i460 in range(_size456):
-                        _elem461 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.tokens.append(_elem461)
+                    (_etype494, _size491) = iprot.readListBegin()
+                    for _i495 in range(_size491):
+                        _elem496 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.tokens.append(_elem496)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
             elif fid == 2:
                 if ftype == TType.LIST:
                     self.overrides = []
-                    (_etype465, _size462) = iprot.readListBegin()
-                    for _i466 in range(_size462):
-                        _elem467 = StatusQuery()
-                        _elem467.read(iprot)
-                        self.overrides.append(_elem467)
+                    (_etype500, _size497) = iprot.readListBegin()
+                    for _i501 in range(_size497):
+                        _elem502 = StatusQuery()
+                        _elem502.read(iprot)
+                        self.overrides.append(_elem502)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -9053,15 +9548,15 @@ class AdminState(object):
         if self.tokens is not None:
             oprot.writeFieldBegin('tokens', TType.LIST, 1)
             oprot.writeListBegin(TType.STRING, len(self.tokens))
-            for iter468 in self.tokens:
-                oprot.writeString(iter468.encode('utf-8') if sys.version_info[0] == 2 else iter468)
+            for iter503 in self.tokens:
+                oprot.writeString(iter503.encode('utf-8') if sys.version_info[0] == 2 else iter503)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.overrides is not None:
             oprot.writeFieldBegin('overrides', TType.LIST, 2)
             oprot.writeListBegin(TType.STRUCT, len(self.overrides))
-            for iter469 in self.overrides:
-                iter469.write(oprot)
+            for iter504 in self.overrides:
+                iter504.write(oprot)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.nextCursor is not None:
@@ -9335,10 +9830,10 @@ class NodeStatus(object):
             elif fid == 10:
                 if ftype == TType.LIST:
                     self.voters = []
-                    (_etype473, _size470) = iprot.readListBegin()
-                    for _i474 in range(_size470):
-                        _elem475 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.voters.append(_elem475)
+                    (_etype508, _size505) = iprot.readListBegin()
+                    for _i509 in range(_size505):
+                        _elem510 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.voters.append(_elem510)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -9397,8 +9892,8 @@ class NodeStatus(object):
         if self.voters is not None:
             oprot.writeFieldBegin('voters', TType.LIST, 10)
             oprot.writeListBegin(TType.STRING, len(self.voters))
-            for iter476 in self.voters:
-                oprot.writeString(iter476.encode('utf-8') if sys.version_info[0] == 2 else iter476)
+            for iter511 in self.voters:
+                oprot.writeString(iter511.encode('utf-8') if sys.version_info[0] == 2 else iter511)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.pingMillis is not None:
@@ -9449,6 +9944,7 @@ CallContext.thrift_spec = (
     (7, TType.STRING, 'ns', 'UTF8', None, ),  # 7
     (8, TType.BOOL, 'fallback', None, None, ),  # 8
     (9, TType.BOOL, 'stale', None, None, ),  # 9
+    (10, TType.I32, 'callerKind', None, None, ),  # 10
 )
 all_structs.append(NoPeersAvailable)
 NoPeersAvailable.thrift_spec = (
@@ -9881,6 +10377,43 @@ ListInstancesResult.thrift_spec = (
     (2, TType.STRING, 'nextCursor', 'UTF8', None, ),  # 2
     (3, TType.BOOL, 'degraded', None, None, ),  # 3
     (4, TType.I32, 'degradedReason', None, None, ),  # 4
+)
+all_structs.append(CallersQuery)
+CallersQuery.thrift_spec = (
+    None,  # 0
+    (1, TType.STRING, 'serviceName', 'UTF8', None, ),  # 1
+    (2, TType.STRING, 'conceptName', 'UTF8', None, ),  # 2
+    (3, TType.I64, 'sinceMillis', None, None, ),  # 3
+    (4, TType.BOOL, 'unmet', None, None, ),  # 4
+    (5, TType.LIST, 'withoutInstances', (TType.STRING, 'UTF8', False), None, ),  # 5
+    (6, TType.I32, 'limit', None, None, ),  # 6
+    None,  # 7
+    None,  # 8
+    None,  # 9
+    (10, TType.STRUCT, 'context', [CallContext, None], None, ),  # 10
+)
+all_structs.append(CallerInfo)
+CallerInfo.thrift_spec = (
+    None,  # 0
+    (1, TType.STRING, 'caller', 'UTF8', None, ),  # 1
+    (2, TType.STRING, 'ns', 'UTF8', None, ),  # 2
+    (3, TType.STRING, 'api', 'UTF8', None, ),  # 3
+    (4, TType.STRING, 'query', 'UTF8', None, ),  # 4
+    (5, TType.LIST, 'services', (TType.STRING, 'UTF8', False), None, ),  # 5
+    (6, TType.LIST, 'unavailableServices', (TType.STRING, 'UTF8', False), None, ),  # 6
+    (7, TType.I32, 'servicesOmitted', None, None, ),  # 7
+    (8, TType.I64, 'lastSeenMillis', None, None, ),  # 8
+    (9, TType.BOOL, 'watching', None, None, ),  # 9
+    (10, TType.BOOL, 'unmet', None, None, ),  # 10
+    (11, TType.BOOL, 'interactive', None, None, ),  # 11
+)
+all_structs.append(CallersResult)
+CallersResult.thrift_spec = (
+    None,  # 0
+    (1, TType.LIST, 'callers', (TType.STRUCT, [CallerInfo, None], False), None, ),  # 1
+    (2, TType.I32, 'total', None, None, ),  # 2
+    (3, TType.I64, 'knownSinceMillis', None, None, ),  # 3
+    (4, TType.LIST, 'incomplete', (TType.STRING, 'UTF8', False), None, ),  # 4
 )
 all_structs.append(WithdrawnQuery)
 WithdrawnQuery.thrift_spec = (

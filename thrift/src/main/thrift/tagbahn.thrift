@@ -32,6 +32,16 @@ enum Criticality {
   CRITICAL = 2
 }
 
+/** How a call got its `caller`. */
+enum CallerKind {
+  /** The program was given its name. Calls with the same name share a quota. */
+  CONFIGURED = 0
+  /** A library chose the name, which quotas ignore. */
+  AUTOMATIC = 1
+  /** A person is asking. The lookup is listed, but raises no alert and makes no change breaking. Quotas ignore the name. */
+  PERSON = 2
+}
+
 /** Optional metadata of a call. A node passes the remaining deadline on to the nodes that it calls. */
 struct CallContext {
   /**
@@ -40,7 +50,7 @@ struct CallContext {
    */
   1: optional i64 deadlineMillis
   2: optional Criticality criticality
-  /** Name of the calling service, for quotas and metrics. */
+  /** Name of the calling service, for `listCallers`, quotas and metrics. It is a claim, and grants nothing. */
   3: optional string caller
   /** W3C trace context, the value of a `traceparent` header. */
   4: optional string traceParent
@@ -58,6 +68,8 @@ struct CallContext {
   8: optional bool fallback
   /** True to let a lookup or query return a cached result that was current within the last second. Default false. */
   9: optional bool stale
+  /** Default CONFIGURED. */
+  10: optional CallerKind callerKind
 }
 
 // ---------------------------------------------------------------- errors
@@ -600,6 +612,54 @@ struct ListInstancesResult {
   2: optional string nextCursor
   3: optional bool degraded
   4: optional DegradedReason degradedReason
+}
+
+/** Selects recorded lookups and watches. All conditions must hold. */
+struct CallersQuery {
+  /** Only queries that match this service, even if it has no available instance. */
+  1: optional string serviceName
+  /** Only queries that name this concept or match a service that offers it. */
+  2: optional string conceptName
+  /** Only those seen since this time, in milliseconds since the epoch. */
+  3: optional i64 sinceMillis
+  4: optional bool unmet
+  /** Only queries that find instances now and would find none without these. At most 1000 instance ids. */
+  5: optional list<string> withoutInstances
+  /** 1 to 100000; default 10000. */
+  6: optional i32 limit
+  10: optional CallContext context
+}
+
+/** What one caller has asked for through one interface. */
+struct CallerInfo {
+  /** The name that it gave; otherwise the one service at its address, its token or its address. */
+  1: required string caller
+  2: required string ns
+  /** `thrift`, `http`, `dns`, `consul` or `eureka`. */
+  3: required string api
+  /** As `tagbahn discover` takes it, or `*` for a whole listing. */
+  4: required string query
+  /** The services that the query finds now. */
+  5: required list<string> services
+  /** Those that it matches but that have no available instance, and those that an unmet query found last. */
+  6: required list<string> unavailableServices
+  /** The number of names that the two lists lack, because each has at most 100. */
+  7: required i32 servicesOmitted
+  8: required i64 lastSeenMillis
+  9: required bool watching
+  /** The query has found instances before, and finds none now. */
+  10: required bool unmet
+  /** A person asked. */
+  11: required bool interactive
+}
+
+struct CallersResult {
+  1: required list<CallerInfo> callers
+  /** The number of rows, including those beyond the limit. */
+  2: required i32 total
+  /** The result has every caller since this time, unless `incomplete` gives a reason. */
+  3: required i64 knownSinceMillis
+  4: required list<string> incomplete
 }
 
 struct WithdrawnQuery {

@@ -16,6 +16,7 @@ import java.util.Optional;
  * @param namespace if empty, the token's namespace if it has exactly one, and otherwise the default namespace
  * @param fallback whether a lookup that finds nothing may be answered from the namespace's fallback list
  * @param stale whether a lookup or query may return a cached result that was current within the last second
+ * @param origin set by the receiving node; empty for its own lookups, which it does not record
  * @hidden
  */
 @Internal
@@ -30,7 +31,9 @@ public record CallContext(
         Optional<String> from,
         Optional<Namespace> namespace,
         boolean fallback,
-        boolean stale) {
+        boolean stale,
+        CallerKind callerKind,
+        Optional<Origin> origin) {
 
     /** Maximum length of a caller name, in UTF-8 bytes. */
     public static final int CALLER_BYTES_MAX = 255;
@@ -56,6 +59,33 @@ public record CallContext(
         caller.ifPresent(text -> Text.checked("caller", text, CALLER_BYTES_MAX));
         traceParent.ifPresent(text -> Text.checked("traceParent", text, TRACE_PARENT_BYTES_MAX));
         token.ifPresent(text -> Text.checked("token", text, TOKEN_BYTES_MAX));
+    }
+
+    /** Creates a context whose caller, if it has one, was configured. */
+    public CallContext(
+            Optional<Duration> deadline,
+            Criticality criticality,
+            Optional<String> caller,
+            Optional<String> traceParent,
+            Optional<String> token,
+            int attempt,
+            Optional<String> from,
+            Optional<Namespace> namespace,
+            boolean fallback,
+            boolean stale) {
+        this(
+                deadline,
+                criticality,
+                caller,
+                traceParent,
+                token,
+                attempt,
+                from,
+                namespace,
+                fallback,
+                stale,
+                CallerKind.CONFIGURED,
+                Optional.empty());
     }
 
     /** Creates a context that names no namespace. */
@@ -93,7 +123,9 @@ public record CallContext(
                 Optional.of(address),
                 namespace,
                 fallback,
-                stale);
+                stale,
+                callerKind,
+                origin);
     }
 
     /** Returns a copy whose deadline is the given time from now. */
@@ -108,17 +140,41 @@ public record CallContext(
                 from,
                 namespace,
                 fallback,
-                stale);
+                stale,
+                callerKind,
+                origin);
     }
 
     public CallContext withAttempt(int newAttempt) {
         return new CallContext(
-                deadline, criticality, caller, traceParent, token, newAttempt, from, namespace, fallback, stale);
+                deadline,
+                criticality,
+                caller,
+                traceParent,
+                token,
+                newAttempt,
+                from,
+                namespace,
+                fallback,
+                stale,
+                callerKind,
+                origin);
     }
 
     public CallContext withToken(Optional<String> newToken) {
         return new CallContext(
-                deadline, criticality, caller, traceParent, newToken, attempt, from, namespace, fallback, stale);
+                deadline,
+                criticality,
+                caller,
+                traceParent,
+                newToken,
+                attempt,
+                from,
+                namespace,
+                fallback,
+                stale,
+                callerKind,
+                origin);
     }
 
     public CallContext withNamespace(Namespace newNamespace) {
@@ -132,17 +188,73 @@ public record CallContext(
                 from,
                 Optional.of(newNamespace),
                 fallback,
-                stale);
+                stale,
+                callerKind,
+                origin);
     }
 
     public CallContext withFallback(boolean newFallback) {
         return new CallContext(
-                deadline, criticality, caller, traceParent, token, attempt, from, namespace, newFallback, stale);
+                deadline,
+                criticality,
+                caller,
+                traceParent,
+                token,
+                attempt,
+                from,
+                namespace,
+                newFallback,
+                stale,
+                callerKind,
+                origin);
     }
 
     public CallContext withStale(boolean newStale) {
         return new CallContext(
-                deadline, criticality, caller, traceParent, token, attempt, from, namespace, fallback, newStale);
+                deadline,
+                criticality,
+                caller,
+                traceParent,
+                token,
+                attempt,
+                from,
+                namespace,
+                fallback,
+                newStale,
+                callerKind,
+                origin);
+    }
+
+    public CallContext withCaller(Optional<String> name, CallerKind kind) {
+        return new CallContext(
+                deadline,
+                criticality,
+                name,
+                traceParent,
+                token,
+                attempt,
+                from,
+                namespace,
+                fallback,
+                stale,
+                kind,
+                origin);
+    }
+
+    public CallContext withOrigin(Origin newOrigin) {
+        return new CallContext(
+                deadline,
+                criticality,
+                caller,
+                traceParent,
+                token,
+                attempt,
+                from,
+                namespace,
+                fallback,
+                stale,
+                callerKind,
+                Optional.of(newOrigin));
     }
 
     /** Omits the token, because the result may be logged. */

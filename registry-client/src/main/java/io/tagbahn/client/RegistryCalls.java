@@ -287,7 +287,9 @@ final class RegistryCalls {
                     Optional.empty(),
                     usual.namespace(),
                     usual.fallback(),
-                    usual.stale());
+                    usual.stale(),
+                    usual.callerKind(),
+                    Optional.empty());
             this.timeout = timeout;
             deadlineNanos = nanos.getAsLong() + timeout.toNanos();
             counters.calls.increment();

@@ -2,6 +2,7 @@
 package io.tagbahn.wire;
 
 import io.tagbahn.model.CallContext;
+import io.tagbahn.model.CallerKind;
 import io.tagbahn.model.Criticality;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Namespace;
@@ -38,7 +39,9 @@ public final class WireContext {
                     Optional.empty(),
                     Optional.ofNullable(wire.getNs()).map(Namespace::new),
                     !wire.isSetFallback() || wire.isFallback(),
-                    wire.isStale());
+                    wire.isStale(),
+                    fromWire(wire.getCallerKind()),
+                    Optional.empty());
         } catch (InvalidArgument e) {
             throw e.within("context");
         }
@@ -89,7 +92,15 @@ public final class WireContext {
         if (context.stale()) {
             wire.setStale(true);
         }
+        if (context.callerKind() != CallerKind.CONFIGURED) {
+            wire.setCallerKind(
+                    io.tagbahn.thrift.CallerKind.valueOf(context.callerKind().name()));
+        }
         return wire;
+    }
+
+    private static CallerKind fromWire(io.tagbahn.thrift.@Nullable CallerKind wire) {
+        return wire == null ? CallerKind.CONFIGURED : CallerKind.valueOf(wire.name());
     }
 
     private static Criticality fromWire(io.tagbahn.thrift.@Nullable Criticality wire) {

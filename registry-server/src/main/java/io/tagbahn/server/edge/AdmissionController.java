@@ -2,6 +2,7 @@
 package io.tagbahn.server.edge;
 
 import io.tagbahn.model.CallContext;
+import io.tagbahn.model.CallerKind;
 import io.tagbahn.model.Criticality;
 import io.tagbahn.model.Overloaded;
 import io.tagbahn.model.Signal;
@@ -184,7 +185,10 @@ public final class AdmissionController {
     }
 
     private void checkQuota(CallContext context, Criticality criticality, SocketAddress peer) {
-        String caller = context.caller().orElseGet(() -> host(peer));
+        String caller = context.callerKind() == CallerKind.CONFIGURED
+                        && context.caller().isPresent()
+                ? context.caller().get()
+                : host(peer);
         if (hasQuota.test(context, caller)) {
             return;
         }

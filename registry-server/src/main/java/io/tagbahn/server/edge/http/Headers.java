@@ -3,6 +3,7 @@ package io.tagbahn.server.edge.http;
 
 import io.netty.handler.codec.http.HttpHeaders;
 import io.tagbahn.model.CallContext;
+import io.tagbahn.model.CallerKind;
 import io.tagbahn.model.Criticality;
 import io.tagbahn.model.InvalidArgument;
 import java.time.Duration;
@@ -20,6 +21,7 @@ final class Headers {
     static final String DEADLINE = "tagbahn-deadline-millis";
     static final String CRITICALITY = "tagbahn-criticality";
     static final String CALLER = "tagbahn-caller";
+    static final String CALLER_KIND = "tagbahn-caller-kind";
     static final String ATTEMPT = "tagbahn-attempt";
     static final String TRACE_PARENT = "traceparent";
     static final String AUTHORIZATION = "authorization";
@@ -64,8 +66,21 @@ final class Headers {
             throw new InvalidArgument(ATTEMPT, "must be between 0 and " + Integer.MAX_VALUE + ", got " + attempt);
         }
         Criticality criticality = criticality(headers);
+        CallerKind kind = callerKind(headers);
         try {
-            return new CallContext(deadline, criticality, caller, trace, token, (int) attempt);
+            return new CallContext(
+                    deadline,
+                    criticality,
+                    caller,
+                    trace,
+                    token,
+                    (int) attempt,
+                    Optional.empty(),
+                    Optional.empty(),
+                    true,
+                    false,
+                    kind,
+                    Optional.empty());
         } catch (InvalidArgument e) {
             throw e.at(
                     switch (e.field()) {
@@ -99,6 +114,18 @@ final class Headers {
     static boolean showProxy(Map<String, String> headers) {
         return !Collections.disjoint(headers.keySet(), FORWARDING)
                 || named(headers, AUTHORIZATION).filter(text -> !isBearer(text)).isPresent();
+    }
+
+    private static CallerKind callerKind(Map<String, String> headers) {
+        String text = headers.getOrDefault(CALLER_KIND, "configured");
+        return switch (text.toLowerCase(Locale.ROOT)) {
+            case "configured" -> CallerKind.CONFIGURED;
+            case "automatic" -> CallerKind.AUTOMATIC;
+            case "person" -> CallerKind.PERSON;
+            default ->
+                throw new InvalidArgument(
+                        CALLER_KIND, "must be one of configured, automatic, person, got '" + text + "'");
+        };
     }
 
     private static Criticality criticality(Map<String, String> headers) {

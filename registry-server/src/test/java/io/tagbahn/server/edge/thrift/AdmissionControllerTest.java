@@ -16,6 +16,7 @@ import io.tagbahn.server.admission.AdmissionMode;
 import io.tagbahn.server.admission.AdmissionTerms;
 import io.tagbahn.server.edge.AdmissionController;
 import io.tagbahn.thrift.CallContext;
+import io.tagbahn.thrift.CallerKind;
 import io.tagbahn.thrift.Discovery;
 import io.tagbahn.thrift.Registry;
 import io.tagbahn.wire.WireErrors;
@@ -221,6 +222,16 @@ final class AdmissionControllerTest {
                 .isEqualTo(1);
         assertThat(door.reject("heartbeat", 0, nowNanos)).isEmpty();
         assertThat(new ThriftAdmission(front).admitted(named, call()).caller()).contains("greedy");
+    }
+
+    @Test
+    void quotasIgnoreNamesThatNobodyConfigured() {
+        assertThat(door.reject("tagDiscover", 0, nowNanos)).isEmpty();
+        for (CallerKind kind : CallerKind.values()) {
+            new ThriftAdmission(front)
+                    .admitted(new CallContext().setCaller("checkout").setCallerKind(kind), call());
+        }
+        assertThat(asked).containsExactly("checkout", "0.0.0.0", "0.0.0.0");
     }
 
     @Test

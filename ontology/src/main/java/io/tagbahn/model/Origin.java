@@ -1,0 +1,47 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.model;
+
+import io.tagbahn.annotation.Internal;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.SocketAddress;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * Where a node received a request from. It is never sent over the wire.
+ *
+ * @param stream if the request opens an event stream, completes when the stream ends
+ * @hidden
+ */
+@Internal
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know the tag @hidden
+public record Origin(Api api, Optional<InetAddress> address, Optional<CompletionStage<?>> stream) {
+
+    /** The interfaces of a node. The constants are stored by name. */
+    public enum Api {
+        THRIFT,
+        HTTP,
+        DNS,
+        CONSUL,
+        EUREKA;
+
+        @Override
+        public String toString() {
+            return name().toLowerCase(Locale.ROOT);
+        }
+    }
+
+    public static Origin of(Api api, SocketAddress peer) {
+        return new Origin(
+                api,
+                peer instanceof InetSocketAddress socket ? Optional.ofNullable(socket.getAddress()) : Optional.empty(),
+                Optional.empty());
+    }
+
+    /** Returns a copy for a request that opens an event stream. */
+    public Origin until(CompletionStage<?> streamEnded) {
+        return new Origin(api, address, Optional.of(streamEnded));
+    }
+}
