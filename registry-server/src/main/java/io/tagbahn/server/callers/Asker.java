@@ -1,0 +1,51 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.server.callers;
+
+import io.tagbahn.model.Host;
+import io.tagbahn.model.Namespace;
+import io.tagbahn.model.Origin;
+import io.tagbahn.server.access.Access;
+import java.net.InetAddress;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Who has asked a question, and under which conditions. All of it is a claim, except the token.
+ *
+ * @param name empty for a caller that is known only by its {@code address}
+ * @param isInferred whether the name is that of the one service at the caller's address
+ * @param tokenId the {@link Principal#id} of the caller
+ * @param fallback whether the namespace's fallback list may answer
+ * @param interactive whether a person asked
+ */
+public record Asker(
+        String name,
+        boolean isInferred,
+        @Nullable InetAddress address,
+        String tokenId,
+        Origin.Api api,
+        Namespace namespace,
+        boolean fallback,
+        boolean interactive) {
+
+    /** The ids of the callers that have no token of their own. */
+    private static final Set<String> SHARED_IDS = Set.of("open", Access.ANONYMOUS, "dns");
+
+    /** Returns this caller as the service that is registered at its address. */
+    public Asker as(String service) {
+        return new Asker(service, true, null, tokenId, api, namespace, fallback, interactive);
+    }
+
+    /** Returns the name, or else the token, or else the address. */
+    public String label() {
+        if (!name.isEmpty()) {
+            return name;
+        }
+        if (!SHARED_IDS.contains(tokenId)) {
+            return "token " + tokenId;
+        }
+        return address == null
+                ? Access.UNKNOWN
+                : Host.ofAddress(address.getAddress()).toString();
+    }
+}

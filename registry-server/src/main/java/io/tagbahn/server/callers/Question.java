@@ -1,0 +1,159 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.server.callers;
+
+import io.tagbahn.model.InstanceQuery;
+import io.tagbahn.model.Iri;
+import io.tagbahn.model.Selector;
+import io.tagbahn.model.TagPattern;
+import io.tagbahn.model.Where;
+import io.tagbahn.semantics.Concepts;
+import io.tagbahn.semantics.MatchQuery;
+import io.tagbahn.server.access.Permission;
+import io.tagbahn.server.access.Permissions;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** What a lookup or a watch asks for, with enough detail to ask it again. */
+public sealed interface Question {
+
+    /** Returns the names, tags, concepts and statements that select instances. Filters are not among them. */
+    List<String> terms();
+
+    /** Returns the filters that every instance of the result has passed. */
+    default Selector selector() {
+        return Selector.NONE;
+    }
+
+    /** Returns what a token needs in order to ask. */
+    default Permission permission() {
+        return Permissions.READ;
+    }
+
+    /** Returns the question of an exact lookup. Whoever reads more tags at once than a query may have is copying the registry. */
+    static Question of(List<String> entries, Where where) {
+        return entries.size() > InstanceQuery.TERMS_MAX ? Everything.INSTANCES : new Entries(entries, where);
+    }
+
+    /**
+     * A whole listing.
+     *
+     * @param withConcepts whether the reader also learns or infers the concepts of what is listed
+     */
+    record Everything(boolean withConcepts) implements Question {
+        public static final Everything INSTANCES = new Everything(false);
+        public static final Everything WITH_CONCEPTS = new Everything(true);
+
+        @Override
+        public List<String> terms() {
+            return List.of();
+        }
+    }
+
+    /**
+     * The instances that have any of the entries as their service name or as a tag.
+     *
+     * @param entries in canonical spelling
+     */
+    record Entries(List<String> entries, Where where) implements Question {
+        public Entries {
+            entries = List.copyOf(entries);
+        }
+
+        @Override
+        public List<String> terms() {
+            return entries;
+        }
+
+        @Override
+        public Selector selector() {
+            return new Selector(where, List.of());
+        }
+
+        @Override
+        public Permission permission() {
+            return Permissions.readTags(entries);
+        }
+    }
+
+    /** The instances of a service. With {@code anyCase}, as in DNS and Eureka's API, the name is in lower case. */
+    record Service(String name, boolean anyCase, Selector selector) implements Question {
+        @Override
+        public List<String> terms() {
+            return List.of(name);
+        }
+    }
+
+    /** A semantic query. */
+    record Semantic(MatchQuery query, Selector selector) implements Question {
+        @Override
+        public List<String> terms() {
+            return List.of(query.pattern().spelling());
+        }
+
+        @Override
+        public Permission permission() {
+            return Permissions.readPattern(query.pattern()).and(Permissions.selectByTags(selector.entries()));
+        }
+    }
+
+    /** A query over several terms. */
+    record Query(InstanceQuery query) implements Question {
+        @Override
+        public List<String> terms() {
+            return Stream.of(query.all(), query.any(), query.not(), query.prefer())
+                    .flatMap(List::stream)
+                    .toList();
+        }
+
+        @Override
+        public Selector selector() {
+            return new Selector(query.where(), List.of());
+        }
+
+        @Override
+        public Permission permission() {
+            return Permissions.readQuery(query);
+        }
+    }
+
+    /** The instances of the one concept that a DNS label, in lower case, stands for. */
+    record DnsLabel(String label) implements Question {
+        @Override
+        public List<String> terms() {
+            return List.of(label);
+        }
+
+        /** Returns the query for the label's concept, or empty if no single concept has that name. */
+        public Optional<MatchQuery> resolve(Concepts concepts) {
+            List<Iri> found = concepts.candidates(label);
+            return found.size() == 1
+                    ? Optional.of(MatchQuery.of(new TagPattern.Concept(found.get(0))))
+                    : Optional.empty();
+        }
+    }
+
+    /**
+     * The instances of the service with this name, in lower case, or else those of the concept.
+     *
+     * @param tags Consul's tags, which are any text and match in any case
+     */
+    record ConsulName(String name, List<String> tags) implements Question {
+        public ConsulName {
+            tags = List.copyOf(tags);
+        }
+
+        @Override
+        public List<String> terms() {
+            return List.of(name);
+        }
+    }
+
+    /** The instances behind a virtual address, in lower case: those of the service or else the concept, and those with the tag. */
+    record EurekaVip(String name) implements Question {
+        @Override
+        public List<String> terms() {
+            return List.of(name);
+        }
+    }
+}

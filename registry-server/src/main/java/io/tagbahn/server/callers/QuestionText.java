@@ -1,0 +1,111 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.server.callers;
+
+import io.tagbahn.model.CallerRow;
+import io.tagbahn.model.InstanceQuery;
+import io.tagbahn.model.Iri;
+import io.tagbahn.model.MatchMode;
+import io.tagbahn.semantics.Concepts;
+import java.util.List;
+import java.util.Locale;
+import java.util.StringJoiner;
+import java.util.function.Predicate;
+
+/**
+ * Writes a question as the arguments of {@code tagbahn discover}. A single name or concept stands alone.
+ *
+ * @param isShown whether the reader may see a term; the others appear as an ellipsis
+ */
+public record QuestionText(Concepts concepts, Predicate<String> isShown) {
+
+    private static final int CHARS_MAX = 1_000;
+    private static final String ELLIPSIS = "…";
+
+    /** Creates a writer for a reader who may see every term. */
+    public QuestionText(Concepts concepts) {
+        this(concepts, term -> true);
+    }
+
+    public String of(Question question) {
+        if (question instanceof Question.Everything) {
+            return CallerRow.EVERYTHING;
+        }
+        StringJoiner text = new StringJoiner(" ");
+        if (question instanceof Question.Query query) {
+            addQuery(text, query.query());
+        } else if (question instanceof Question.Semantic semantic) {
+            text.add(term(semantic.query().pattern().spelling()));
+            addMode(text, semantic.query().mode());
+            if (semantic.query().subjects()) {
+                text.add("--subjects");
+            }
+        } else if (question.terms().size() == 1) {
+            text.add(exact(question.terms().get(0)));
+        } else {
+            question.terms().forEach(entry -> text.add("--tag " + exact(entry)));
+        }
+        addFilters(text, question);
+        String whole = text.toString();
+        return whole.codePointCount(0, whole.length()) <= CHARS_MAX
+                ? whole
+                : whole.substring(0, whole.offsetByCodePoints(0, CHARS_MAX)) + ELLIPSIS;
+    }
+
+    private void addQuery(StringJoiner text, InstanceQuery query) {
+        if (query.any().isEmpty()
+                && query.not().isEmpty()
+                && query.prefer().isEmpty()
+                && query.all().size() == 1) {
+            text.add(term(query.all().get(0)));
+        } else {
+            query.all().forEach(each -> text.add("--all " + term(each)));
+            query.any().forEach(each -> text.add("--any " + term(each)));
+            query.not().forEach(each -> text.add("--not " + term(each)));
+            query.prefer().forEach(each -> text.add("--prefer " + term(each)));
+        }
+        addMode(text, query.mode());
+        if (query.substitutes()) {
+            text.add("--substitutes");
+        }
+    }
+
+    private static void addMode(StringJoiner text, MatchMode mode) {
+        if (mode != MatchMode.SPECIALISE) {
+            text.add("--mode " + mode.name().toLowerCase(Locale.ROOT));
+        }
+    }
+
+    private void addFilters(StringJoiner text, Question question) {
+        question.selector()
+                .where()
+                .conditions()
+                .forEach((key, value) -> text.add("--where " + key + "="
+                        + (key.equals("tag") || key.equals("service") ? exact(value) : quoted(value))));
+        question.selector().tags().forEach(tag -> text.add("--where tag=" + exact(tag.spelling())));
+        if (question instanceof Question.ConsulName consul) {
+            consul.tags().forEach(tag -> text.add("--where tag=" + exact(tag)));
+        }
+    }
+
+    /** Writes a concept's IRI as its short name. A former name stays what it is. */
+    private String term(String term) {
+        if (!isShown.test(term)) {
+            return ELLIPSIS;
+        }
+        String name = term.substring(
+                Math.max(term.lastIndexOf('#'), Math.max(term.lastIndexOf('/'), term.lastIndexOf(':'))) + 1);
+        boolean isIri = !name.isEmpty()
+                && concepts.candidates(name).stream().map(Iri::value).toList().equals(List.of(term));
+        return quoted(isIri ? name : term);
+    }
+
+    private String exact(String entry) {
+        return isShown.test(entry) ? quoted(entry) : ELLIPSIS;
+    }
+
+    /** Quotes what a shell would split, and what could be taken for a listing. */
+    private static String quoted(String word) {
+        boolean isPlain = !word.isEmpty() && word.chars().noneMatch(c -> c <= ' ' || "'\"*<>".indexOf(c) >= 0);
+        return isPlain ? word : "'" + word.replace("'", "'\\''") + "'";
+    }
+}

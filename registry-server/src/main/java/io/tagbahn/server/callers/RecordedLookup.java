@@ -1,0 +1,37 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.server.callers;
+
+import java.util.List;
+
+/**
+ * One row of the record: a question that a caller has asked, once or many times.
+ *
+ * @param network a hash of the address from which it first came, by which a flood is told from other callers
+ * @param lastFound the services in the last result that had any; empty if there has been none
+ */
+public record RecordedLookup(
+        Asker asker,
+        Question question,
+        int network,
+        long firstSeenMillis,
+        long lastSeenMillis,
+        boolean watching,
+        List<String> lastFound) {
+
+    public RecordedLookup {
+        lastFound = List.copyOf(lastFound);
+    }
+
+    /** Merges two nodes' rows for the same caller and question. */
+    public RecordedLookup merge(RecordedLookup other) {
+        boolean isLater = lastSeenMillis >= other.lastSeenMillis;
+        return new RecordedLookup(
+                asker,
+                question,
+                network,
+                Math.min(firstSeenMillis, other.firstSeenMillis),
+                Math.max(lastSeenMillis, other.lastSeenMillis),
+                watching || other.watching,
+                other.lastFound.isEmpty() || (isLater && !lastFound.isEmpty()) ? lastFound : other.lastFound);
+    }
+}

@@ -1,0 +1,235 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.server.callers;
+
+import io.tagbahn.model.Instance;
+import io.tagbahn.model.Namespace;
+import io.tagbahn.model.Scope;
+import io.tagbahn.model.Tag;
+import io.tagbahn.model.Where;
+import io.tagbahn.semantics.Closure;
+import io.tagbahn.semantics.Concepts;
+import io.tagbahn.semantics.TagIndex;
+import io.tagbahn.server.access.Permissions;
+import io.tagbahn.server.access.Principal;
+import io.tagbahn.server.inference.MeaningSince;
+import io.tagbahn.server.inference.QueryForecast;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.IntPredicate;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
+
+/**
+ * Answers questions from instances in memory, under a closure that need not be active. Instances that differ only in what filters look at form a
+ * numbered group, and a result is a set of group numbers. Add all instances before the first question. Not thread-safe.
+ */
+public final class Replay {
+
+    /** Whether lookups return an instance. */
+    public enum Standing {
+        AVAILABLE,
+        /** Available, but an operator is about to drain or deregister it. */
+        LEAVING,
+        UNAVAILABLE
+    }
+
+    /** Instances that have the same entries. */
+    public record Group(Namespace namespace, String service, List<String> tags, Standing standing) {}
+
+    private record View(Namespace namespace, Closure closure) {}
+
+    private final boolean hasFilters;
+    private final List<Group> groups = new ArrayList<>();
+    /** The instances of each group. One stands for all if no question has a filter. */
+    private final Map<Group, List<Instance>> members = new HashMap<>();
+
+    private final Map<Namespace, Map<String, List<Integer>>> byEntry = new HashMap<>();
+    private final Map<Namespace, Map<String, List<Integer>>> byFoldedService = new HashMap<>();
+    private final Map<View, Map<String, List<Integer>>> byFoldedConcept = new HashMap<>();
+    private final Map<View, TagIndex> indexes = new HashMap<>();
+    private final Map<Set<Standing>, BitSet> byStandings = new HashMap<>();
+
+    /** @param questions all that will be asked */
+    public Replay(Collection<Question> questions) {
+        this.hasFilters =
+                questions.stream().anyMatch(question -> !question.selector().isNone());
+    }
+
+    public void add(Instance instance, List<String> tags, Standing standing) {
+        Group group = new Group(instance.namespace(), instance.serviceName().value(), tags, standing);
+        List<Instance> instances = members.computeIfAbsent(group, first -> new ArrayList<>(1));
+        if (instances.isEmpty()) {
+            Integer number = groups.size();
+            groups.add(group);
+            put(byEntry, group.namespace(), group.service(), number);
+            put(byFoldedService, group.namespace(), folded(group.service()), number);
+            tags.forEach(tag -> put(byEntry, group.namespace(), tag, number));
+        }
+        if (instances.isEmpty() || hasFilters) {
+            instances.add(instance);
+        }
+    }
+
+    private static <K> void put(Map<K, Map<String, List<Integer>>> index, K scope, String name, Integer group) {
+        index.computeIfAbsent(scope, first -> new HashMap<>())
+                .computeIfAbsent(name, first -> new ArrayList<>(1))
+                .add(group);
+    }
+
+    private static <K> IntStream get(Map<K, Map<String, List<Integer>>> index, K scope, String name) {
+        return index.getOrDefault(scope, Map.of()).getOrDefault(name, List.of()).stream()
+                .mapToInt(Integer::intValue);
+    }
+
+    public Group group(int number) {
+        return groups.get(number);
+    }
+
+    /**
+     * Returns the groups that a question finds in one namespace. It does not check the question's permission.
+     *
+     * @param caller whose token limits what is visible
+     * @param standings the instances that count
+     * @throws InvalidArgument if a short name is ambiguous
+     */
+    public BitSet matches(
+            Question question, Namespace namespace, Closure closure, Principal caller, Set<Standing> standings) {
+        View view = new View(namespace, closure);
+        BitSet counted = byStandings.computeIfAbsent(
+                standings,
+                first -> setOf(IntStream.range(0, groups.size())
+                        .filter(group -> standings.contains(group(group).standing()))));
+        Where where = question.selector().where();
+        if (question instanceof Question.Query query) {
+            BitSet candidates = where.conditions().isEmpty()
+                    ? counted
+                    : setOf(counted.stream().filter(group -> meets(group, where)));
+            return forecast(view, caller).query(query.query(), MeaningSince.NOW, candidates);
+        }
+        List<String> required = question.selector().entries();
+        return setOf(unfiltered(question, view, caller)
+                .filter(counted::get)
+                .filter(group -> meets(group, where) && required.stream().allMatch(entry -> has(group(group), entry))));
+    }
+
+    private IntStream unfiltered(Question question, View view, Principal caller) {
+        IntPredicate isVisible = group -> isVisible(group(group), view.closure(), caller);
+        if (question instanceof Question.Entries exact) {
+            return exact.entries().stream().flatMapToInt(entry -> under(view, caller, entry));
+        } else if (question instanceof Question.Semantic semantic) {
+            return forecast(view, caller).matches(semantic.query(), MeaningSince.NOW).stream();
+        } else if (question instanceof Question.DnsLabel dns) {
+            return dns.resolve(view.closure().concepts()).stream()
+                    .flatMapToInt(query -> forecast(view, caller).matches(query, MeaningSince.NOW).stream());
+        } else if (question instanceof Question.Service service) {
+            return get(byFoldedService, view.namespace(), folded(service.name()))
+                    .filter(group -> service.anyCase() || group(group).service().equals(service.name()))
+                    .filter(isVisible);
+        } else if (question instanceof Question.ConsulName consul) {
+            return serviceOrConcept(consul.name(), view, caller)
+                    .filter(group -> consul.tags().stream().allMatch(tag -> hasConsulTag(group(group), tag)));
+        } else if (question instanceof Question.EurekaVip vip) {
+            return IntStream.concat(serviceOrConcept(vip.name(), view, caller), under(view, caller, vip.name()));
+        }
+        return IntStream.range(0, groups.size())
+                .filter(group -> group(group).namespace().equals(view.namespace()))
+                .filter(isVisible);
+    }
+
+    /** A service hides the concept of the same name, even while none of its instances is available. */
+    private IntStream serviceOrConcept(String name, View view, Principal caller) {
+        BitSet service = setOf(get(byFoldedService, view.namespace(), name)
+                .filter(group -> isVisible(group(group), view.closure(), caller)));
+        if (!service.isEmpty()) {
+            return service.stream();
+        }
+        Concepts concepts = view.closure().concepts();
+        if (byFoldedConcept.putIfAbsent(view, new HashMap<>()) == null) {
+            IntStream.range(0, groups.size())
+                    .filter(group -> group(group).namespace().equals(view.namespace()))
+                    .forEach(group -> concepts.shortNamesOffered(
+                                    group(group).service(), group(group).tags())
+                            .forEach(concept -> put(byFoldedConcept, view, folded(concept), group)));
+        }
+        return get(byFoldedConcept, view, name).filter(number -> {
+            Group group = group(number);
+            return caller.isUnlimited(Scope.READ)
+                    || (isVisible(group, view.closure(), caller)
+                            && concepts
+                                    .shortNamesOffered(group.service(), visibleTags(group, view.closure(), caller))
+                                    .stream()
+                                    .anyMatch(name::equalsIgnoreCase));
+        });
+    }
+
+    /** A Consul tag that is not valid here is stored in percent-encoding. */
+    private static boolean hasConsulTag(Group group, String tag) {
+        String encoded = URLEncoder.encode(tag, StandardCharsets.UTF_8).replace("+", "%20");
+        return tag.equalsIgnoreCase(group.service())
+                || group.tags().stream().anyMatch(own -> own.equalsIgnoreCase(tag) || own.equalsIgnoreCase(encoded));
+    }
+
+    /** Returns true if a caller may see a group's instances, by their service name or by a tag. */
+    public static boolean isVisible(Group group, Closure closure, Principal caller) {
+        return Permissions.mayReadOn(caller, group.service(), closure).test(group.service())
+                || !visibleTags(group, closure, caller).isEmpty();
+    }
+
+    /** Returns the tags of a group that a caller may see. */
+    public static List<String> visibleTags(Group group, Closure closure, Principal caller) {
+        return group.tags().stream()
+                .filter(tag -> Permissions.mayReadOn(caller, tag, closure).test(group.service()))
+                .toList();
+    }
+
+    private IntStream under(View view, Principal caller, String entry) {
+        if (!byEntry.getOrDefault(view.namespace(), Map.of()).containsKey(entry)) {
+            return IntStream.empty();
+        }
+        Predicate<String> isVisible = Permissions.mayReadOn(caller, entry, view.closure());
+        return get(byEntry, view.namespace(), entry)
+                .filter(group -> isVisible.test(group(group).service()));
+    }
+
+    private QueryForecast forecast(View view, Principal caller) {
+        TagIndex index = indexes.computeIfAbsent(
+                view,
+                first -> TagIndex.of(
+                        view.closure(),
+                        byEntry.getOrDefault(view.namespace(), Map.of()).keySet().stream()
+                                .map(Tag::parse)
+                                .toList()));
+        return new QueryForecast(
+                index,
+                (entry, role) -> under(view, caller, entry)
+                        .filter(group -> role == QueryForecast.Role.NAME_OR_TAG
+                                || group(group).service().equals(entry)));
+    }
+
+    private boolean meets(int group, Where where) {
+        return where.conditions().isEmpty()
+                || members.getOrDefault(group(group), List.of()).stream().anyMatch(where::accepts);
+    }
+
+    private static boolean has(Group group, String entry) {
+        return group.service().equals(entry) || group.tags().contains(entry);
+    }
+
+    private static BitSet setOf(IntStream groups) {
+        BitSet set = new BitSet();
+        groups.forEach(set::set);
+        return set;
+    }
+
+    private static String folded(String name) {
+        return name.toLowerCase(Locale.ROOT);
+    }
+}
