@@ -2,7 +2,7 @@
 #
 # Values that turn on every optional part of the chart, for .ci/check-chart and test-chart.py.
 anonymousRead: [default, shop]
-dns: {enabled: true}
+dns: {enabled: true, namespaces: [shop]}
 nodes:
   settings: {limits.instances: 2000000, compat.consul: true}
 tls:

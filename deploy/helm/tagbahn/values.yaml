@@ -74,9 +74,11 @@ tls:
 # Tagbahn namespaces that can be read without a token. If there are any, they must include default. "*" means all.
 anonymousRead: []
 
-# A Service that answers DNS queries on port 53. DNS carries no tokens, so it needs anonymousRead.
+# A Service that answers DNS queries on port 53. DNS carries no tokens, so it needs dns.namespaces or anonymousRead.
 dns:
   enabled: false
+  # The only Tagbahn namespaces that DNS answers for. "*" means all. Unlike anonymousRead, this leaves HTTP and Thrift closed.
+  namespaces: []
   service:
     type: ClusterIP
     # A fixed address, for the forwarding rule in the cluster's DNS server.

@@ -75,6 +75,9 @@ spec:
         {{- end }}
         {{- if .Values.dns.enabled }}
         - --set=dns.listen=0.0.0.0:8600
+        {{- with .Values.dns.namespaces }}
+        - --set=dns.namespaces={{ has "*" . | ternary "*" (join "," .) }}
+        {{- end }}
         {{- end }}
         {{- range $key, $value := $nodes.settings }}
         - {{ include "tagbahn.literal" (printf "--set=%s=%s" $key (kindIs "string" $value | ternary $value (toJson $value))) }}

@@ -12,7 +12,7 @@
 {{- end }}
 
 {{- $managed := list "node.id" "node.listen" "node.advertise" "node.data-dir" "node.zone" "node.region" "cluster.seeds" "cluster.listen"
-  "cluster.keys-dir" "tls.cert" "tls.key" "http.listen" "dns.listen" "access.mode" "access.anonymous" "access.anonymous-namespaces" }}
+  "cluster.keys-dir" "tls.cert" "tls.key" "http.listen" "dns.listen" "dns.namespaces" "access.mode" "access.anonymous" "access.anonymous-namespaces" }}
 {{- range $key, $_ := .Values.nodes.settings }}
   {{- if has $key $managed }}
     {{- fail (printf "nodes.settings: the chart sets %s itself; remove it, and see values.yaml for the matching value" $key) }}
@@ -37,8 +37,8 @@
     {{- fail "anonymousRead must include default, because anonymous reads always cover that namespace" }}
   {{- end }}
 {{- end }}
-{{- if and .Values.dns.enabled (not .Values.anonymousRead) }}
-  {{- fail "dns.enabled needs anonymousRead, because DNS queries carry no token; for example, --set 'anonymousRead={default}'" }}
+{{- if and .Values.dns.enabled (not .Values.dns.namespaces) (not .Values.anonymousRead) }}
+  {{- fail "dns.enabled needs dns.namespaces or anonymousRead, because DNS queries carry no token; for example, --set 'dns.namespaces={default}'" }}
 {{- end }}
 
 {{- with .Values.router }}

@@ -12,8 +12,11 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -28,6 +31,9 @@ public final class Access {
     /** The id of a caller that presents an unrecognized token. */
     public static final String UNKNOWN = "unknown";
 
+    /** The id of the node's own DNS server, if it has its own list of namespaces. */
+    public static final String DNS = "dns";
+
     private static final Duration RETRY_AFTER = Duration.ofMillis(500);
 
     private final AccessMode mode;
@@ -36,6 +42,9 @@ public final class Access {
     private final Supplier<TokenSet> tokens;
     private final Supplier<? extends TokenSync> sync;
     private final InstantSource clock;
+
+    /** The callers of {@link #admitDns}, by their secrets. */
+    private final Map<String, Principal> dnsReaders = new ConcurrentHashMap<>();
 
     /**
      * @param anonymous what every caller may do when tokens are required, even without one
@@ -77,6 +86,21 @@ public final class Access {
                 Stream.concat(otherNamespaces.stream(), Stream.of(Namespace.DEFAULT.name()))
                         .toList(),
                 TokenLimits.NONE);
+    }
+
+    /**
+     * Lets this node's DNS server read exactly these namespaces, whatever the access mode.
+     *
+     * @return the secret for its requests to present as their token, which never leaves the process
+     */
+    public String admitDns(List<String> namespaces) {
+        String secret = UUID.randomUUID().toString();
+        dnsReaders.put(secret, dnsReader(namespaces));
+        return secret;
+    }
+
+    private static Principal dnsReader(List<String> namespaces) {
+        return Principal.withoutToken(DNS, new TokenRule(Set.of(Scope.READ), namespaces, TokenLimits.NONE));
     }
 
     public long epochMillis() {
@@ -121,6 +145,10 @@ public final class Access {
      * @throws NotReady if this node may lack the token or its revocation
      */
     public Principal caller(Optional<String> presented) {
+        Principal dns = dnsReaders.isEmpty() || presented.isEmpty() ? null : dnsReaders.get(presented.get());
+        if (dns != null) {
+            return dns;
+        }
         if (mode == AccessMode.OPEN) {
             return Principal.OPEN;
         }
@@ -184,6 +212,10 @@ public final class Access {
     public Optional<Principal> byId(String id) {
         if (mode == AccessMode.OPEN || id.equals(ANONYMOUS)) {
             return Optional.of(caller(Optional.empty()));
+        }
+        if (id.equals(DNS)) {
+            // Each node has its own list of namespaces, and DNS has no limits within them.
+            return Optional.of(dnsReader(List.of(TokenRule.ALL_NAMESPACES)));
         }
         TokenSet known = tokens.get();
         return known.token(id)

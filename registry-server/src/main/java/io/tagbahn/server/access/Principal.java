@@ -83,6 +83,11 @@ public final class Principal {
                 defaultNamespace(token.info().effectiveRules()));
     }
 
+    /** Returns a caller inside the node. */
+    static Principal withoutToken(String id, TokenRule rule) {
+        return new Principal(new Identity(id, null, List.of(rule), null), Namespace.DEFAULT);
+    }
+
     private static Namespace defaultNamespace(List<TokenRule> rules) {
         Set<String> names = namespaces(rules);
         return names.size() == 1 && !names.contains(TokenRule.ALL_NAMESPACES)

@@ -22,6 +22,9 @@ public interface ConsulDirectory {
     /** Returns the lookups of a namespace. They fail with {@link io.tagbahn.model.NotFound} if it does not exist. */
     ConsulDirectory in(Namespace namespace);
 
+    /** Returns the lookups of a caller that presents this token. */
+    ConsulDirectory withToken(Optional<String> token);
+
     /**
      * Returns the instances of a service or concept that are not critical, with Consul's weights. If there are
      * none, the namespace's fallback list answers.

@@ -5,6 +5,7 @@ import io.tagbahn.model.TokenRule;
 import io.tagbahn.server.access.Access;
 import io.tagbahn.server.access.AccessMode;
 import io.tagbahn.server.node.config.AccessSettings;
+import io.tagbahn.server.node.config.DnsSettings;
 import io.tagbahn.server.node.config.Setting;
 import io.tagbahn.server.node.config.Settings;
 import io.tagbahn.server.security.TlsFiles;
@@ -17,6 +18,7 @@ import java.util.Optional;
  * @param mode if empty, open on loopback and tokens elsewhere
  * @param anonymousReads whether requests without a token may read
  * @param anonymousNamespaces the namespaces besides the default one that such requests may read
+ * @param dnsNamespaces the namespaces that DNS answers for; if empty, DNS reads like any request without a token
  * @param plain whether tokens may be sent unencrypted beyond loopback
  * @param tokensMax stored tokens, including revoked ones
  * @param tls the files for the client ports; empty if TLS is off
@@ -25,6 +27,7 @@ public record AccessConfig(
         Optional<AccessMode> mode,
         boolean anonymousReads,
         List<String> anonymousNamespaces,
+        Optional<List<String>> dnsNamespaces,
         boolean plain,
         int tokensMax,
         Optional<TlsFiles> tls) {
@@ -34,6 +37,7 @@ public record AccessConfig(
                 settings.get(AccessSettings.MODE),
                 settings.get(AccessSettings.ANONYMOUS),
                 AccessSettings.anonymousNamespaces(settings),
+                settings.get(DnsSettings.NAMESPACES),
                 settings.get(AccessSettings.PLAIN),
                 settings.get(AccessSettings.TOKENS),
                 AccessSettings.tls(settings));

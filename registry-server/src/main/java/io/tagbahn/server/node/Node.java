@@ -351,6 +351,7 @@ public final class Node implements AutoCloseable {
                         settings,
                         services,
                         compat.consulDirectory(),
+                        access.admitDns(),
                         admission,
                         advertised.host(),
                         sources.ticker(),

@@ -1,12 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.node;
 
+import io.tagbahn.model.Namespace;
 import io.tagbahn.model.NotReady;
 import io.tagbahn.server.access.Access;
 import io.tagbahn.server.access.AccessMode;
 import io.tagbahn.server.access.Token;
 import io.tagbahn.server.access.cluster.TokenReplicator;
 import io.tagbahn.server.access.cluster.TokenTable;
+import io.tagbahn.server.edge.dns.DnsServer;
 import io.tagbahn.server.node.config.AccessSettings;
 import io.tagbahn.server.node.disk.AccessFiles;
 import io.tagbahn.server.node.disk.DataDirectory;
@@ -63,6 +65,14 @@ final class NodeAccess implements AutoCloseable {
         } catch (BadKeys e) {
             throw AccessSettings.TLS_CERT.invalid(tlsFiles.certificate().toString(), String.valueOf(e.getMessage()));
         }
+    }
+
+    /** Returns the credentials of the DNS server. */
+    DnsServer.Credentials admitDns() {
+        Optional<List<String>> namespaces = config.access().dnsNamespaces();
+        return new DnsServer.Credentials(
+                namespaces.map(access::admitDns),
+                namespaces.map(listed -> access.admitDns(List.of(Namespace.DEFAULT.name()))));
     }
 
     Access access() {

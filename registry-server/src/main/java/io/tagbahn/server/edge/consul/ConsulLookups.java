@@ -23,7 +23,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * Answers the DNS domain from the index. DNS carries no token, so it reads as an anonymous caller.
+ * Answers the DNS domain from the index.
  *
  * @param views authorizes a read, and returns the views of its namespace and then of its fallback list
  */
@@ -40,6 +40,11 @@ record ConsulLookups(
     @Override
     public ConsulDirectory in(Namespace namespace) {
         return new ConsulLookups(datacenter, views, advertised, context.withNamespace(namespace));
+    }
+
+    @Override
+    public ConsulDirectory withToken(Optional<String> token) {
+        return new ConsulLookups(datacenter, views, advertised, context.withToken(token));
     }
 
     @Override

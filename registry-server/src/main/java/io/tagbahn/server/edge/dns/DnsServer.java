@@ -67,6 +67,7 @@ public final class DnsServer implements AutoCloseable {
             DnsTerms config,
             Services services,
             Optional<ConsulDirectory> consul,
+            Credentials credentials,
             AdmissionController admission,
             Host self,
             LongSupplier ticker,
@@ -74,7 +75,12 @@ public final class DnsServer implements AutoCloseable {
             RandomGenerator random) {
         this.loops = EventLoops.start("dns", 1, ticker);
         EventLoop loop = loops.group().next();
-        this.names = new NamesFollower(services.watches(), services.guard().namespaces(), scheduler(loop), counts);
+        this.names = new NamesFollower(
+                services.watches(),
+                CallContext.NONE.withToken(credentials.index()),
+                services.guard().namespaces(),
+                scheduler(loop),
+                counts);
         long negativeSeconds = config.negativeTtl().toSeconds();
         BiFunction<Zone, Duration, ServedDomain> served = (zone, ttl) -> {
             DomainName server = zone.nameServer(self);
@@ -88,14 +94,15 @@ public final class DnsServer implements AutoCloseable {
                     authority,
                     services.discovery(),
                     services.queries(),
-                    CallContext.NONE.withStale(config.stale()),
+                    CallContext.NONE.withStale(config.stale()).withToken(credentials.queries()),
                     names,
                     random,
                     loop);
             return new ServedDomain(zone, resolver, authority);
         };
         List<ServedDomain> domains = new ArrayList<>();
-        consul.ifPresent(directory -> domains.add(served.apply(new Zone(new ConsulNames(directory)), Duration.ZERO)));
+        consul.ifPresent(directory -> domains.add(
+                served.apply(new Zone(new ConsulNames(directory.withToken(credentials.queries()))), Duration.ZERO)));
         domains.add(served.apply(new Zone(DomainName.parse(config.domain()), config.queries()), config.ttl()));
         domains.sort(Comparator.comparingInt(domain -> -domain.zone().domain().length()));
         Responder responder = new Responder(
@@ -128,6 +135,20 @@ public final class DnsServer implements AutoCloseable {
         };
     }
 
+    /**
+     * The tokens that the server presents in place of its clients, which have none.
+     *
+     * @param queries decides which namespaces are answered for
+     * @param index may read {@code default}, which following the names of all namespaces requires
+     */
+    public record Credentials(Optional<String> queries, Optional<String> index) {
+
+        @Override
+        public String toString() {
+            return "Credentials";
+        }
+    }
+
     /** The TCP and UDP sockets, which share one port number. */
     private record Bound(Channel connections, Channel datagrams) {}
 
@@ -144,12 +165,13 @@ public final class DnsServer implements AutoCloseable {
             DnsTerms config,
             Services services,
             Optional<ConsulDirectory> consul,
+            Credentials credentials,
             AdmissionController admission,
             Host self,
             LongSupplier ticker,
             InstantSource clock,
             RandomGenerator random) {
-        return new DnsServer(config, services, consul, admission, self, ticker, clock, random);
+        return new DnsServer(config, services, consul, credentials, admission, self, ticker, clock, random);
     }
 
     /** Returns the progress of the server's event loop. */

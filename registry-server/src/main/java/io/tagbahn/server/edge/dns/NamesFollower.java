@@ -3,6 +3,7 @@ package io.tagbahn.server.edge.dns;
 
 import io.tagbahn.concurrent.Futures;
 import io.tagbahn.concurrent.Scheduler;
+import io.tagbahn.model.CallContext;
 import io.tagbahn.model.CatalogPage;
 import io.tagbahn.model.Namespace;
 import io.tagbahn.model.RegistryException;
@@ -33,6 +34,7 @@ final class NamesFollower {
     private static final Duration RETRY = Duration.ofSeconds(1);
 
     private final WatchService watches;
+    private final CallContext context;
     private final Namespaces namespaces;
     private final Scheduler loop;
     private final DnsCounts counts;
@@ -45,8 +47,9 @@ final class NamesFollower {
     private boolean closed;
     private Scheduler.Scheduled next = () -> {};
 
-    NamesFollower(WatchService watches, Namespaces namespaces, Scheduler loop, DnsCounts counts) {
+    NamesFollower(WatchService watches, CallContext context, Namespaces namespaces, Scheduler loop, DnsCounts counts) {
         this.watches = watches;
+        this.context = context;
         this.namespaces = namespaces;
         this.loop = loop;
         this.counts = counts;
@@ -79,7 +82,8 @@ final class NamesFollower {
 
     private void read() {
         if (!closed) {
-            watches.catalogOfKeys(token, following ? WAIT : Duration.ZERO).whenCompleteAsync(this::onPage, loop);
+            watches.catalogOfKeys(token, following ? WAIT : Duration.ZERO, context)
+                    .whenCompleteAsync(this::onPage, loop);
         }
     }
 

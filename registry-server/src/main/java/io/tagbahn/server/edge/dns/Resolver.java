@@ -110,8 +110,8 @@ final class Resolver {
             return instances(instances, question, bytesMax / RECORD_BYTES_MIN + 1);
         }
         if (target instanceof Target.NamespaceRoot root) {
-            // Any read tells whether a namespace that is open to callers without a token exists.
-            return queries.concepts(CallContext.NONE.withNamespace(root.namespace()))
+            // Any read tells whether a namespace that DNS may answer for exists.
+            return queries.concepts(defaults.withNamespace(root.namespace()))
                     .handle((concepts, error) -> error == null ? Resolution.NO_DATA : failed(Futures.cause(error)));
         }
         return CompletableFuture.completedFuture(fixed(target, type));

@@ -53,7 +53,7 @@ public final class AccessSettings {
 
     private AccessSettings() {}
 
-    private static List<String> namespaces(String text) {
+    static List<String> namespaces(String text) {
         List<String> names = Stream.of(text.split(",", -1)).map(String::strip).toList();
         if (names.size() >= TokenRule.NAMESPACES_MAX) {
             throw Setting.invalidValue("must list fewer than " + TokenRule.NAMESPACES_MAX + " namespaces");

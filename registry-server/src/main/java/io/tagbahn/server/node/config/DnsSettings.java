@@ -25,7 +25,14 @@ public final class DnsSettings {
             "off",
             NodeSettings::addressOrOff,
             "UDP and TCP address for DNS, or `off`. DNS carries no tokens, so a node that requires them"
-                    + " needs `access.anonymous=read`.");
+                    + " needs `dns.namespaces` or `access.anonymous=read`.");
+
+    public static final Setting<Optional<List<String>>> NAMESPACES = Setting.optional(
+            "dns.namespaces",
+            Setting.Kind.TEXT,
+            AccessSettings::namespaces,
+            "The only namespaces that DNS answers for, separated by commas, or `*` for all. It opens no other interface."
+                    + " Default: those that a request without a token may read.");
 
     public static final Setting<String> DOMAIN = Setting.of(
             "dns.domain", Setting.Kind.TEXT, "tagbahn.", text -> text, "Domain of all names. Same on all nodes.");
@@ -66,8 +73,8 @@ public final class DnsSettings {
             Duration.ofDays(1),
             "Time a TCP client has to send a query or read a response.");
 
-    static final List<Setting<?>> ALL =
-            List.of(LISTEN, DOMAIN, CONCEPTS, TTL, NEGATIVE_TTL, STALE, UDP_BYTES, CONNECTIONS, IDLE_TIMEOUT);
+    static final List<Setting<?>> ALL = List.of(
+            LISTEN, NAMESPACES, DOMAIN, CONCEPTS, TTL, NEGATIVE_TTL, STALE, UDP_BYTES, CONNECTIONS, IDLE_TIMEOUT);
 
     private DnsSettings() {}
 
@@ -102,11 +109,14 @@ public final class DnsSettings {
     private static void checkAnonymousReads(Settings settings, ListenAddress address) {
         AccessMode mode =
                 settings.get(AccessSettings.MODE).orElse(address.isLoopback() ? AccessMode.OPEN : AccessMode.TOKENS);
-        if (mode != AccessMode.OPEN && !settings.get(AccessSettings.ANONYMOUS)) {
+        if (mode != AccessMode.OPEN
+                && !settings.get(AccessSettings.ANONYMOUS)
+                && settings.get(NAMESPACES).isEmpty()) {
             throw settings.invalid(
                     LISTEN,
                     "DNS carries no tokens, so anyone who reaches this address can read the registry;"
-                            + " set access.anonymous=read (or access.mode=open) to allow that");
+                            + " list what DNS may answer for, as in dns.namespaces=default,prod, or set"
+                            + " access.anonymous=read to open HTTP and Thrift too");
         }
     }
 

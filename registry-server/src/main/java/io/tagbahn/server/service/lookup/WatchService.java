@@ -266,9 +266,9 @@ public final class WatchService {
     }
 
     /** See {@link Watches#catalogOfKeys}. */
-    public CompletionStage<CatalogPage> catalogOfKeys(Optional<String> token, Duration wait) {
+    public CompletionStage<CatalogPage> catalogOfKeys(Optional<String> token, Duration wait, CallContext context) {
         return guard.admitted(
-                CallContext.NONE,
+                context,
                 Permissions.READ_CATALOG,
                 wait.plus(DEADLINE_MARGIN),
                 (deadlineNanos, gateway) -> gateway.watches()

@@ -23,8 +23,8 @@ public final class SimulatedDns {
     private final Resolver resolver;
 
     public SimulatedDns(Services services, Scheduler thread) {
-        NamesFollower names =
-                new NamesFollower(services.watches(), services.guard().namespaces(), thread, new DnsCounts());
+        NamesFollower names = new NamesFollower(
+                services.watches(), CallContext.NONE, services.guard().namespaces(), thread, new DnsCounts());
         names.start();
         DomainName domain = DomainName.parse("tagbahn");
         this.resolver = new Resolver(
