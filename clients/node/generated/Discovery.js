@@ -5206,6 +5206,387 @@ const Discovery_importAdminState_result = class {
   }
 
 };
+const Discovery_exportConceptHistory_args = class {
+  constructor(args) {
+    this.context = null;
+    if (args) {
+      if (args.context !== undefined && args.context !== null) {
+        this.context = new ttypes.CallContext(args.context);
+      }
+    }
+  }
+
+  [Symbol.for("read")] (input) {
+    input.readStructBegin();
+    while (true) {
+      const ret = input.readFieldBegin();
+      const ftype = ret.ftype;
+      const fid = ret.fid;
+      if (ftype == Thrift.Type.STOP) {
+        break;
+      }
+      switch (fid) {
+        case 1:
+        if (ftype == Thrift.Type.STRUCT) {
+          this.context = new ttypes.CallContext();
+          this.context[Symbol.for("read")](input);
+        } else {
+          input.skip(ftype);
+        }
+        break;
+        case 0:
+          input.skip(ftype);
+          break;
+        default:
+          input.skip(ftype);
+      }
+      input.readFieldEnd();
+    }
+    input.readStructEnd();
+    return;
+  }
+
+  [Symbol.for("write")] (output) {
+    output.writeStructBegin('Discovery_exportConceptHistory_args');
+    if (this.context !== null && this.context !== undefined) {
+      output.writeFieldBegin('context', Thrift.Type.STRUCT, 1);
+      this.context[Symbol.for("write")](output);
+      output.writeFieldEnd();
+    }
+    output.writeFieldStop();
+    output.writeStructEnd();
+    return;
+  }
+
+};
+const Discovery_exportConceptHistory_result = class {
+  constructor(args) {
+    this.success = null;
+    this.notReady = null;
+    this.overloaded = null;
+    this.unauthorized = null;
+    if (args instanceof ttypes.NotReady) {
+        this.notReady = args;
+        return;
+    }
+    if (args instanceof ttypes.Overloaded) {
+        this.overloaded = args;
+        return;
+    }
+    if (args instanceof ttypes.Unauthorized) {
+        this.unauthorized = args;
+        return;
+    }
+    if (args) {
+      if (args.success !== undefined && args.success !== null) {
+        this.success = args.success;
+      }
+      if (args.notReady !== undefined && args.notReady !== null) {
+        this.notReady = args.notReady;
+      }
+      if (args.overloaded !== undefined && args.overloaded !== null) {
+        this.overloaded = args.overloaded;
+      }
+      if (args.unauthorized !== undefined && args.unauthorized !== null) {
+        this.unauthorized = args.unauthorized;
+      }
+    }
+  }
+
+  [Symbol.for("read")] (input) {
+    input.readStructBegin();
+    while (true) {
+      const ret = input.readFieldBegin();
+      const ftype = ret.ftype;
+      const fid = ret.fid;
+      if (ftype == Thrift.Type.STOP) {
+        break;
+      }
+      switch (fid) {
+        case 0:
+        if (ftype == Thrift.Type.STRING) {
+          this.success = input.readBinary();
+        } else {
+          input.skip(ftype);
+        }
+        break;
+        case 3:
+        if (ftype == Thrift.Type.STRUCT) {
+          this.notReady = new ttypes.NotReady();
+          this.notReady[Symbol.for("read")](input);
+        } else {
+          input.skip(ftype);
+        }
+        break;
+        case 4:
+        if (ftype == Thrift.Type.STRUCT) {
+          this.overloaded = new ttypes.Overloaded();
+          this.overloaded[Symbol.for("read")](input);
+        } else {
+          input.skip(ftype);
+        }
+        break;
+        case 5:
+        if (ftype == Thrift.Type.STRUCT) {
+          this.unauthorized = new ttypes.Unauthorized();
+          this.unauthorized[Symbol.for("read")](input);
+        } else {
+          input.skip(ftype);
+        }
+        break;
+        default:
+          input.skip(ftype);
+      }
+      input.readFieldEnd();
+    }
+    input.readStructEnd();
+    return;
+  }
+
+  [Symbol.for("write")] (output) {
+    output.writeStructBegin('Discovery_exportConceptHistory_result');
+    if (this.success !== null && this.success !== undefined) {
+      output.writeFieldBegin('success', Thrift.Type.STRING, 0);
+      output.writeBinary(this.success);
+      output.writeFieldEnd();
+    }
+    if (this.notReady !== null && this.notReady !== undefined) {
+      output.writeFieldBegin('notReady', Thrift.Type.STRUCT, 3);
+      this.notReady[Symbol.for("write")](output);
+      output.writeFieldEnd();
+    }
+    if (this.overloaded !== null && this.overloaded !== undefined) {
+      output.writeFieldBegin('overloaded', Thrift.Type.STRUCT, 4);
+      this.overloaded[Symbol.for("write")](output);
+      output.writeFieldEnd();
+    }
+    if (this.unauthorized !== null && this.unauthorized !== undefined) {
+      output.writeFieldBegin('unauthorized', Thrift.Type.STRUCT, 5);
+      this.unauthorized[Symbol.for("write")](output);
+      output.writeFieldEnd();
+    }
+    output.writeFieldStop();
+    output.writeStructEnd();
+    return;
+  }
+
+};
+const Discovery_importConceptHistory_args = class {
+  constructor(args) {
+    this.history = null;
+    this.context = null;
+    if (args) {
+      if (args.history !== undefined && args.history !== null) {
+        this.history = args.history;
+      } else {
+        throw new Thrift.TProtocolException(Thrift.TProtocolExceptionType.UNKNOWN, 'Required field history is unset!');
+      }
+      if (args.context !== undefined && args.context !== null) {
+        this.context = new ttypes.CallContext(args.context);
+      }
+    }
+  }
+
+  [Symbol.for("read")] (input) {
+    input.readStructBegin();
+    while (true) {
+      const ret = input.readFieldBegin();
+      const ftype = ret.ftype;
+      const fid = ret.fid;
+      if (ftype == Thrift.Type.STOP) {
+        break;
+      }
+      switch (fid) {
+        case 1:
+        if (ftype == Thrift.Type.STRING) {
+          this.history = input.readBinary();
+        } else {
+          input.skip(ftype);
+        }
+        break;
+        case 2:
+        if (ftype == Thrift.Type.STRUCT) {
+          this.context = new ttypes.CallContext();
+          this.context[Symbol.for("read")](input);
+        } else {
+          input.skip(ftype);
+        }
+        break;
+        default:
+          input.skip(ftype);
+      }
+      input.readFieldEnd();
+    }
+    input.readStructEnd();
+    return;
+  }
+
+  [Symbol.for("write")] (output) {
+    output.writeStructBegin('Discovery_importConceptHistory_args');
+    if (this.history !== null && this.history !== undefined) {
+      output.writeFieldBegin('history', Thrift.Type.STRING, 1);
+      output.writeBinary(this.history);
+      output.writeFieldEnd();
+    }
+    if (this.context !== null && this.context !== undefined) {
+      output.writeFieldBegin('context', Thrift.Type.STRUCT, 2);
+      this.context[Symbol.for("write")](output);
+      output.writeFieldEnd();
+    }
+    output.writeFieldStop();
+    output.writeStructEnd();
+    return;
+  }
+
+};
+const Discovery_importConceptHistory_result = class {
+  constructor(args) {
+    this.success = null;
+    this.invalidArgument = null;
+    this.notReady = null;
+    this.overloaded = null;
+    this.unauthorized = null;
+    if (args instanceof ttypes.InvalidArgument) {
+        this.invalidArgument = args;
+        return;
+    }
+    if (args instanceof ttypes.NotReady) {
+        this.notReady = args;
+        return;
+    }
+    if (args instanceof ttypes.Overloaded) {
+        this.overloaded = args;
+        return;
+    }
+    if (args instanceof ttypes.Unauthorized) {
+        this.unauthorized = args;
+        return;
+    }
+    if (args) {
+      if (args.success !== undefined && args.success !== null) {
+        this.success = Thrift.copyList(args.success, [null]);
+      }
+      if (args.invalidArgument !== undefined && args.invalidArgument !== null) {
+        this.invalidArgument = args.invalidArgument;
+      }
+      if (args.notReady !== undefined && args.notReady !== null) {
+        this.notReady = args.notReady;
+      }
+      if (args.overloaded !== undefined && args.overloaded !== null) {
+        this.overloaded = args.overloaded;
+      }
+      if (args.unauthorized !== undefined && args.unauthorized !== null) {
+        this.unauthorized = args.unauthorized;
+      }
+    }
+  }
+
+  [Symbol.for("read")] (input) {
+    input.readStructBegin();
+    while (true) {
+      const ret = input.readFieldBegin();
+      const ftype = ret.ftype;
+      const fid = ret.fid;
+      if (ftype == Thrift.Type.STOP) {
+        break;
+      }
+      switch (fid) {
+        case 0:
+        if (ftype == Thrift.Type.LIST) {
+          this.success = [];
+          const _rtmp3394 = input.readListBegin();
+          const _size393 = _rtmp3394.size || 0;
+          for (let _i395 = 0; _i395 < _size393; ++_i395) {
+            let elem396 = null;
+            elem396 = input.readString();
+            this.success.push(elem396);
+          }
+          input.readListEnd();
+        } else {
+          input.skip(ftype);
+        }
+        break;
+        case 2:
+        if (ftype == Thrift.Type.STRUCT) {
+          this.invalidArgument = new ttypes.InvalidArgument();
+          this.invalidArgument[Symbol.for("read")](input);
+        } else {
+          input.skip(ftype);
+        }
+        break;
+        case 3:
+        if (ftype == Thrift.Type.STRUCT) {
+          this.notReady = new ttypes.NotReady();
+          this.notReady[Symbol.for("read")](input);
+        } else {
+          input.skip(ftype);
+        }
+        break;
+        case 4:
+        if (ftype == Thrift.Type.STRUCT) {
+          this.overloaded = new ttypes.Overloaded();
+          this.overloaded[Symbol.for("read")](input);
+        } else {
+          input.skip(ftype);
+        }
+        break;
+        case 5:
+        if (ftype == Thrift.Type.STRUCT) {
+          this.unauthorized = new ttypes.Unauthorized();
+          this.unauthorized[Symbol.for("read")](input);
+        } else {
+          input.skip(ftype);
+        }
+        break;
+        default:
+          input.skip(ftype);
+      }
+      input.readFieldEnd();
+    }
+    input.readStructEnd();
+    return;
+  }
+
+  [Symbol.for("write")] (output) {
+    output.writeStructBegin('Discovery_importConceptHistory_result');
+    if (this.success !== null && this.success !== undefined) {
+      output.writeFieldBegin('success', Thrift.Type.LIST, 0);
+      output.writeListBegin(Thrift.Type.STRING, this.success.length);
+      for (let iter397 in this.success) {
+        if (this.success.hasOwnProperty(iter397)) {
+          iter397 = this.success[iter397];
+          output.writeString(iter397);
+        }
+      }
+      output.writeListEnd();
+      output.writeFieldEnd();
+    }
+    if (this.invalidArgument !== null && this.invalidArgument !== undefined) {
+      output.writeFieldBegin('invalidArgument', Thrift.Type.STRUCT, 2);
+      this.invalidArgument[Symbol.for("write")](output);
+      output.writeFieldEnd();
+    }
+    if (this.notReady !== null && this.notReady !== undefined) {
+      output.writeFieldBegin('notReady', Thrift.Type.STRUCT, 3);
+      this.notReady[Symbol.for("write")](output);
+      output.writeFieldEnd();
+    }
+    if (this.overloaded !== null && this.overloaded !== undefined) {
+      output.writeFieldBegin('overloaded', Thrift.Type.STRUCT, 4);
+      this.overloaded[Symbol.for("write")](output);
+      output.writeFieldEnd();
+    }
+    if (this.unauthorized !== null && this.unauthorized !== undefined) {
+      output.writeFieldBegin('unauthorized', Thrift.Type.STRUCT, 5);
+      this.unauthorized[Symbol.for("write")](output);
+      output.writeFieldEnd();
+    }
+    output.writeFieldStop();
+    output.writeStructEnd();
+    return;
+  }
+
+};
 const Discovery_listNamespaces_args = class {
   constructor(args) {
     this.query = null;
@@ -5316,13 +5697,13 @@ const Discovery_listNamespaces_result = class {
         case 0:
         if (ftype == Thrift.Type.LIST) {
           this.success = [];
-          const _rtmp3394 = input.readListBegin();
-          const _size393 = _rtmp3394.size || 0;
-          for (let _i395 = 0; _i395 < _size393; ++_i395) {
-            let elem396 = null;
-            elem396 = new ttypes.NamespaceStatus();
-            elem396[Symbol.for("read")](input);
-            this.success.push(elem396);
+          const _rtmp3399 = input.readListBegin();
+          const _size398 = _rtmp3399.size || 0;
+          for (let _i400 = 0; _i400 < _size398; ++_i400) {
+            let elem401 = null;
+            elem401 = new ttypes.NamespaceStatus();
+            elem401[Symbol.for("read")](input);
+            this.success.push(elem401);
           }
           input.readListEnd();
         } else {
@@ -5375,10 +5756,10 @@ const Discovery_listNamespaces_result = class {
     if (this.success !== null && this.success !== undefined) {
       output.writeFieldBegin('success', Thrift.Type.LIST, 0);
       output.writeListBegin(Thrift.Type.STRUCT, this.success.length);
-      for (let iter397 in this.success) {
-        if (this.success.hasOwnProperty(iter397)) {
-          iter397 = this.success[iter397];
-          iter397[Symbol.for("write")](output);
+      for (let iter402 in this.success) {
+        if (this.success.hasOwnProperty(iter402)) {
+          iter402 = this.success[iter402];
+          iter402[Symbol.for("write")](output);
         }
       }
       output.writeListEnd();
@@ -5625,13 +6006,13 @@ const Discovery_putNamespaces_args = class {
         case 1:
         if (ftype == Thrift.Type.LIST) {
           this.definitions = [];
-          const _rtmp3399 = input.readListBegin();
-          const _size398 = _rtmp3399.size || 0;
-          for (let _i400 = 0; _i400 < _size398; ++_i400) {
-            let elem401 = null;
-            elem401 = new ttypes.NamespaceDefinition();
-            elem401[Symbol.for("read")](input);
-            this.definitions.push(elem401);
+          const _rtmp3404 = input.readListBegin();
+          const _size403 = _rtmp3404.size || 0;
+          for (let _i405 = 0; _i405 < _size403; ++_i405) {
+            let elem406 = null;
+            elem406 = new ttypes.NamespaceDefinition();
+            elem406[Symbol.for("read")](input);
+            this.definitions.push(elem406);
           }
           input.readListEnd();
         } else {
@@ -5660,10 +6041,10 @@ const Discovery_putNamespaces_args = class {
     if (this.definitions !== null && this.definitions !== undefined) {
       output.writeFieldBegin('definitions', Thrift.Type.LIST, 1);
       output.writeListBegin(Thrift.Type.STRUCT, this.definitions.length);
-      for (let iter402 in this.definitions) {
-        if (this.definitions.hasOwnProperty(iter402)) {
-          iter402 = this.definitions[iter402];
-          iter402[Symbol.for("write")](output);
+      for (let iter407 in this.definitions) {
+        if (this.definitions.hasOwnProperty(iter407)) {
+          iter407 = this.definitions[iter407];
+          iter407[Symbol.for("write")](output);
         }
       }
       output.writeListEnd();
@@ -6279,13 +6660,13 @@ const Discovery_listTokens_result = class {
         case 0:
         if (ftype == Thrift.Type.LIST) {
           this.success = [];
-          const _rtmp3404 = input.readListBegin();
-          const _size403 = _rtmp3404.size || 0;
-          for (let _i405 = 0; _i405 < _size403; ++_i405) {
-            let elem406 = null;
-            elem406 = new ttypes.TokenInfo();
-            elem406[Symbol.for("read")](input);
-            this.success.push(elem406);
+          const _rtmp3409 = input.readListBegin();
+          const _size408 = _rtmp3409.size || 0;
+          for (let _i410 = 0; _i410 < _size408; ++_i410) {
+            let elem411 = null;
+            elem411 = new ttypes.TokenInfo();
+            elem411[Symbol.for("read")](input);
+            this.success.push(elem411);
           }
           input.readListEnd();
         } else {
@@ -6330,10 +6711,10 @@ const Discovery_listTokens_result = class {
     if (this.success !== null && this.success !== undefined) {
       output.writeFieldBegin('success', Thrift.Type.LIST, 0);
       output.writeListBegin(Thrift.Type.STRUCT, this.success.length);
-      for (let iter407 in this.success) {
-        if (this.success.hasOwnProperty(iter407)) {
-          iter407 = this.success[iter407];
-          iter407[Symbol.for("write")](output);
+      for (let iter412 in this.success) {
+        if (this.success.hasOwnProperty(iter412)) {
+          iter412 = this.success[iter412];
+          iter412[Symbol.for("write")](output);
         }
       }
       output.writeListEnd();
@@ -6478,12 +6859,12 @@ const Discovery_revokeToken_result = class {
         case 0:
         if (ftype == Thrift.Type.LIST) {
           this.success = [];
-          const _rtmp3409 = input.readListBegin();
-          const _size408 = _rtmp3409.size || 0;
-          for (let _i410 = 0; _i410 < _size408; ++_i410) {
-            let elem411 = null;
-            elem411 = input.readString();
-            this.success.push(elem411);
+          const _rtmp3414 = input.readListBegin();
+          const _size413 = _rtmp3414.size || 0;
+          for (let _i415 = 0; _i415 < _size413; ++_i415) {
+            let elem416 = null;
+            elem416 = input.readString();
+            this.success.push(elem416);
           }
           input.readListEnd();
         } else {
@@ -6544,10 +6925,10 @@ const Discovery_revokeToken_result = class {
     if (this.success !== null && this.success !== undefined) {
       output.writeFieldBegin('success', Thrift.Type.LIST, 0);
       output.writeListBegin(Thrift.Type.STRING, this.success.length);
-      for (let iter412 in this.success) {
-        if (this.success.hasOwnProperty(iter412)) {
-          iter412 = this.success[iter412];
-          output.writeString(iter412);
+      for (let iter417 in this.success) {
+        if (this.success.hasOwnProperty(iter417)) {
+          iter417 = this.success[iter417];
+          output.writeString(iter417);
         }
       }
       output.writeListEnd();
@@ -8294,6 +8675,130 @@ const DiscoveryClient = class DiscoveryClient {
     callback(null);
   }
 
+  exportConceptHistory (context) {
+    this._seqid = this.new_seqid();
+    const self = this;
+    return new Promise((resolve, reject) => {
+      self._reqs[self.seqid()] = (error, result) => {
+        return error ? reject(error) : resolve(result);
+      };
+      self.send_exportConceptHistory(context);
+    });
+  }
+
+  send_exportConceptHistory (context) {
+    const output = new this.pClass(this.output);
+    const params = {
+      context: context
+    };
+    const args = new Discovery_exportConceptHistory_args(params);
+    try {
+      output.writeMessageBegin('exportConceptHistory', Thrift.MessageType.CALL, this.seqid());
+      args[Symbol.for("write")](output);
+      output.writeMessageEnd();
+      return this.output.flush();
+    }
+    catch (e) {
+      delete this._reqs[this.seqid()];
+      if (typeof output.reset === 'function') {
+        output.reset();
+      }
+      throw e;
+    }
+  }
+
+  recv_exportConceptHistory (input, mtype, rseqid) {
+    const callback = this._reqs[rseqid] || function() {};
+    delete this._reqs[rseqid];
+    if (mtype == Thrift.MessageType.EXCEPTION) {
+      const x = new Thrift.TApplicationException();
+      x[Symbol.for("read")](input);
+      input.readMessageEnd();
+      return callback(x);
+    }
+    const result = new Discovery_exportConceptHistory_result();
+    result[Symbol.for("read")](input);
+    input.readMessageEnd();
+
+    if (null !== result.notReady) {
+      return callback(result.notReady);
+    }
+    if (null !== result.overloaded) {
+      return callback(result.overloaded);
+    }
+    if (null !== result.unauthorized) {
+      return callback(result.unauthorized);
+    }
+    if (null !== result.success) {
+      return callback(null, result.success);
+    }
+    return callback('exportConceptHistory failed: unknown result');
+  }
+
+  importConceptHistory (history, context) {
+    this._seqid = this.new_seqid();
+    const self = this;
+    return new Promise((resolve, reject) => {
+      self._reqs[self.seqid()] = (error, result) => {
+        return error ? reject(error) : resolve(result);
+      };
+      self.send_importConceptHistory(history, context);
+    });
+  }
+
+  send_importConceptHistory (history, context) {
+    const output = new this.pClass(this.output);
+    const params = {
+      history: history,
+      context: context
+    };
+    const args = new Discovery_importConceptHistory_args(params);
+    try {
+      output.writeMessageBegin('importConceptHistory', Thrift.MessageType.CALL, this.seqid());
+      args[Symbol.for("write")](output);
+      output.writeMessageEnd();
+      return this.output.flush();
+    }
+    catch (e) {
+      delete this._reqs[this.seqid()];
+      if (typeof output.reset === 'function') {
+        output.reset();
+      }
+      throw e;
+    }
+  }
+
+  recv_importConceptHistory (input, mtype, rseqid) {
+    const callback = this._reqs[rseqid] || function() {};
+    delete this._reqs[rseqid];
+    if (mtype == Thrift.MessageType.EXCEPTION) {
+      const x = new Thrift.TApplicationException();
+      x[Symbol.for("read")](input);
+      input.readMessageEnd();
+      return callback(x);
+    }
+    const result = new Discovery_importConceptHistory_result();
+    result[Symbol.for("read")](input);
+    input.readMessageEnd();
+
+    if (null !== result.invalidArgument) {
+      return callback(result.invalidArgument);
+    }
+    if (null !== result.notReady) {
+      return callback(result.notReady);
+    }
+    if (null !== result.overloaded) {
+      return callback(result.overloaded);
+    }
+    if (null !== result.unauthorized) {
+      return callback(result.unauthorized);
+    }
+    if (null !== result.success) {
+      return callback(null, result.success);
+    }
+    return callback('importConceptHistory failed: unknown result');
+  }
+
   listNamespaces (query) {
     this._seqid = this.new_seqid();
     const self = this;
@@ -9874,6 +10379,91 @@ const DiscoveryProcessor = class DiscoveryProcessor {
         } else {
           result_obj = new Thrift.TApplicationException(Thrift.TApplicationExceptionType.UNKNOWN, err.message);
           output.writeMessageBegin("importAdminState", Thrift.MessageType.EXCEPTION, seqid);
+        }
+        result_obj[Symbol.for("write")](output);
+        output.writeMessageEnd();
+        output.flush();
+      });
+    }
+  }
+  process_exportConceptHistory (seqid, input, output) {
+    const args = new Discovery_exportConceptHistory_args();
+    args[Symbol.for("read")](input);
+    input.readMessageEnd();
+    if (this._handler.exportConceptHistory.length === 1) {
+      new Promise((resolve) => resolve(this._handler.exportConceptHistory.bind(this._handler)(
+        args.context
+      ))).then(result => {
+        const result_obj = new Discovery_exportConceptHistory_result({success: result});
+        output.writeMessageBegin("exportConceptHistory", Thrift.MessageType.REPLY, seqid);
+        result_obj[Symbol.for("write")](output);
+        output.writeMessageEnd();
+        output.flush();
+      }).catch(err => {
+        let result;
+        if (err instanceof ttypes.NotReady || err instanceof ttypes.Overloaded || err instanceof ttypes.Unauthorized) {
+          result = new Discovery_exportConceptHistory_result(err);
+          output.writeMessageBegin("exportConceptHistory", Thrift.MessageType.REPLY, seqid);
+        } else {
+          result = new Thrift.TApplicationException(Thrift.TApplicationExceptionType.UNKNOWN, err.message);
+          output.writeMessageBegin("exportConceptHistory", Thrift.MessageType.EXCEPTION, seqid);
+        }
+        result[Symbol.for("write")](output);
+        output.writeMessageEnd();
+        output.flush();
+      });
+    } else {
+      this._handler.exportConceptHistory(args.context, (err, result) => {
+        let result_obj;
+        if ((err === null || typeof err === 'undefined') || err instanceof ttypes.NotReady || err instanceof ttypes.Overloaded || err instanceof ttypes.Unauthorized) {
+          result_obj = new Discovery_exportConceptHistory_result((err !== null || typeof err === 'undefined') ? err : {success: result});
+          output.writeMessageBegin("exportConceptHistory", Thrift.MessageType.REPLY, seqid);
+        } else {
+          result_obj = new Thrift.TApplicationException(Thrift.TApplicationExceptionType.UNKNOWN, err.message);
+          output.writeMessageBegin("exportConceptHistory", Thrift.MessageType.EXCEPTION, seqid);
+        }
+        result_obj[Symbol.for("write")](output);
+        output.writeMessageEnd();
+        output.flush();
+      });
+    }
+  }
+  process_importConceptHistory (seqid, input, output) {
+    const args = new Discovery_importConceptHistory_args();
+    args[Symbol.for("read")](input);
+    input.readMessageEnd();
+    if (this._handler.importConceptHistory.length === 2) {
+      new Promise((resolve) => resolve(this._handler.importConceptHistory.bind(this._handler)(
+        args.history,
+        args.context
+      ))).then(result => {
+        const result_obj = new Discovery_importConceptHistory_result({success: result});
+        output.writeMessageBegin("importConceptHistory", Thrift.MessageType.REPLY, seqid);
+        result_obj[Symbol.for("write")](output);
+        output.writeMessageEnd();
+        output.flush();
+      }).catch(err => {
+        let result;
+        if (err instanceof ttypes.InvalidArgument || err instanceof ttypes.NotReady || err instanceof ttypes.Overloaded || err instanceof ttypes.Unauthorized) {
+          result = new Discovery_importConceptHistory_result(err);
+          output.writeMessageBegin("importConceptHistory", Thrift.MessageType.REPLY, seqid);
+        } else {
+          result = new Thrift.TApplicationException(Thrift.TApplicationExceptionType.UNKNOWN, err.message);
+          output.writeMessageBegin("importConceptHistory", Thrift.MessageType.EXCEPTION, seqid);
+        }
+        result[Symbol.for("write")](output);
+        output.writeMessageEnd();
+        output.flush();
+      });
+    } else {
+      this._handler.importConceptHistory(args.history, args.context, (err, result) => {
+        let result_obj;
+        if ((err === null || typeof err === 'undefined') || err instanceof ttypes.InvalidArgument || err instanceof ttypes.NotReady || err instanceof ttypes.Overloaded || err instanceof ttypes.Unauthorized) {
+          result_obj = new Discovery_importConceptHistory_result((err !== null || typeof err === 'undefined') ? err : {success: result});
+          output.writeMessageBegin("importConceptHistory", Thrift.MessageType.REPLY, seqid);
+        } else {
+          result_obj = new Thrift.TApplicationException(Thrift.TApplicationExceptionType.UNKNOWN, err.message);
+          output.writeMessageBegin("importConceptHistory", Thrift.MessageType.EXCEPTION, seqid);
         }
         result_obj[Symbol.for("write")](output);
         output.writeMessageEnd();

@@ -7842,6 +7842,7 @@ const ChangeOntologyQuery = module.exports.ChangeOntologyQuery = class {
     this.contentEncoding = null;
     this.remove = null;
     this.ifSafe = null;
+    this.callersSinceMillis = null;
     this.context = null;
     if (args) {
       if (args.iri !== undefined && args.iri !== null) {
@@ -7866,6 +7867,9 @@ const ChangeOntologyQuery = module.exports.ChangeOntologyQuery = class {
       }
       if (args.ifSafe !== undefined && args.ifSafe !== null) {
         this.ifSafe = args.ifSafe;
+      }
+      if (args.callersSinceMillis !== undefined && args.callersSinceMillis !== null) {
+        this.callersSinceMillis = args.callersSinceMillis;
       }
       if (args.context !== undefined && args.context !== null) {
         this.context = new ttypes.CallContext(args.context);
@@ -7932,6 +7936,13 @@ const ChangeOntologyQuery = module.exports.ChangeOntologyQuery = class {
           input.skip(ftype);
         }
         break;
+        case 8:
+        if (ftype == Thrift.Type.I64) {
+          this.callersSinceMillis = input.readI64();
+        } else {
+          input.skip(ftype);
+        }
+        break;
         case 10:
         if (ftype == Thrift.Type.STRUCT) {
           this.context = new ttypes.CallContext();
@@ -7984,6 +7995,11 @@ const ChangeOntologyQuery = module.exports.ChangeOntologyQuery = class {
     if (this.ifSafe !== null && this.ifSafe !== undefined) {
       output.writeFieldBegin('ifSafe', Thrift.Type.BOOL, 7);
       output.writeBool(this.ifSafe);
+      output.writeFieldEnd();
+    }
+    if (this.callersSinceMillis !== null && this.callersSinceMillis !== undefined) {
+      output.writeFieldBegin('callersSinceMillis', Thrift.Type.I64, 8);
+      output.writeI64(this.callersSinceMillis);
       output.writeFieldEnd();
     }
     if (this.context !== null && this.context !== undefined) {

@@ -286,6 +286,28 @@ class Iface(object):
         """
         pass
 
+    def exportConceptHistory(self, context):
+        """
+        Returns what changed concepts last meant, as opaque bytes. Requires an unrestricted token with every scope.
+
+        Parameters:
+         - context
+
+        """
+        pass
+
+    def importConceptHistory(self, history, context):
+        """
+        Adds an exported history to that of each reachable node, and returns the ids of the nodes that did not take it. Requires an
+        unrestricted token with every scope.
+
+        Parameters:
+         - history
+         - context
+
+        """
+        pass
+
     def listNamespaces(self, query):
         """
         Lists the namespaces that the caller may use. Ignores the context's `ns`. A node without this method ignores every `ns`.
@@ -1497,6 +1519,91 @@ class Client(Iface):
             raise result.unauthorized
         return
 
+    def exportConceptHistory(self, context):
+        """
+        Returns what changed concepts last meant, as opaque bytes. Requires an unrestricted token with every scope.
+
+        Parameters:
+         - context
+
+        """
+        self.send_exportConceptHistory(context)
+        return self.recv_exportConceptHistory()
+
+    def send_exportConceptHistory(self, context):
+        self._oprot.writeMessageBegin('exportConceptHistory', TMessageType.CALL, self._seqid)
+        args = exportConceptHistory_args()
+        args.context = context
+        args.write(self._oprot)
+        self._oprot.writeMessageEnd()
+        self._oprot.trans.flush()
+
+    def recv_exportConceptHistory(self):
+        iprot = self._iprot
+        (fname, mtype, rseqid) = iprot.readMessageBegin()
+        if mtype == TMessageType.EXCEPTION:
+            x = TApplicationException()
+            x.read(iprot)
+            iprot.readMessageEnd()
+            raise x
+        result = exportConceptHistory_result()
+        result.read(iprot)
+        iprot.readMessageEnd()
+        if result.success is not None:
+            return result.success
+        if result.notReady is not None:
+            raise result.notReady
+        if result.overloaded is not None:
+            raise result.overloaded
+        if result.unauthorized is not None:
+            raise result.unauthorized
+        raise TApplicationException(TApplicationException.MISSING_RESULT, "exportConceptHistory failed: unknown result")
+
+    def importConceptHistory(self, history, context):
+        """
+        Adds an exported history to that of each reachable node, and returns the ids of the nodes that did not take it. Requires an
+        unrestricted token with every scope.
+
+        Parameters:
+         - history
+         - context
+
+        """
+        self.send_importConceptHistory(history, context)
+        return self.recv_importConceptHistory()
+
+    def send_importConceptHistory(self, history, context):
+        self._oprot.writeMessageBegin('importConceptHistory', TMessageType.CALL, self._seqid)
+        args = importConceptHistory_args()
+        args.history = history
+        args.context = context
+        args.write(self._oprot)
+        self._oprot.writeMessageEnd()
+        self._oprot.trans.flush()
+
+    def recv_importConceptHistory(self):
+        iprot = self._iprot
+        (fname, mtype, rseqid) = iprot.readMessageBegin()
+        if mtype == TMessageType.EXCEPTION:
+            x = TApplicationException()
+            x.read(iprot)
+            iprot.readMessageEnd()
+            raise x
+        result = importConceptHistory_result()
+        result.read(iprot)
+        iprot.readMessageEnd()
+        if result.success is not None:
+            return result.success
+        if result.invalidArgument is not None:
+            raise result.invalidArgument
+        if result.notReady is not None:
+            raise result.notReady
+        if result.overloaded is not None:
+            raise result.overloaded
+        if result.unauthorized is not None:
+            raise result.unauthorized
+        raise TApplicationException(TApplicationException.MISSING_RESULT, "importConceptHistory failed: unknown result")
+
     def listNamespaces(self, query):
         """
         Lists the namespaces that the caller may use. Ignores the context's `ns`. A node without this method ignores every `ns`.
@@ -1824,6 +1931,8 @@ class Processor(Iface, TProcessor):
         self._processMap["listPersistent"] = Processor.process_listPersistent
         self._processMap["exportAdminState"] = Processor.process_exportAdminState
         self._processMap["importAdminState"] = Processor.process_importAdminState
+        self._processMap["exportConceptHistory"] = Processor.process_exportConceptHistory
+        self._processMap["importConceptHistory"] = Processor.process_importConceptHistory
         self._processMap["listNamespaces"] = Processor.process_listNamespaces
         self._processMap["putNamespace"] = Processor.process_putNamespace
         self._processMap["putNamespaces"] = Processor.process_putNamespaces
@@ -2803,6 +2912,73 @@ class Processor(Iface, TProcessor):
             msg_type = TMessageType.EXCEPTION
             result = TApplicationException(TApplicationException.INTERNAL_ERROR, 'Internal error')
         oprot.writeMessageBegin("importAdminState", msg_type, seqid)
+        result.write(oprot)
+        oprot.writeMessageEnd()
+        oprot.trans.flush()
+
+    def process_exportConceptHistory(self, seqid, iprot, oprot):
+        args = exportConceptHistory_args()
+        args.read(iprot)
+        iprot.readMessageEnd()
+        result = exportConceptHistory_result()
+        try:
+            result.success = self._handler.exportConceptHistory(args.context)
+            msg_type = TMessageType.REPLY
+        except TTransport.TTransportException:
+            raise
+        except NotReady as notReady:
+            msg_type = TMessageType.REPLY
+            result.notReady = notReady
+        except Overloaded as overloaded:
+            msg_type = TMessageType.REPLY
+            result.overloaded = overloaded
+        except Unauthorized as unauthorized:
+            msg_type = TMessageType.REPLY
+            result.unauthorized = unauthorized
+        except TApplicationException as ex:
+            logging.exception('TApplication exception in handler')
+            msg_type = TMessageType.EXCEPTION
+            result = ex
+        except Exception:
+            logging.exception('Unexpected exception in handler')
+            msg_type = TMessageType.EXCEPTION
+            result = TApplicationException(TApplicationException.INTERNAL_ERROR, 'Internal error')
+        oprot.writeMessageBegin("exportConceptHistory", msg_type, seqid)
+        result.write(oprot)
+        oprot.writeMessageEnd()
+        oprot.trans.flush()
+
+    def process_importConceptHistory(self, seqid, iprot, oprot):
+        args = importConceptHistory_args()
+        args.read(iprot)
+        iprot.readMessageEnd()
+        result = importConceptHistory_result()
+        try:
+            result.success = self._handler.importConceptHistory(args.history, args.context)
+            msg_type = TMessageType.REPLY
+        except TTransport.TTransportException:
+            raise
+        except InvalidArgument as invalidArgument:
+            msg_type = TMessageType.REPLY
+            result.invalidArgument = invalidArgument
+        except NotReady as notReady:
+            msg_type = TMessageType.REPLY
+            result.notReady = notReady
+        except Overloaded as overloaded:
+            msg_type = TMessageType.REPLY
+            result.overloaded = overloaded
+        except Unauthorized as unauthorized:
+            msg_type = TMessageType.REPLY
+            result.unauthorized = unauthorized
+        except TApplicationException as ex:
+            logging.exception('TApplication exception in handler')
+            msg_type = TMessageType.EXCEPTION
+            result = ex
+        except Exception:
+            logging.exception('Unexpected exception in handler')
+            msg_type = TMessageType.EXCEPTION
+            result = TApplicationException(TApplicationException.INTERNAL_ERROR, 'Internal error')
+        oprot.writeMessageBegin("importConceptHistory", msg_type, seqid)
         result.write(oprot)
         oprot.writeMessageEnd()
         oprot.trans.flush()
@@ -7957,6 +8133,371 @@ importAdminState_result.thrift_spec = (
 )
 
 
+class exportConceptHistory_args(object):
+    """
+    Attributes:
+     - context
+
+    """
+    thrift_spec = None
+
+
+    def __init__(self, context = None,):
+        self.context = context
+
+    def read(self, iprot):
+        if iprot._fast_decode is not None and isinstance(iprot.trans, TTransport.CReadableTransport) and self.thrift_spec is not None:
+            iprot._fast_decode(self, iprot, [self.__class__, self.thrift_spec])
+            return
+        iprot.readStructBegin()
+        while True:
+            (fname, ftype, fid) = iprot.readFieldBegin()
+            if ftype == TType.STOP:
+                break
+            if fid == 1:
+                if ftype == TType.STRUCT:
+                    self.context = CallContext()
+                    self.context.read(iprot)
+                else:
+                    iprot.skip(ftype)
+            else:
+                iprot.skip(ftype)
+            iprot.readFieldEnd()
+        iprot.readStructEnd()
+
+    def write(self, oprot):
+        self.validate()
+        if oprot._fast_encode is not None and self.thrift_spec is not None:
+            oprot.trans.write(oprot._fast_encode(self, [self.__class__, self.thrift_spec]))
+            return
+        oprot.writeStructBegin('exportConceptHistory_args')
+        if self.context is not None:
+            oprot.writeFieldBegin('context', TType.STRUCT, 1)
+            self.context.write(oprot)
+            oprot.writeFieldEnd()
+        oprot.writeFieldStop()
+        oprot.writeStructEnd()
+
+    def validate(self):
+        return
+
+    def __repr__(self):
+        L = ['%s=%r' % (key, value)
+             for key, value in self.__dict__.items()]
+        return '%s(%s)' % (self.__class__.__name__, ', '.join(L))
+
+    def __eq__(self, other):
+        return isinstance(other, self.__class__) and self.__dict__ == other.__dict__
+
+    def __ne__(self, other):
+        return not (self == other)
+all_structs.append(exportConceptHistory_args)
+exportConceptHistory_args.thrift_spec = (
+    None,  # 0
+    (1, TType.STRUCT, 'context', [CallContext, None], None, ),  # 1
+)
+
+
+class exportConceptHistory_result(object):
+    """
+    Attributes:
+     - success
+     - notReady
+     - overloaded
+     - unauthorized
+
+    """
+    thrift_spec = None
+
+
+    def __init__(self, success = None, notReady = None, overloaded = None, unauthorized = None,):
+        self.success = success
+        self.notReady = notReady
+        self.overloaded = overloaded
+        self.unauthorized = unauthorized
+
+    def read(self, iprot):
+        if iprot._fast_decode is not None and isinstance(iprot.trans, TTransport.CReadableTransport) and self.thrift_spec is not None:
+            iprot._fast_decode(self, iprot, [self.__class__, self.thrift_spec])
+            return
+        iprot.readStructBegin()
+        while True:
+            (fname, ftype, fid) = iprot.readFieldBegin()
+            if ftype == TType.STOP:
+                break
+            if fid == 0:
+                if ftype == TType.STRING:
+                    self.success = iprot.readBinary()
+                else:
+                    iprot.skip(ftype)
+            elif fid == 3:
+                if ftype == TType.STRUCT:
+                    self.notReady = NotReady.read(iprot)
+                else:
+                    iprot.skip(ftype)
+            elif fid == 4:
+                if ftype == TType.STRUCT:
+                    self.overloaded = Overloaded.read(iprot)
+                else:
+                    iprot.skip(ftype)
+            elif fid == 5:
+                if ftype == TType.STRUCT:
+                    self.unauthorized = Unauthorized.read(iprot)
+                else:
+                    iprot.skip(ftype)
+            else:
+                iprot.skip(ftype)
+            iprot.readFieldEnd()
+        iprot.readStructEnd()
+
+    def write(self, oprot):
+        self.validate()
+        if oprot._fast_encode is not None and self.thrift_spec is not None:
+            oprot.trans.write(oprot._fast_encode(self, [self.__class__, self.thrift_spec]))
+            return
+        oprot.writeStructBegin('exportConceptHistory_result')
+        if self.success is not None:
+            oprot.writeFieldBegin('success', TType.STRING, 0)
+            oprot.writeBinary(self.success)
+            oprot.writeFieldEnd()
+        if self.notReady is not None:
+            oprot.writeFieldBegin('notReady', TType.STRUCT, 3)
+            self.notReady.write(oprot)
+            oprot.writeFieldEnd()
+        if self.overloaded is not None:
+            oprot.writeFieldBegin('overloaded', TType.STRUCT, 4)
+            self.overloaded.write(oprot)
+            oprot.writeFieldEnd()
+        if self.unauthorized is not None:
+            oprot.writeFieldBegin('unauthorized', TType.STRUCT, 5)
+            self.unauthorized.write(oprot)
+            oprot.writeFieldEnd()
+        oprot.writeFieldStop()
+        oprot.writeStructEnd()
+
+    def validate(self):
+        return
+
+    def __repr__(self):
+        L = ['%s=%r' % (key, value)
+             for key, value in self.__dict__.items()]
+        return '%s(%s)' % (self.__class__.__name__, ', '.join(L))
+
+    def __eq__(self, other):
+        return isinstance(other, self.__class__) and self.__dict__ == other.__dict__
+
+    def __ne__(self, other):
+        return not (self == other)
+all_structs.append(exportConceptHistory_result)
+exportConceptHistory_result.thrift_spec = (
+    (0, TType.STRING, 'success', 'BINARY', None, ),  # 0
+    None,  # 1
+    None,  # 2
+    (3, TType.STRUCT, 'notReady', [NotReady, None], None, ),  # 3
+    (4, TType.STRUCT, 'overloaded', [Overloaded, None], None, ),  # 4
+    (5, TType.STRUCT, 'unauthorized', [Unauthorized, None], None, ),  # 5
+)
+
+
+class importConceptHistory_args(object):
+    """
+    Attributes:
+     - history
+     - context
+
+    """
+    thrift_spec = None
+
+
+    def __init__(self, history = None, context = None,):
+        self.history = history
+        self.context = context
+
+    def read(self, iprot):
+        if iprot._fast_decode is not None and isinstance(iprot.trans, TTransport.CReadableTransport) and self.thrift_spec is not None:
+            iprot._fast_decode(self, iprot, [self.__class__, self.thrift_spec])
+            return
+        iprot.readStructBegin()
+        while True:
+            (fname, ftype, fid) = iprot.readFieldBegin()
+            if ftype == TType.STOP:
+                break
+            if fid == 1:
+                if ftype == TType.STRING:
+                    self.history = iprot.readBinary()
+                else:
+                    iprot.skip(ftype)
+            elif fid == 2:
+                if ftype == TType.STRUCT:
+                    self.context = CallContext()
+                    self.context.read(iprot)
+                else:
+                    iprot.skip(ftype)
+            else:
+                iprot.skip(ftype)
+            iprot.readFieldEnd()
+        iprot.readStructEnd()
+
+    def write(self, oprot):
+        self.validate()
+        if oprot._fast_encode is not None and self.thrift_spec is not None:
+            oprot.trans.write(oprot._fast_encode(self, [self.__class__, self.thrift_spec]))
+            return
+        oprot.writeStructBegin('importConceptHistory_args')
+        if self.history is not None:
+            oprot.writeFieldBegin('history', TType.STRING, 1)
+            oprot.writeBinary(self.history)
+            oprot.writeFieldEnd()
+        if self.context is not None:
+            oprot.writeFieldBegin('context', TType.STRUCT, 2)
+            self.context.write(oprot)
+            oprot.writeFieldEnd()
+        oprot.writeFieldStop()
+        oprot.writeStructEnd()
+
+    def validate(self):
+        if self.history is None:
+            raise TProtocolException(message='Required field history is unset!')
+        return
+
+    def __repr__(self):
+        L = ['%s=%r' % (key, value)
+             for key, value in self.__dict__.items()]
+        return '%s(%s)' % (self.__class__.__name__, ', '.join(L))
+
+    def __eq__(self, other):
+        return isinstance(other, self.__class__) and self.__dict__ == other.__dict__
+
+    def __ne__(self, other):
+        return not (self == other)
+all_structs.append(importConceptHistory_args)
+importConceptHistory_args.thrift_spec = (
+    None,  # 0
+    (1, TType.STRING, 'history', 'BINARY', None, ),  # 1
+    (2, TType.STRUCT, 'context', [CallContext, None], None, ),  # 2
+)
+
+
+class importConceptHistory_result(object):
+    """
+    Attributes:
+     - success
+     - invalidArgument
+     - notReady
+     - overloaded
+     - unauthorized
+
+    """
+    thrift_spec = None
+
+
+    def __init__(self, success = None, invalidArgument = None, notReady = None, overloaded = None, unauthorized = None,):
+        self.success = success
+        self.invalidArgument = invalidArgument
+        self.notReady = notReady
+        self.overloaded = overloaded
+        self.unauthorized = unauthorized
+
+    def read(self, iprot):
+        if iprot._fast_decode is not None and isinstance(iprot.trans, TTransport.CReadableTransport) and self.thrift_spec is not None:
+            iprot._fast_decode(self, iprot, [self.__class__, self.thrift_spec])
+            return
+        iprot.readStructBegin()
+        while True:
+            (fname, ftype, fid) = iprot.readFieldBegin()
+            if ftype == TType.STOP:
+                break
+            if fid == 0:
+                if ftype == TType.LIST:
+                    self.success = []
+                    (_etype550, _size547) = iprot.readListBegin()
+                    for _i551 in range(_size547):
+                        _elem552 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.success.append(_elem552)
+                    iprot.readListEnd()
+                else:
+                    iprot.skip(ftype)
+            elif fid == 2:
+                if ftype == TType.STRUCT:
+                    self.invalidArgument = InvalidArgument.read(iprot)
+                else:
+                    iprot.skip(ftype)
+            elif fid == 3:
+                if ftype == TType.STRUCT:
+                    self.notReady = NotReady.read(iprot)
+                else:
+                    iprot.skip(ftype)
+            elif fid == 4:
+                if ftype == TType.STRUCT:
+                    self.overloaded = Overloaded.read(iprot)
+                else:
+                    iprot.skip(ftype)
+            elif fid == 5:
+                if ftype == TType.STRUCT:
+                    self.unauthorized = Unauthorized.read(iprot)
+                else:
+                    iprot.skip(ftype)
+            else:
+                iprot.skip(ftype)
+            iprot.readFieldEnd()
+        iprot.readStructEnd()
+
+    def write(self, oprot):
+        self.validate()
+        if oprot._fast_encode is not None and self.thrift_spec is not None:
+            oprot.trans.write(oprot._fast_encode(self, [self.__class__, self.thrift_spec]))
+            return
+        oprot.writeStructBegin('importConceptHistory_result')
+        if self.success is not None:
+            oprot.writeFieldBegin('success', TType.LIST, 0)
+            oprot.writeListBegin(TType.STRING, len(self.success))
+            for iter553 in self.success:
+                oprot.writeString(iter553.encode('utf-8') if sys.version_info[0] == 2 else iter553)
+            oprot.writeListEnd()
+            oprot.writeFieldEnd()
+        if self.invalidArgument is not None:
+            oprot.writeFieldBegin('invalidArgument', TType.STRUCT, 2)
+            self.invalidArgument.write(oprot)
+            oprot.writeFieldEnd()
+        if self.notReady is not None:
+            oprot.writeFieldBegin('notReady', TType.STRUCT, 3)
+            self.notReady.write(oprot)
+            oprot.writeFieldEnd()
+        if self.overloaded is not None:
+            oprot.writeFieldBegin('overloaded', TType.STRUCT, 4)
+            self.overloaded.write(oprot)
+            oprot.writeFieldEnd()
+        if self.unauthorized is not None:
+            oprot.writeFieldBegin('unauthorized', TType.STRUCT, 5)
+            self.unauthorized.write(oprot)
+            oprot.writeFieldEnd()
+        oprot.writeFieldStop()
+        oprot.writeStructEnd()
+
+    def validate(self):
+        return
+
+    def __repr__(self):
+        L = ['%s=%r' % (key, value)
+             for key, value in self.__dict__.items()]
+        return '%s(%s)' % (self.__class__.__name__, ', '.join(L))
+
+    def __eq__(self, other):
+        return isinstance(other, self.__class__) and self.__dict__ == other.__dict__
+
+    def __ne__(self, other):
+        return not (self == other)
+all_structs.append(importConceptHistory_result)
+importConceptHistory_result.thrift_spec = (
+    (0, TType.LIST, 'success', (TType.STRING, 'UTF8', False), None, ),  # 0
+    None,  # 1
+    (2, TType.STRUCT, 'invalidArgument', [InvalidArgument, None], None, ),  # 2
+    (3, TType.STRUCT, 'notReady', [NotReady, None], None, ),  # 3
+    (4, TType.STRUCT, 'overloaded', [Overloaded, None], None, ),  # 4
+    (5, TType.STRUCT, 'unauthorized', [Unauthorized, None], None, ),  # 5
+)
+
+
 class listNamespaces_args(object):
     """
     Attributes:
@@ -8056,11 +8597,11 @@ class listNamespaces_result(object):
             if fid == 0:
                 if ftype == TType.LIST:
                     self.success = []
-                    (_etype550, _size547) = iprot.readListBegin()
-                    for _i551 in range(_size547):
-                        _elem552 = NamespaceStatus()
-                        _elem552.read(iprot)
-                        self.success.append(_elem552)
+                    (_etype557, _size554) = iprot.readListBegin()
+                    for _i558 in range(_size554):
+                        _elem559 = NamespaceStatus()
+                        _elem559.read(iprot)
+                        self.success.append(_elem559)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -8098,8 +8639,8 @@ class listNamespaces_result(object):
         if self.success is not None:
             oprot.writeFieldBegin('success', TType.LIST, 0)
             oprot.writeListBegin(TType.STRUCT, len(self.success))
-            for iter553 in self.success:
-                iter553.write(oprot)
+            for iter560 in self.success:
+                iter560.write(oprot)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.invalidArgument is not None:
@@ -8352,11 +8893,11 @@ class putNamespaces_args(object):
             if fid == 1:
                 if ftype == TType.LIST:
                     self.definitions = []
-                    (_etype557, _size554) = iprot.readListBegin()
-                    for _i558 in range(_size554):
-                        _elem559 = NamespaceDefinition()
-                        _elem559.read(iprot)
-                        self.definitions.append(_elem559)
+                    (_etype564, _size561) = iprot.readListBegin()
+                    for _i565 in range(_size561):
+                        _elem566 = NamespaceDefinition()
+                        _elem566.read(iprot)
+                        self.definitions.append(_elem566)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -8380,8 +8921,8 @@ class putNamespaces_args(object):
         if self.definitions is not None:
             oprot.writeFieldBegin('definitions', TType.LIST, 1)
             oprot.writeListBegin(TType.STRUCT, len(self.definitions))
-            for iter560 in self.definitions:
-                iter560.write(oprot)
+            for iter567 in self.definitions:
+                iter567.write(oprot)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.context is not None:
@@ -8969,11 +9510,11 @@ class listTokens_result(object):
             if fid == 0:
                 if ftype == TType.LIST:
                     self.success = []
-                    (_etype564, _size561) = iprot.readListBegin()
-                    for _i565 in range(_size561):
-                        _elem566 = TokenInfo()
-                        _elem566.read(iprot)
-                        self.success.append(_elem566)
+                    (_etype571, _size568) = iprot.readListBegin()
+                    for _i572 in range(_size568):
+                        _elem573 = TokenInfo()
+                        _elem573.read(iprot)
+                        self.success.append(_elem573)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -9006,8 +9547,8 @@ class listTokens_result(object):
         if self.success is not None:
             oprot.writeFieldBegin('success', TType.LIST, 0)
             oprot.writeListBegin(TType.STRUCT, len(self.success))
-            for iter567 in self.success:
-                iter567.write(oprot)
+            for iter574 in self.success:
+                iter574.write(oprot)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.notReady is not None:
@@ -9150,10 +9691,10 @@ class revokeToken_result(object):
             if fid == 0:
                 if ftype == TType.LIST:
                     self.success = []
-                    (_etype571, _size568) = iprot.readListBegin()
-                    for _i572 in range(_size568):
-                        _elem573 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.success.append(_elem573)
+                    (_etype578, _size575) = iprot.readListBegin()
+                    for _i579 in range(_size575):
+                        _elem580 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.success.append(_elem580)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -9196,8 +9737,8 @@ class revokeToken_result(object):
         if self.success is not None:
             oprot.writeFieldBegin('success', TType.LIST, 0)
             oprot.writeListBegin(TType.STRING, len(self.success))
-            for iter574 in self.success:
-                oprot.writeString(iter574.encode('utf-8') if sys.version_info[0] == 2 else iter574)
+            for iter581 in self.success:
+                oprot.writeString(iter581.encode('utf-8') if sys.version_info[0] == 2 else iter581)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.notFound is not None:

@@ -6911,13 +6911,13 @@ class ImpactChange(object):
     One consequence of uploading or removing an ontology.
 
     Attributes:
-     - kind: `concept-removed`, `name-ambiguous`, `services-lost`, `watch-changed` or `services-gained`. More may be added.
+     - kind: `concept-removed`, `name-ambiguous`, `services-lost`, `watch-changed`, `lookup-changed`, `registration-denied` or `services-gained`. More may be added.
      - breaking
      - ns
      - concept
-     - query: The query of the watch that changes.
+     - query: The query of the watch or lookup that changes.
      - services
-     - tokens: The ids of the tokens that are limited to the concept, if the caller may list tokens.
+     - tokens: The ids of the tokens that are limited to the concept or are denied, if the caller may list tokens.
      - watches: The queries of the open watches that name the concept.
      - callers
      - omitted: The number of entries that were left out of the lists.
@@ -7150,10 +7150,10 @@ class ImpactChange(object):
 class OntologyImpact(object):
     """
     Attributes:
-     - breaking: Whether any change is breaking, even one that is omitted or hidden.
+     - breaking: Whether any change is breaking, even one that is omitted or hidden, or the report is incomplete.
      - changes: Breaking changes first.
      - omitted: The number of changes that were left out to bound the report's size.
-     - hidden: The number of changes in namespaces that the caller may not read.
+     - hidden: The number of breaking changes in namespaces that the caller may not read.
      - incomplete: What could not be checked. Empty if the report covers everything.
 
     """
@@ -7407,13 +7407,14 @@ class ChangeOntologyQuery(object):
      - contentEncoding
      - remove
      - ifSafe: Refuse the change if its impact is breaking or incomplete.
+     - callersSinceMillis: How far back recorded lookups count in the impact. The default is one day.
      - context
 
     """
     thrift_spec = None
 
 
-    def __init__(self, iri = None, document = None, mediaType = None, dryRun = None, contentEncoding = None, remove = None, ifSafe = None, context = None,):
+    def __init__(self, iri = None, document = None, mediaType = None, dryRun = None, contentEncoding = None, remove = None, ifSafe = None, callersSinceMillis = None, context = None,):
         self.iri = iri
         self.document = document
         self.mediaType = mediaType
@@ -7421,6 +7422,7 @@ class ChangeOntologyQuery(object):
         self.contentEncoding = contentEncoding
         self.remove = remove
         self.ifSafe = ifSafe
+        self.callersSinceMillis = callersSinceMillis
         self.context = context
 
     def read(self, iprot):
@@ -7467,6 +7469,11 @@ class ChangeOntologyQuery(object):
                     self.ifSafe = iprot.readBool()
                 else:
                     iprot.skip(ftype)
+            elif fid == 8:
+                if ftype == TType.I64:
+                    self.callersSinceMillis = iprot.readI64()
+                else:
+                    iprot.skip(ftype)
             elif fid == 10:
                 if ftype == TType.STRUCT:
                     self.context = CallContext()
@@ -7511,6 +7518,10 @@ class ChangeOntologyQuery(object):
         if self.ifSafe is not None:
             oprot.writeFieldBegin('ifSafe', TType.BOOL, 7)
             oprot.writeBool(self.ifSafe)
+            oprot.writeFieldEnd()
+        if self.callersSinceMillis is not None:
+            oprot.writeFieldBegin('callersSinceMillis', TType.I64, 8)
+            oprot.writeI64(self.callersSinceMillis)
             oprot.writeFieldEnd()
         if self.context is not None:
             oprot.writeFieldBegin('context', TType.STRUCT, 10)
@@ -10574,7 +10585,7 @@ ChangeOntologyQuery.thrift_spec = (
     (5, TType.STRING, 'contentEncoding', 'UTF8', None, ),  # 5
     (6, TType.BOOL, 'remove', None, None, ),  # 6
     (7, TType.BOOL, 'ifSafe', None, None, ),  # 7
-    None,  # 8
+    (8, TType.I64, 'callersSinceMillis', None, None, ),  # 8
     None,  # 9
     (10, TType.STRUCT, 'context', [CallContext, None], None, ),  # 10
 )

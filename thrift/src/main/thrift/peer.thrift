@@ -664,6 +664,11 @@ service Peer {
   OntologyHeads ontologies(1: required Caller caller, 2: required string digest)
     throws (1: tagbahn.Unauthorized unauthorized, 2: tagbahn.NotReady notReady, 3: tagbahn.Overloaded overloaded)
 
+  /** Adds a history of concepts from a snapshot to the receiver's own. Returns true once it is in effect. */
+  bool addConceptHistory(1: required Caller caller, 2: required binary history)
+    throws (1: tagbahn.Unauthorized unauthorized, 2: tagbahn.NotReady notReady, 3: tagbahn.Overloaded overloaded,
+            4: tagbahn.InvalidArgument invalidArgument)
+
   /** Returns a chunk of a document, starting at an offset. The last chunk may be shorter. */
   binary ontologyPart(1: required Caller caller, 2: required OntologyHead head, 3: required i32 offset)
     throws (1: tagbahn.Unauthorized unauthorized, 2: tagbahn.NotReady notReady, 3: tagbahn.Overloaded overloaded,

@@ -778,15 +778,15 @@ struct OntologyEffect {
 
 /** One consequence of uploading or removing an ontology. */
 struct ImpactChange {
-  /** `concept-removed`, `name-ambiguous`, `services-lost`, `watch-changed` or `services-gained`. More may be added. */
+  /** `concept-removed`, `name-ambiguous`, `services-lost`, `watch-changed`, `lookup-changed`, `registration-denied` or `services-gained`. More may be added. */
   1: required string kind
   2: required bool breaking
   3: optional string ns
   4: optional string concept
-  /** The query of the watch that changes. */
+  /** The query of the watch or lookup that changes. */
   5: optional string query
   6: required list<string> services
-  /** The ids of the tokens that are limited to the concept, if the caller may list tokens. */
+  /** The ids of the tokens that are limited to the concept or are denied, if the caller may list tokens. */
   7: required list<string> tokens
   /** The queries of the open watches that name the concept. */
   8: required list<string> watches
@@ -800,13 +800,13 @@ struct ImpactChange {
 }
 
 struct OntologyImpact {
-  /** Whether any change is breaking, even one that is omitted or hidden. */
+  /** Whether any change is breaking, even one that is omitted or hidden, or the report is incomplete. */
   1: required bool breaking
   /** Breaking changes first. */
   2: required list<ImpactChange> changes
   /** The number of changes that were left out to bound the report's size. */
   3: required i32 omitted
-  /** The number of changes in namespaces that the caller may not read. */
+  /** The number of breaking changes in namespaces that the caller may not read. */
   4: required i32 hidden
   /** What could not be checked. Empty if the report covers everything. */
   5: required list<string> incomplete
@@ -832,6 +832,8 @@ struct ChangeOntologyQuery {
   6: optional bool remove
   /** Refuse the change if its impact is breaking or incomplete. */
   7: optional bool ifSafe
+  /** How far back recorded lookups count in the impact. The default is one day. */
+  8: optional i64 callersSinceMillis
   10: optional CallContext context
 }
 
@@ -1211,6 +1213,17 @@ service Discovery {
 
   /** Adds exported tokens and sets exported status overrides. Requires an unrestricted token with every scope. */
   void importAdminState(1: required AdminState state, 2: CallContext context)
+    throws (2: InvalidArgument invalidArgument, 3: NotReady notReady, 4: Overloaded overloaded, 5: Unauthorized unauthorized)
+
+  /** Returns what changed concepts last meant, as opaque bytes. Requires an unrestricted token with every scope. */
+  binary exportConceptHistory(1: CallContext context)
+    throws (3: NotReady notReady, 4: Overloaded overloaded, 5: Unauthorized unauthorized)
+
+  /**
+   * Adds an exported history to that of each reachable node, and returns the ids of the nodes that did not take it. Requires an
+   * unrestricted token with every scope.
+   */
+  list<string> importConceptHistory(1: required binary history, 2: CallContext context)
     throws (2: InvalidArgument invalidArgument, 3: NotReady notReady, 4: Overloaded overloaded, 5: Unauthorized unauthorized)
 
   /** Lists the namespaces that the caller may use. Ignores the context's `ns`. A node without this method ignores every `ns`. */
