@@ -3,6 +3,7 @@ package io.tagbahn.server.inference;
 
 import io.tagbahn.semantics.Closure;
 import io.tagbahn.semantics.ConceptHistory.LastMeaning;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -14,8 +15,17 @@ public record MeaningSince(long version) {
     /** For a lookup, whose terms mean what they mean now. */
     public static final MeaningSince NOW = new MeaningSince(Long.MAX_VALUE);
 
-    /** For a watch, which keeps every last meaning that the node remembers. */
+    /** For a watch whose terms had lost no meaning when it began. */
     public static final MeaningSince EVER = new MeaningSince(0);
+
+    /** Returns the value for a watch that begins now. It keeps none of the meanings that its terms have already lost. */
+    public static MeaningSince beginning(List<String> terms, Closure closure) {
+        return new MeaningSince(terms.stream()
+                .flatMap(term -> closure.history().lastMeaning(term, closure).stream())
+                .mapToLong(LastMeaning::until)
+                .max()
+                .orElse(EVER.version));
+    }
 
     /** Returns the last meaning of a term, if the query keeps it. */
     public Optional<LastMeaning> kept(String term, Closure closure) {

@@ -25,6 +25,11 @@ public sealed interface WatchTarget {
     /** Returns what the readers may see, and in which namespaces they look. */
     Visibility visibility();
 
+    /** Returns the terms that the ontologies give a meaning. An exact lookup has none. */
+    default List<String> terms() {
+        return List.of();
+    }
+
     /** Returns the last meanings of the terms that have become unknown or ambiguous since the watch began. */
     default List<LastMeaning> kept(Closure closure) {
         return List.of();
@@ -63,12 +68,14 @@ public sealed interface WatchTarget {
     /** A semantic query. */
     record Semantic(MatchQuery query, Selector selector, Visibility visibility, MeaningSince since)
             implements WatchTarget {
-        public Semantic(MatchQuery query, Selector selector, Visibility visibility) {
-            this(query, selector, visibility, MeaningSince.EVER);
-        }
 
         public Semantic(MatchQuery query) {
             this(query, Selector.NONE, Visibility.ALL, MeaningSince.NOW);
+        }
+
+        @Override
+        public List<String> terms() {
+            return List.of(query.pattern().spelling());
         }
 
         @Override
@@ -86,15 +93,16 @@ public sealed interface WatchTarget {
     /** A query over several terms. */
     record Query(InstanceQuery query, Visibility visibility, MeaningSince since) implements WatchTarget {
 
-        public Query(InstanceQuery query, Visibility visibility) {
-            this(query, visibility, MeaningSince.EVER);
-        }
-
         /** Returns all terms of a query. */
         public static List<String> terms(InstanceQuery query) {
             return Stream.of(query.all(), query.any(), query.not(), query.prefer())
                     .flatMap(List::stream)
                     .toList();
+        }
+
+        @Override
+        public List<String> terms() {
+            return terms(query);
         }
 
         @Override

@@ -8,12 +8,15 @@ import io.tagbahn.model.Namespace;
 import io.tagbahn.model.Selector;
 import io.tagbahn.model.StoreKeys;
 import io.tagbahn.model.Where;
+import io.tagbahn.semantics.Closure;
 import io.tagbahn.semantics.MatchQuery;
 import io.tagbahn.server.access.Permissions;
 import io.tagbahn.server.access.Principal;
+import io.tagbahn.server.inference.MeaningSince;
 import io.tagbahn.server.inference.Visibility;
 import io.tagbahn.server.namespace.Namespaces;
 import io.tagbahn.server.watch.DeltaRequest;
+import io.tagbahn.server.watch.MeaningTokens;
 import io.tagbahn.server.watch.WatchHub;
 import io.tagbahn.server.watch.WatchTarget;
 import io.tagbahn.server.watch.Watcher;
@@ -22,6 +25,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 
 /** The part of a {@link Gateway} that serves long polls. A poll ends as soon as its token or namespace does. */
 public final class Watches {
@@ -81,14 +85,29 @@ public final class Watches {
 
     /** Watches a semantic query. */
     public CompletionStage<WatchHub.Update> matches(MatchQuery query, Selector selector, Poll poll) {
-        guard.data().ontologies().checkCaughtUp();
-        return watch(new WatchTarget.Semantic(query, selector, guard.lookupVisibility(caller, context)), poll);
+        return watchTerms(
+                List.of(query.pattern().spelling()),
+                since -> new WatchTarget.Semantic(query, selector, guard.lookupVisibility(caller, context), since),
+                poll);
     }
 
     /** Watches a query over several terms. */
     public CompletionStage<WatchHub.Update> query(InstanceQuery query, Poll poll) {
-        guard.data().ontologies().checkCaughtUp();
-        return watch(new WatchTarget.Query(query, guard.lookupVisibility(caller, context)), poll);
+        return watchTerms(
+                WatchTarget.Query.terms(query),
+                since -> new WatchTarget.Query(query, guard.lookupVisibility(caller, context), since),
+                poll);
+    }
+
+    /** A poll without a token begins a watch, whose terms mean what they mean in a lookup until an ontology changes. */
+    private CompletionStage<WatchHub.Update> watchTerms(
+            List<String> terms, Function<MeaningSince, WatchTarget> target, Poll poll) {
+        Closure closure = guard.closure();
+        MeaningSince since =
+                poll.token().map(MeaningTokens::since).orElseGet(() -> MeaningSince.beginning(terms, closure));
+        Poll unmarked = new Poll(
+                poll.token().map(MeaningTokens::unmarked), poll.delta(), poll.patience(), poll.deadlineNanos());
+        return watch(target.apply(since), unmarked).thenApply(update -> MeaningTokens.marked(update, since));
     }
 
     private CompletionStage<WatchHub.Update> watch(WatchTarget target, Poll poll) {
