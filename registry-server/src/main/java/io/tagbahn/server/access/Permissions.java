@@ -240,6 +240,15 @@ public final class Permissions {
         return register(instance, tags, generation, true);
     }
 
+    /** Returns whether one of a token's limits allows a new registration of a service with these tags, under a suitable id. */
+    public static boolean mayRegister(
+            List<TokenLimits> alternatives, Instance instance, List<Tag> tags, Supplier<Closure> closure) {
+        return alternatives.stream()
+                .anyMatch(limits -> limits.isNone()
+                        || outside(limits, instance, tags, NEW_REGISTRATION, true, closure)
+                                .isEmpty());
+    }
+
     /** Permits adding tags to an instance or removing them. {@link #modify} checks the stored registration. */
     public static Permission amend(Instance instance, List<Tag> tags, long generation) {
         return register(instance, tags, generation, false);

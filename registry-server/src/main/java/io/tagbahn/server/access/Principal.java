@@ -212,7 +212,7 @@ public final class Principal {
     }
 
     /** Returns when the caller's token was created, or 0 without a token. */
-    long createdMillis() {
+    public long createdMillis() {
         Token token = token();
         return token == null ? 0 : token.info().created().toEpochMilli();
     }

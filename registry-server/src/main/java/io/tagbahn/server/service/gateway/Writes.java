@@ -12,6 +12,8 @@ import io.tagbahn.model.LeaseRef;
 import io.tagbahn.model.NotFound;
 import io.tagbahn.model.RegisterMode;
 import io.tagbahn.model.RegisterRequest;
+import io.tagbahn.model.Scope;
+import io.tagbahn.model.StaleGeneration;
 import io.tagbahn.model.StoreKeys;
 import io.tagbahn.server.access.Permission;
 import io.tagbahn.server.access.Permissions;
@@ -30,9 +32,11 @@ import io.tagbahn.server.protocol.RegisterCommand;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import java.util.function.LongFunction;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
@@ -74,12 +78,36 @@ public final class Writes {
             // from the stored registration.
             guard.check(caller, modifying(id, known).and(writing(request, keys, known)));
             RegisterCommand command = RegisterCommand.of(caller.namespace(), request);
-            Supplier<CompletionStage<WriteResult>> write = () -> prepare.apply(command)
-                    .thenCompose(untilNanos -> request.persistent()
-                            ? coordinator().registerPersistent(command, untilNanos)
-                            : coordinator().register(command, untilNanos));
-            return gate().register(command.instance().id(), request.persistent(), deadlineNanos, write);
+            Function<RegisterCommand, CompletionStage<WriteResult>> write = chosen -> gate().register(
+                            chosen.instance().id(),
+                            request.persistent(),
+                            deadlineNanos,
+                            () -> prepare.apply(chosen)
+                                    .thenCompose(untilNanos -> request.persistent()
+                                            ? coordinator().registerPersistent(chosen, untilNanos)
+                                            : coordinator().register(chosen, untilNanos)));
+            if (request.generation().isPresent()
+                    || request.mode() != RegisterMode.REPLACE
+                    || mayRegisterAnew(request)) {
+                return write.apply(command);
+            }
+            // Only an earlier meaning allows this registration. With a generation from the clock, its token could not
+            // change or end it.
+            LongFunction<CompletionStage<WriteResult>> after = generation -> {
+                guard.check(caller, Permissions.register(request.instance(), request.tags(), generation + 1));
+                return write.apply(command.withGeneration(OptionalLong.of(generation + 1)));
+            };
+            return after.apply(known.map(Change.RecordCopy::generation).orElse(caller.createdMillis()))
+                    .exceptionallyCompose(error -> Futures.cause(error) instanceof StaleGeneration stale
+                            ? after.apply(stale.current())
+                            : CompletableFuture.failedFuture(error));
         });
+    }
+
+    private boolean mayRegisterAnew(RegisterRequest request) {
+        return caller.isUnlimited()
+                || Permissions.mayRegister(
+                        caller.limits(Scope.REGISTER), request.instance(), request.tags(), guard::closure);
     }
 
     /** Renews leases. */
