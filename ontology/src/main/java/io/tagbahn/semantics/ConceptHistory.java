@@ -14,9 +14,13 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import java.util.zip.GZIPOutputStream;
 
@@ -25,8 +29,8 @@ import java.util.zip.GZIPOutputStream;
  * It serves the registry's nodes, and is not part of the client API. Thread-safe.
  *
  * <p>A fact says that a key stood for a term until a version, which is a time in epoch milliseconds. Merging keeps the
- * later version of each fact, so histories converge in any order. Facts are only dropped to stay within the size limit,
- * oldest first. Whether a fact still matters is therefore decided when it is used.
+ * later version of each fact, so histories converge in any order. Facts are only dropped to stay within the size limit:
+ * first those that nothing {@linkplain TermsInUse uses}, oldest first. Whether a fact still matters is therefore decided when it is used.
  *
  * @hidden
  */
@@ -34,8 +38,14 @@ import java.util.zip.GZIPOutputStream;
 @SuppressWarnings("InvalidBlockTag") // Error Prone does not know the tag @hidden
 public final class ConceptHistory {
 
-    /** The size limit of the facts as text. */
+    /** The size of the facts as text above which unused ones are dropped. */
     static final int CHARS_MAX = 4 << 20;
+
+    /** The size that is left then, so that the next small changes need not find out what is in use. */
+    private static final int CHARS_AFTER_TRIM = CHARS_MAX / 4 * 3;
+
+    /** The size limit of the facts that are in use, or may be. */
+    static final int CHARS_IN_USE_MAX = 2 * CHARS_MAX;
 
     private static final Comparator<Fact> NEWEST_FIRST =
             Comparator.comparingLong(Fact::until).reversed();
@@ -64,29 +74,62 @@ public final class ConceptHistory {
     /** The version until which each key stood for each term. */
     private volatile Map<FactKey, Map<String, Long>> facts = Map.of();
 
+    /** The facts that were in use when the history was last full. */
+    private volatile Set<Fact> inUse = Set.of();
+
+    /** Returns a history with the same facts, so that a change can be tried without being recorded. */
+    public ConceptHistory copy() {
+        ConceptHistory copy = new ConceptHistory();
+        copy.facts = facts;
+        return copy;
+    }
+
     // ------------------------------------------------------------ changes
+
+    /** Like {@link #record(Closure, Closure, long, Supplier)}, if it is unknown what is in use. */
+    public boolean record(Closure before, Closure after, long version) {
+        return record(before, after, version, () -> TermsInUse.UNKNOWN);
+    }
 
     /**
      * Notes what a change takes away. Call it before the new closure is used.
      *
-     * @return false if the change was too large to be noted in full
+     * @param usage is called only if the history is full
+     * @return false if a fact that is in use, or may be, did not fit
      */
-    public boolean record(Closure before, Closure after, long version) {
-        LostFacts lost = new LostFacts(before, after, version);
-        add(lost.facts());
-        return lost.isComplete();
+    public synchronized boolean record(Closure before, Closure after, long version, Supplier<TermsInUse> usage) {
+        LostFacts lost = new LostFacts(before, after, version, Optional.empty());
+        List<Fact> known = distinct(Stream.concat(all(), lost.facts().stream()));
+        if (lost.isComplete() && chars(known) <= CHARS_MAX) {
+            replace(known);
+            return true;
+        }
+        TermsInUse terms = usage.get();
+        NeededFacts needed = new NeededFacts(terms, before, this);
+        if (lost.isComplete()) {
+            return trim(known, needed, terms);
+        }
+        LostFacts used = new LostFacts(before, after, version, Optional.of(needed));
+        List<Fact> more = distinct(Stream.concat(known.stream(), used.facts().stream()));
+        return trim(more, needed, terms) && used.isComplete() && terms.isComplete();
+    }
+
+    /** Like {@link #merge(byte[], Closure, Supplier)}, if it is unknown what is in use. */
+    public void merge(byte[] bytes) throws IOException {
+        merge(bytes, Closure.empty(), () -> TermsInUse.UNKNOWN);
     }
 
     /**
      * Adds the facts of another history.
      *
+     * @param usage is called only if the facts of both do not fit
      * @throws IOException if the bytes are not from {@link #toBytes}
      */
-    public void merge(byte[] bytes) throws IOException {
+    public synchronized void merge(byte[] bytes, Closure now, Supplier<TermsInUse> usage) throws IOException {
         if (bytes.length == 0) {
             return;
         }
-        byte[] text = Gzip.decompress(bytes, 3 * CHARS_MAX, MemoryBudget.UNLIMITED)
+        byte[] text = Gzip.decompress(bytes, 3 * CHARS_IN_USE_MAX, MemoryBudget.UNLIMITED)
                 .orElseThrow(() -> new IOException("the history is too large"));
         List<Fact> read = new ArrayList<>();
         for (String line : new String(text, StandardCharsets.UTF_8).lines().toList()) {
@@ -98,12 +141,21 @@ public final class ConceptHistory {
             }
             read.add(new Fact(FactKey.decode(fields[2]), fields[1], Long.parseLong(fields[0])));
         }
-        add(read);
+        List<Fact> known = distinct(Stream.concat(all(), read.stream()));
+        if (chars(known) <= CHARS_IN_USE_MAX) {
+            replace(known);
+        } else {
+            TermsInUse terms = usage.get();
+            trim(known, new NeededFacts(terms, now, this), terms);
+        }
     }
 
-    /** Returns the newest facts that fit, as lines of text in gzip, or no bytes if there are no facts. */
+    /** Returns the facts that fit, used and new ones first, as lines of text in gzip, or no bytes if there are no facts. */
     public byte[] toBytes(int bytesMax) {
-        List<Fact> newest = all().sorted(NEWEST_FIRST).toList();
+        Set<Fact> used = inUse;
+        List<Fact> newest = all().sorted(Comparator.comparing((Fact fact) -> !used.contains(fact))
+                        .thenComparing(NEWEST_FIRST))
+                .toList();
         byte[] bytes = compress(newest);
         while (bytes.length > bytesMax) {
             newest = newest.subList(0, newest.size() / 2);
@@ -134,21 +186,53 @@ public final class ConceptHistory {
                         .map(term -> new Fact(key.getKey(), term.getKey(), term.getValue())));
     }
 
-    private synchronized void add(List<Fact> added) {
+    /** Returns the later version of each fact, newest first. */
+    private static List<Fact> distinct(Stream<Fact> some) {
+        Set<Map.Entry<FactKey, String>> seen = new HashSet<>();
+        return some.sorted(NEWEST_FIRST)
+                .filter(fact -> seen.add(Map.entry(fact.key(), fact.term())))
+                .toList();
+    }
+
+    private static long chars(List<Fact> some) {
+        return some.stream().mapToLong(Fact::chars).sum();
+    }
+
+    private void replace(List<Fact> distinct) {
         Map<FactKey, Map<String, Long>> next = new HashMap<>();
-        List<Fact> newestFirst =
-                Stream.concat(all(), added.stream()).sorted(NEWEST_FIRST).toList();
+        distinct.forEach(fact ->
+                next.computeIfAbsent(fact.key(), key -> new HashMap<>(2)).put(fact.term(), fact.until()));
+        facts = next;
+    }
+
+    /** Keeps the facts that are in use, and the newest others. Returns false if it dropped one that is in use, or may be. */
+    private boolean trim(List<Fact> newestFirst, NeededFacts needed, TermsInUse terms) {
+        Map<Boolean, List<Fact>> byUse = newestFirst.stream().collect(Collectors.partitioningBy(needed::includes));
+        List<Fact> used = byUse.getOrDefault(true, List.of());
+        List<Fact> kept = first(used, CHARS_IN_USE_MAX);
+        inUse = Set.copyOf(kept);
+        long charsLeft = (terms.isComplete() ? CHARS_AFTER_TRIM : CHARS_IN_USE_MAX) - chars(kept);
+        kept.addAll(first(byUse.getOrDefault(false, List.of()), charsLeft));
+        replace(kept);
+        return terms.isComplete() ? inUse.size() == used.size() : kept.size() == newestFirst.size();
+    }
+
+    private static List<Fact> first(List<Fact> some, long charsMax) {
+        List<Fact> first = new ArrayList<>();
         long chars = 0;
-        for (Fact fact : newestFirst) {
-            if (chars + fact.chars() > CHARS_MAX) {
+        for (Fact fact : some) {
+            chars += fact.chars();
+            if (chars > charsMax) {
                 break;
             }
-            if (next.computeIfAbsent(fact.key(), key -> new HashMap<>(2)).putIfAbsent(fact.term(), fact.until())
-                    == null) {
-                chars += fact.chars();
-            }
+            first.add(fact);
         }
-        facts = next;
+        return first;
+    }
+
+    /** Returns the terms for which a key once stood. */
+    Set<String> formerlyMeant(FactKey key) {
+        return facts.getOrDefault(key, Map.of()).keySet();
     }
 
     // ------------------------------------------------------------ token limits

@@ -7,7 +7,9 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
+import java.util.function.IntPredicate;
 import java.util.stream.Stream;
 
 /** Finds what one closure says and its successor does not, as facts for the {@link ConceptHistory}. */
@@ -19,11 +21,14 @@ final class LostFacts {
     private final Closure before;
     private final Closure after;
     private final long version;
+    private final Optional<NeededFacts> needed;
     private final List<Fact> facts = new ArrayList<>();
     private long chars;
     private long steps;
 
-    LostFacts(Closure before, Closure after, long version) {
+    /** @param needed restricts the search, for a change whose facts do not all fit */
+    LostFacts(Closure before, Closure after, long version, Optional<NeededFacts> needed) {
+        this.needed = needed;
         this.before = before;
         this.after = after;
         this.version = version;
@@ -40,7 +45,8 @@ final class LostFacts {
     }
 
     boolean isComplete() {
-        return chars <= ConceptHistory.CHARS_MAX && steps <= STEPS_MAX;
+        return chars <= (needed.isPresent() ? ConceptHistory.CHARS_IN_USE_MAX : ConceptHistory.CHARS_MAX)
+                && steps <= STEPS_MAX;
     }
 
     private void add(FactKey key, String term) {
@@ -49,8 +55,10 @@ final class LostFacts {
                 && key.subject().chars().noneMatch(Character::isISOControl)
                 && Concepts.iri(term).isPresent()) {
             Fact fact = new Fact(key, term, version);
-            facts.add(fact);
-            chars += fact.chars();
+            if (needed.map(only -> only.includes(fact)).orElse(true)) {
+                facts.add(fact);
+                chars += fact.chars();
+            }
         }
     }
 
@@ -70,6 +78,7 @@ final class LostFacts {
 
     private void findAncestors() {
         BitSet classes = classesUnderRemovedAxioms();
+        needed.ifPresent(only -> classes.and(classesOf(only)));
         for (int node = 0; node < before.names().size() && isComplete(); node++) {
             if (classes.get(before.terms().classOf(node))) {
                 int lower = node;
@@ -103,8 +112,25 @@ final class LostFacts {
                         .forEach(term -> narrowed.set(before.node(term)));
             }
         }
+        return classesUnder(narrowed::get);
+    }
+
+    /** Returns the classes of the terms that are in use, and those under a watched concept. */
+    private BitSet classesOf(NeededFacts only) {
+        List<String> names = before.names();
+        BitSet classes = classesUnder(
+                node -> node < names.size() && only.watchedConcepts().contains(names.get(node)));
+        for (int node = 0; node < names.size(); node++) {
+            if (only.isUsed(names.get(node))) {
+                classes.set(before.terms().classOf(node));
+            }
+        }
+        return classes;
+    }
+
+    private BitSet classesUnder(IntPredicate isTop) {
         Hierarchy terms = before.terms();
-        BitSet classes = terms.classesUnder(narrowed::get);
+        BitSet classes = terms.classesUnder(isTop);
         for (Axiom axiom : before.axioms()) {
             if (axiom.kind() == AxiomKind.TYPE && classes.get(terms.classOf(before.node(axiom.object())))) {
                 classes.set(terms.classOf(before.node(axiom.subject())));

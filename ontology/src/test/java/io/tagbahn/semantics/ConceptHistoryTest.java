@@ -12,6 +12,7 @@ import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Random;
+import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import java.util.zip.GZIPOutputStream;
@@ -107,21 +108,53 @@ final class ConceptHistoryTest {
     }
 
     @Test
-    void oldestFactsMakeRoomForAChangeThatIsTooLarge() throws IOException {
-        Closure small = closure(HEAD + "  small:");
-        StringBuilder chain = new StringBuilder(HEAD + "  c0:\n");
-        IntStream.range(1, 400).forEach(i -> chain.append("  c%d: {is-a: c%d}\n".formatted(i, i - 1)));
+    void onlyUnusedFactsMakeRoomForAChangeThatIsTooLarge() throws IOException {
+        Closure small = closure(HEAD + "  unused:\n  limit:\n  leased: {is-a: limit}\n  watched: {services: x}");
         Closure none = Closure.empty();
-        history.record(small, none, 1);
-        assertThat(history.lastMeaning("small", none)).isPresent();
+        TermsInUse used = new TermsInUse(
+                Set.of(NS + "leased", NS + "c399"), Set.of(iri("limit"), iri("c7")), Set.of("watched", "c390"), true);
 
-        assertThat(history.record(closure(chain.toString()), none, 2)).isFalse();
+        history.record(small, none, 1, () -> {
+            throw new AssertionError("the history is not full");
+        });
+        assertThat(history.lastMeaning("unused", none)).isPresent();
+        assertThat(history.record(chain(), none, 2, () -> used)).isTrue();
 
-        assertThat(history.lastMeaning("small", none)).isEmpty();
-        assertThat(history.wasUnder(iri("c1"), iri("c0"), 1, none)).isTrue();
+        ConceptHistory sent = new ConceptHistory();
+        sent.merge(history.toBytes(2_000));
+        for (ConceptHistory each : List.of(history, sent)) {
+            assertThat(each.lastMeaning("unused", none)).isEmpty();
+            assertThat(each.wasUnder(iri("leased"), iri("limit"), Long.MAX_VALUE, none))
+                    .isTrue();
+            assertThat(each.wasUnder(iri("c399"), iri("c7"), Long.MAX_VALUE, none))
+                    .isTrue();
+            assertThat(each.lastMeaning("watched", none).orElseThrow().plainNames())
+                    .hasSize(1);
+            assertThat(each.lastMeaning("c390", none).orElseThrow().patterns()).hasSize(10);
+        }
         assertThat(Gzip.decompress(
                         history.toBytes(Integer.MAX_VALUE), ConceptHistory.CHARS_MAX, MemoryBudget.UNLIMITED))
                 .isPresent();
+    }
+
+    @Test
+    void historyGrowsWhileItIsUnknownWhatIsInUse() throws IOException {
+        Closure none = Closure.empty();
+        history.record(closure(HEAD + "  small:"), none, 1);
+
+        assertThat(history.record(chain(), none, 2)).isFalse();
+        assertThat(history.lastMeaning("small", none)).isPresent();
+
+        history.record(chain(), none, 3);
+        assertThat(Gzip.decompress(
+                        history.toBytes(Integer.MAX_VALUE), ConceptHistory.CHARS_IN_USE_MAX, MemoryBudget.UNLIMITED))
+                .isPresent();
+    }
+
+    private static Closure chain() {
+        StringBuilder chain = new StringBuilder(HEAD + "  c0:\n");
+        IntStream.range(1, 400).forEach(i -> chain.append("  c%d: {is-a: c%d}\n".formatted(i, i - 1)));
+        return closure(chain.toString());
     }
 
     @Test

@@ -47,6 +47,7 @@ import io.tagbahn.server.node.disk.TableFile;
 import io.tagbahn.server.node.disk.VoterFile;
 import io.tagbahn.server.ontology.cluster.OntologyReplicator;
 import io.tagbahn.server.ring.RingMember;
+import io.tagbahn.server.service.gateway.TermUsage;
 import io.tagbahn.server.trace.Span;
 import io.tagbahn.server.trace.Tracing;
 import io.tagbahn.server.watch.WatchHub;
@@ -188,6 +189,12 @@ record ClusterStartup(
                 new WatchHub(cluster, inference, ontologies, config.watches(), ticker, watchedThread("watches")));
         PeerLookup<WatchPeer> watchPeers = connections.roleUnlessStalled(PeerClient::features);
 
+        engine.repository()
+                .onFullHistory(new TermUsage(
+                        cluster,
+                        watchPeers.withLocal(watches),
+                        resources.access().access(),
+                        ticker));
         NamespaceReplicator definitions = new NamespaceReplicator(cluster, tables, namespaces);
 
         resources.access().replicatedBy(tokens);

@@ -18,6 +18,7 @@ import io.tagbahn.semantics.OntologyParser;
 import io.tagbahn.semantics.OntologyReader;
 import io.tagbahn.semantics.RdfFormat;
 import io.tagbahn.semantics.StorableOntology;
+import io.tagbahn.semantics.TermsInUse;
 import io.tagbahn.server.protocol.OntologyHead;
 import io.tagbahn.text.Causes;
 import java.io.IOException;
@@ -69,6 +70,7 @@ public final class OntologyRepository {
 
     private volatile OntologySet active;
     private volatile Consumer<Closure> listener = closure -> {};
+    private volatile Supplier<TermsInUse> usage = () -> TermsInUse.UNKNOWN;
     private final CompletableFuture<Void> loaded = new CompletableFuture<>();
 
     /** What happens to a change that cannot be written to disk. */
@@ -92,6 +94,11 @@ public final class OntologyRepository {
      */
     public void onClosure(Consumer<Closure> newListener) {
         listener = newListener;
+    }
+
+    /** Sets the source that a full history asks what is in use. It runs on the executor and may block. */
+    public void onFullHistory(Supplier<TermsInUse> newUsage) {
+        usage = newUsage;
     }
 
     public OntologyTerms config() {
@@ -307,7 +314,7 @@ public final class OntologyRepository {
                 case USE_FROM_MEMORY -> files.writeOrRetry(head, document);
             }
             if (next.closure() != active.closure() && !recordedElsewhere.contains(head)) {
-                if (!history.record(active.closure(), next.closure(), head.version())) {
+                if (!history.record(active.closure(), next.closure(), head.version(), usage)) {
                     log.warn("the change to {} is too large for all leases and watches to outlive it", head.iri());
                 }
                 saveHistory();
@@ -317,7 +324,7 @@ public final class OntologyRepository {
         });
     }
 
-    /** Returns the {@link ConceptHistory} for another node, without its oldest facts if it is too large. */
+    /** Returns the {@link ConceptHistory} for another node or a snapshot, without its oldest unused facts if it is too large. */
     public CompletionStage<byte[]> history(int bytesMax) {
         byte[] whole = savedHistory;
         return whole.length <= bytesMax
@@ -332,12 +339,29 @@ public final class OntologyRepository {
     public CompletionStage<Void> mergeHistory(byte[] bytes, List<OntologyHead> heads) {
         return submit(() -> {
             try {
-                history.merge(bytes);
+                history.merge(bytes, active.closure(), usage);
                 recordedElsewhere = Set.copyOf(heads);
                 saveHistory();
             } catch (IOException e) {
                 log.warn("ignoring another node's history of concepts: {}", Causes.describe(e));
             }
+            return null;
+        });
+    }
+
+    /**
+     * Adds the history of a snapshot.
+     *
+     * @return a stage that fails with {@link InvalidArgument} if the history is damaged
+     */
+    public CompletionStage<Void> addHistory(byte[] bytes) {
+        return submit(() -> {
+            try {
+                history.merge(bytes, active.closure(), usage);
+            } catch (IOException e) {
+                throw new InvalidArgument("history", "is not an exported history of concepts: " + Causes.describe(e));
+            }
+            saveHistory();
             return null;
         });
     }

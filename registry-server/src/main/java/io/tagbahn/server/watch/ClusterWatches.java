@@ -2,15 +2,20 @@
 package io.tagbahn.server.watch;
 
 import io.tagbahn.concurrent.Futures;
+import io.tagbahn.model.Iri;
 import io.tagbahn.model.RegistryFault;
+import io.tagbahn.model.TokenInfo;
+import io.tagbahn.semantics.TermsInUse;
 import io.tagbahn.server.cluster.replica.PeerLookup;
 import io.tagbahn.server.cluster.view.ClusterView;
 import io.tagbahn.text.Plural;
 import java.util.Collection;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -48,6 +53,22 @@ public record ClusterWatches(List<OpenWatch> watches, List<String> gaps) {
         return Futures.all(calls)
                 .thenApply(done -> new ClusterWatches(
                         List.copyOf(watches), gaps.stream().sorted().toList()));
+    }
+
+    /**
+     * Returns what these watches refer to, together with the registrations and the tokens.
+     *
+     * @param hasAllEntries false if some registrations could not be read
+     */
+    public TermsInUse termsInUse(Set<String> entries, List<TokenInfo> tokens, boolean hasAllEntries) {
+        Set<Iri> limits = tokens.stream()
+                .flatMap(token -> token.effectiveRules().stream())
+                .flatMap(rule -> rule.limits().concepts().stream())
+                .collect(Collectors.toSet());
+        Set<String> watched = watches.stream()
+                .flatMap(watch -> watch.target().terms().stream())
+                .collect(Collectors.toSet());
+        return new TermsInUse(entries, limits, watched, hasAllEntries && gaps.isEmpty());
     }
 
     private static String cause(Throwable error) {

@@ -31,6 +31,9 @@ record RegistrationReader(Source source) {
     /** The factor by which the batch grows if a limited token may see none of the previous batch. */
     private static final int READ_GROWTH = 4;
 
+    /** Each node sends fewer, so that no record of a batch is dropped and read again. */
+    private static final int SCAN_RECORDS = 100_000;
+
     /** Reads a batch of records from their homes. */
     interface Source {
         CompletionStage<RecordList> read(ScanCursor from, int limit, long deadlineNanos);
@@ -39,6 +42,12 @@ record RegistrationReader(Source source) {
     static RegistrationReader of(Supplier<Cluster> cluster, Namespace namespace, InstanceSelector selector) {
         return new RegistrationReader(
                 (from, limit, deadlineNanos) -> cluster.get().select(namespace, selector, from, limit, deadlineNanos));
+    }
+
+    /** Returns a reader of all namespaces, for {@link #forEach}. */
+    static RegistrationReader ofAll(Cluster cluster) {
+        return new RegistrationReader(
+                (from, limit, deadlineNanos) -> cluster.records(from, SCAN_RECORDS, deadlineNanos));
     }
 
     /** Passes every registration to a visitor, one at a time. The visitor can end the scan by throwing. */
