@@ -18,6 +18,7 @@ import io.tagbahn.model.NoPeersAvailable;
 import io.tagbahn.model.TagWarning;
 import io.tagbahn.model.Unauthorized;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -27,6 +28,8 @@ import java.util.logging.Handler;
 import java.util.logging.Level;
 import java.util.logging.LogRecord;
 import java.util.logging.Logger;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -158,6 +161,102 @@ final class TaxonomyChangeTest {
         assertThat(shop.post("/eureka/apps/LOANS", later, eureka)).startsWith("403");
         assertThat(shop.post("/v1/instances", earlier, repeated)).startsWith("20");
         assertThat(shop.post("/eureka/apps/LOANS", earlier, eureka)).startsWith("20");
+    }
+
+    @Test
+    void eurekaInstanceUnderAMovedConceptCanRegisterAgainAndCancel() throws Exception {
+        shop.put("inn", "lodging:\ndining:\nbreakfast: {is-a: lodging}");
+        String token = shop.token("register concept=lodging");
+        String eureka = """
+                {"instance": {"app": "BUFFET", "instanceId": "b1", "hostName": "h", "ipAddr": "127.0.0.1", "port": {"$": 2},
+                 "status": "UP", "dataCenterInfo": {"name": "MyOwn"}, "vipAddress": "breakfast"}}
+                """;
+        assertThat(shop.post("/eureka/apps/BUFFET", token, eureka)).startsWith("204");
+        shop.put("inn", "lodging:\ndining:\nbreakfast: {is-a: dining}");
+
+        for (int start = 0; start < 3; start++) {
+            assertThat(shop.post("/eureka/apps/BUFFET", token, eureka)).startsWith("204");
+            assertThat(shop.post("/eureka/apps/BUFFET", token, eureka)).startsWith("204");
+            assertThat(shop.delete("/eureka/apps/BUFFET/b1", token)).startsWith("200");
+            assertThatThrownBy(() -> admin.tagDiscover("buffet")).isInstanceOf(NoPeersAvailable.class);
+        }
+    }
+
+    @Test
+    void watchThatBeginsAfterARemovalAgreesWithLookups() throws IOException {
+        shop.put("film", "movie: {services: [trailers, features]}\nteaser: {services: trailers}");
+        admin.register("trailers", "127.0.0.1:1");
+        CallTarget teasers =
+                CallTarget.query(InstanceQuery.builder().all("teaser").build());
+
+        try (InstanceWatch earlier = watch(admin, teasers)) {
+            awaitServices(earlier, "trailers");
+            shop.put("film", "movie: {services: [trailers, features]}");
+            admin.register("features", "127.0.0.1:2", "teaser");
+
+            try (InstanceWatch later = watch(admin, teasers)) {
+                awaitServices(later, "features");
+                admin.register("features", "127.0.0.1:3", "teaser");
+                awaitServices(later, "features", "features");
+                awaitServices(earlier, "trailers", "features", "features");
+
+                // The later watch outlives the next removal, like any other.
+                shop.put("film", "movie:\nteaser: {services: clips}");
+                shop.put("film", "movie:");
+                admin.register("clips", "127.0.0.1:4");
+                awaitServices(later, "features", "features", "clips");
+            }
+        }
+    }
+
+    @Test
+    void historyThatIsInUseSurvivesALargeRemovalAndASnapshot(@TempDir Path own) throws Exception {
+        String snapshot = own.resolve("backup.zip").toString();
+        String fax = "register --once --ttl 1h --name faxes --address 127.0.0.1:1 --tag https://old.example/ns#fax";
+        String watch = "/v1/watch?waitMillis=0&all=office&not=paper";
+        String token;
+        String position;
+        try (TestingShop before = new TestingShop(Files.createDirectory(own.resolve("before")), Map.of())) {
+            before.put(
+                    "old", "office: {services: [printers, mails]}\nfax: {is-a: office}\npaper: {services: printers}");
+            token = before.token("register concept=office");
+            assertThat(TestingShop.run(before.node(), token, fax).exitCode()).isZero();
+            before.succeed("register --persistent --name printers --address 127.0.0.1:2");
+            before.succeed("register --persistent --name mails --address 127.0.0.1:3");
+            // Removing this chain loses more facts than the history holds.
+            String chain = IntStream.range(1, 400)
+                    .mapToObj(i -> "link%d: {is-a: link%d}\n".formatted(i, i - 1))
+                    .collect(Collectors.joining("", "link0:\n", ""));
+            before.put("chain", chain);
+            position = before.get(url(before, watch)).replaceFirst("(?s).*?\"token\":\"([^\"]+).*", "&token=$1");
+            try (InstanceWatch open = watch(
+                    before.client(before.root(), LEASE),
+                    CallTarget.query(
+                            InstanceQuery.builder().all("office").not("paper").build()))) {
+                awaitServices(open, "mails", "faxes");
+                before.put("old", "office: {services: [printers, mails]}");
+                before.succeed("ontology remove https://chain.example/ns");
+            }
+
+            assertThat(TestingShop.run(before.node(), token, fax).exitCode()).isZero();
+            assertThat(before.get(url(before, watch + position)))
+                    .contains("mails")
+                    .doesNotContain("printers");
+            before.succeed("snapshot save", snapshot);
+        }
+
+        try (TestingShop after = new TestingShop(Files.createDirectory(own.resolve("after")), Map.of())) {
+            after.succeed("snapshot restore", snapshot);
+
+            assertThat(TestingShop.run(after.node(), token, fax).exitCode()).isZero();
+            assertThat(after.get(url(after, watch + position)))
+                    .contains("mails")
+                    .doesNotContain("printers");
+        }
+    }
+
+    private static String url(TestingShop at, String path) {
+        return "http://127.0.0.1:" + at.node().httpPort() + path;
     }
 
     @Test

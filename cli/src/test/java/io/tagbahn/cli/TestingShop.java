@@ -152,6 +152,14 @@ final class TestingShop implements AutoCloseable {
                 token);
     }
 
+    /** Returns the status and the body. */
+    String delete(String path, String token) throws IOException, InterruptedException {
+        return send(
+                HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + node.httpPort() + path))
+                        .DELETE(),
+                token);
+    }
+
     private String send(HttpRequest.Builder request, String token) throws IOException, InterruptedException {
         HttpResponse<String> response = http.send(
                 request.header("Authorization", "Bearer " + token)

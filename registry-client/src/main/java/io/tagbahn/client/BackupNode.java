@@ -17,4 +17,8 @@ interface BackupNode {
     CompletionStage<Page<AdminState>> exportAdminState(Optional<String> cursor, CallContext context);
 
     CompletionStage<Void> importAdminState(AdminState state, CallContext context);
+
+    CompletionStage<byte[]> exportConceptHistory(CallContext context);
+
+    CompletionStage<List<String>> importConceptHistory(byte[] history, CallContext context);
 }

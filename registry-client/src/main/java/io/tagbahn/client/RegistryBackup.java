@@ -92,4 +92,23 @@ public final class RegistryBackup {
             from += step;
         } while (from < Math.max(state.tokens().size(), state.overrides().size()));
     }
+
+    /**
+     * Returns what changed and removed concepts last meant, as opaque bytes. Leases and watches that began before such a change
+     * depend on it. Needs an unrestricted token with every scope.
+     */
+    public byte[] exportConceptHistory() {
+        return runtime.awaitWrite(
+                runtime.calls().write((node, context) -> node.backup().exportConceptHistory(context)));
+    }
+
+    /**
+     * Adds an {@linkplain #exportConceptHistory exported history} to that of each reachable node. Needs an unrestricted token with every scope.
+     *
+     * @return the ids of the nodes that did not take it, because they did not respond or run an earlier release
+     */
+    public List<String> importConceptHistory(byte[] history) {
+        return runtime.awaitWrite(
+                runtime.calls().write((node, context) -> node.backup().importConceptHistory(history, context)));
+    }
 }

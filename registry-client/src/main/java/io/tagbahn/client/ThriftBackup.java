@@ -8,6 +8,7 @@ import io.tagbahn.model.RegisterRequest;
 import io.tagbahn.thrift.Discovery;
 import io.tagbahn.wire.WireBackup;
 import io.tagbahn.wire.WireContext;
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -46,5 +47,25 @@ record ThriftBackup(ThriftNode node) implements BackupNode {
                         context,
                         result -> true)
                 .thenAccept(done -> {});
+    }
+
+    @Override
+    public CompletionStage<byte[]> exportConceptHistory(CallContext context) {
+        return node.call(
+                "exportConceptHistory",
+                new Discovery.exportConceptHistory_args(WireContext.toWire(context)),
+                Discovery.exportConceptHistory_result::new,
+                context,
+                result -> ThriftNode.present(result.getSuccess()));
+    }
+
+    @Override
+    public CompletionStage<List<String>> importConceptHistory(byte[] history, CallContext context) {
+        return node.call(
+                "importConceptHistory",
+                new Discovery.importConceptHistory_args(ByteBuffer.wrap(history), WireContext.toWire(context)),
+                Discovery.importConceptHistory_result::new,
+                context,
+                result -> ThriftNode.present(result.getSuccess()));
     }
 }

@@ -28,6 +28,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipException;
@@ -45,9 +46,11 @@ import org.jspecify.annotations.Nullable;
  * of namespaces to the manifest, and the files {@code namespaces/NAME/instances.yaml}. It is written only if there are any, and
  * releases without namespaces refuse it.
  *
+ * @param history the file {@code concept-history.gz}, which earlier releases neither write nor read; absent if there is no history
  * @param namespaces the default namespace first
  */
-record Snapshot(List<OntologyFile> ontologies, List<String> tokens, List<Contents> namespaces) {
+record Snapshot(
+        List<OntologyFile> ontologies, Optional<byte[]> history, List<String> tokens, List<Contents> namespaces) {
 
     /** A namespace with what the cluster keeps on disk for it. */
     record Contents(
@@ -72,6 +75,7 @@ record Snapshot(List<OntologyFile> ontologies, List<String> tokens, List<Content
     private static final String MANIFEST = SnapshotArchive.MANIFEST;
     private static final String INSTANCES = "instances.yaml";
     private static final String ONTOLOGIES = "ontologies/";
+    private static final String HISTORY = "concept-history.gz";
 
     private record Manifest(
             int version,
@@ -170,6 +174,7 @@ record Snapshot(List<OntologyFile> ontologies, List<String> tokens, List<Content
         for (int i = 0; i < ontologies.size(); i++) {
             entries.put(ONTOLOGIES + i, ontologies.get(i).document());
         }
+        history.ifPresent(bytes -> entries.put(HISTORY, bytes));
         if (entries.values().stream().mapToLong(bytes -> bytes.length).sum() > SnapshotArchive.BYTES_MAX) {
             throw SnapshotArchive.tooLarge();
         }
@@ -225,7 +230,8 @@ record Snapshot(List<OntologyFile> ontologies, List<String> tokens, List<Content
                     InstancesReader.read(TextFile.decode(file, present(entries.get(file), file)))));
         }
         checkConsistent(namespaces);
-        return new Snapshot(ontologies, all(manifest.tokens(), "tokens"), namespaces);
+        return new Snapshot(
+                ontologies, Optional.ofNullable(entries.get(HISTORY)), all(manifest.tokens(), "tokens"), namespaces);
     }
 
     private static NamespaceInfo definition(NamespaceEntry entry) throws ZipException {

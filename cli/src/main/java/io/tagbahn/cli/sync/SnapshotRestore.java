@@ -22,6 +22,7 @@ import io.tagbahn.model.NotFound;
 import io.tagbahn.model.OntologyInfo;
 import io.tagbahn.model.Overloaded;
 import io.tagbahn.model.RegisterRequest;
+import io.tagbahn.model.RegistryFault;
 import io.tagbahn.model.StaleGeneration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -85,6 +86,7 @@ final class SnapshotRestore {
     record Result(int failures, List<String> kept) {}
 
     Result run() {
+        snapshot.history().ifPresent(this::restoreHistory);
         restoreTokens();
         restoreOntologies();
         List<Contents> namespaces = createNamespaces();
@@ -107,6 +109,24 @@ final class SnapshotRestore {
     }
 
     // ------------------------------------------------------------ tokens and ontologies
+
+    /** It comes first, because waiting services and watches resume as soon as their tokens are valid. */
+    private void restoreHistory(byte[] history) {
+        String action = "restore the history of concepts";
+        try {
+            attempt(action, () -> {
+                List<String> missing = client.backup().importConceptHistory(history);
+                if (!missing.isEmpty()) {
+                    fail(action, String.join(", ", missing) + " did not respond, or runs an earlier release");
+                }
+            });
+        } catch (RegistryFault e) {
+            if (!e.isUnknownMethod()) {
+                throw e;
+            }
+            fail(action, "the node runs an earlier release");
+        }
+    }
 
     private void restoreTokens() {
         try {

@@ -62,7 +62,20 @@ final class SnapshotSave {
                 saved.add(withFallbacksAmong(found.keySet(), contents));
             }
         }
-        return new Snapshot(documents(), admin.tokens(), saved);
+        return new Snapshot(documents(), history(), admin.tokens(), saved);
+    }
+
+    /** It is read after the documents, so that it covers every change that led to them. */
+    private Optional<byte[]> history() {
+        try {
+            return Optional.of(client.backup().exportConceptHistory()).filter(bytes -> bytes.length > 0);
+        } catch (RegistryFault e) {
+            if (!e.isUnknownMethod()) {
+                throw e;
+            }
+            warnings.accept("left out the history of concepts, which a node of an earlier release cannot export");
+            return Optional.empty();
+        }
     }
 
     /** Returns empty if the namespace no longer exists. */

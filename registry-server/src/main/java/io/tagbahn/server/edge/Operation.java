@@ -32,6 +32,8 @@ public enum Operation {
     LIST_PERSISTENT("listPersistent", Criticality.NORMAL, false),
     EXPORT_ADMIN_STATE("exportAdminState", Criticality.NORMAL, false),
     IMPORT_ADMIN_STATE("importAdminState", Criticality.NORMAL, false),
+    EXPORT_CONCEPT_HISTORY("exportConceptHistory", Criticality.NORMAL, false),
+    IMPORT_CONCEPT_HISTORY("importConceptHistory", Criticality.NORMAL, false),
     GET_ONTOLOGY("getOntology", Criticality.NORMAL, false),
     LIST_ONTOLOGIES("listOntologies", Criticality.NORMAL, false),
     PUT_ONTOLOGY("putOntology", Criticality.NORMAL, false),

@@ -99,4 +99,9 @@ record SimulatedFeatureLink(SimulatedLink link)
     public CompletionStage<Boolean> ontologyChanged(String asker, OntologyHead head, long deadlineNanos) {
         return link.callNode(deadlineNanos, node -> node.ontologies.ontologyChanged(asker, head, deadlineNanos));
     }
+
+    @Override
+    public CompletionStage<Boolean> addHistory(byte[] history, long deadlineNanos) {
+        return link.callNode(deadlineNanos, node -> node.ontologies.addHistory(history, deadlineNanos));
+    }
 }

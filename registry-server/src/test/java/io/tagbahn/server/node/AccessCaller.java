@@ -98,6 +98,8 @@ final class AccessCaller implements AutoCloseable {
         all.put("listPersistent", AccessCaller::listPersistent);
         all.put("exportAdminState", AccessCaller::exportAdminState);
         all.put("importAdminState", AccessCaller::importAdminState);
+        all.put("exportConceptHistory", AccessCaller::exportConceptHistory);
+        all.put("importConceptHistory", AccessCaller::importConceptHistory);
         all.put("revokeToken", caller -> caller.revoke("aaaaaaaaaa"));
         return all;
     }
@@ -183,6 +185,22 @@ final class AccessCaller implements AutoCloseable {
                 "exportAdminState",
                 new Discovery.exportAdminState_args(new PageQuery().setContext(context())),
                 Discovery.exportAdminState_result::new,
+                result -> "done");
+    }
+
+    void exportConceptHistory() {
+        calls.call(
+                "exportConceptHistory",
+                new Discovery.exportConceptHistory_args(context()),
+                Discovery.exportConceptHistory_result::new,
+                result -> "done");
+    }
+
+    void importConceptHistory() {
+        calls.call(
+                "importConceptHistory",
+                new Discovery.importConceptHistory_args(ByteBuffer.allocate(0), context()),
+                Discovery.importConceptHistory_result::new,
                 result -> "done");
     }
 

@@ -178,6 +178,7 @@ final class AccessReads {
                     "putNamespaces",
                     "deleteNamespace",
                     "importAdminState",
+                    "importConceptHistory",
                     "putOntology",
                     "changeOntology",
                     "removeOntology"),
@@ -203,7 +204,7 @@ final class AccessReads {
                     "/v1/openapi.json",
                     "/v1/vocabulary"),
             "They need every scope in all namespaces.",
-            List.of("exportAdminState"),
+            List.of("exportAdminState", "exportConceptHistory"),
             "They take an id or give only counts, and have tests of their own.",
             List.of("findWithdrawn", "concepts", "/v1/concepts", "/v1/instances/{}"));
 

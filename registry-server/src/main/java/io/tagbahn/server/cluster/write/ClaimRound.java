@@ -26,7 +26,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  * content hash, after both had been acknowledged. Only one of them can reserve the generation, so the other one starts
  * over. The node with the lowest id is asked first, so that competing changes do not split the votes.
  */
-final class ClaimRound {
+public final class ClaimRound {
 
     private final ClusterContext context;
     private final GenerationClaim claim;
@@ -34,14 +34,14 @@ final class ClaimRound {
     private final Set<String> grants = ConcurrentHashMap.newKeySet();
     private final AtomicInteger refusals = new AtomicInteger();
 
-    ClaimRound(ClusterContext context, GenerationClaim claim, long deadlineNanos) {
+    public ClaimRound(ClusterContext context, GenerationClaim claim, long deadlineNanos) {
         this.context = context;
         this.claim = claim;
         this.deadlineNanos = deadlineNanos;
     }
 
     /** Fails with {@link StaleGeneration} if another write came first, and with {@link NotReady} without a majority. */
-    CompletionStage<Void> run() {
+    public CompletionStage<Void> run() {
         ClusterView view = context.view();
         List<Replica> nodes = context.replicas(view).stream()
                 .filter(node -> !node.isStalled())

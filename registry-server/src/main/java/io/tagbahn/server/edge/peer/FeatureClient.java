@@ -23,6 +23,7 @@ import io.tagbahn.server.protocol.TokenUses;
 import io.tagbahn.server.store.InstanceView;
 import io.tagbahn.server.watch.WatchPeer;
 import io.tagbahn.thrift.peer.Peer;
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -94,6 +95,16 @@ public final class FeatureClient
                 from -> new Peer.ontologyChanged_args(from, WireOntologyHead.toWire(head)),
                 Peer.ontologyChanged_result::new,
                 Peer.ontologyChanged_result::isSuccess);
+    }
+
+    @Override
+    public CompletionStage<Boolean> addHistory(byte[] history, long deadlineNanos) {
+        return client.call(
+                "addConceptHistory",
+                deadlineNanos,
+                from -> new Peer.addConceptHistory_args(from, ByteBuffer.wrap(history)),
+                Peer.addConceptHistory_result::new,
+                Peer.addConceptHistory_result::isSuccess);
     }
 
     @Override

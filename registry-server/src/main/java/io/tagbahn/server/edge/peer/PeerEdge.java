@@ -466,6 +466,13 @@ public final class PeerEdge {
                         .ontologies(arguments.getDigest(), deadline)
                         .thenApply(WireOntologyHead::toWire));
         method(
+                "addConceptHistory",
+                Peer.addConceptHistory_args::new,
+                Peer.addConceptHistory_args::getCaller,
+                Peer.addConceptHistory_result::new,
+                (result, added) -> result.setSuccess(added),
+                (local, arguments, deadline) -> local.ontologies().addHistory(arguments.getHistory(), deadline));
+        method(
                 "ontologyPart",
                 Peer.ontologyPart_args::new,
                 Peer.ontologyPart_args::getCaller,

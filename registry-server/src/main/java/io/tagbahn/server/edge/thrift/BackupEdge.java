@@ -41,6 +41,20 @@ final class BackupEdge {
                         (arguments, call) -> backup.restore(
                                 WireBackup.fromWire(arguments.getState()).content(),
                                 admission.admittedWithAddress(arguments.getContext(), call)))
+                .method(
+                        "exportConceptHistory",
+                        Discovery.exportConceptHistory_args::new,
+                        Discovery.exportConceptHistory_result::new,
+                        (Discovery.exportConceptHistory_result result, byte[] bytes) -> result.setSuccess(bytes),
+                        (arguments, call) ->
+                                backup.exportHistory(admission.admittedWithAddress(arguments.getContext(), call)))
+                .method(
+                        "importConceptHistory",
+                        Discovery.importConceptHistory_args::new,
+                        Discovery.importConceptHistory_result::new,
+                        Discovery.importConceptHistory_result::setSuccess,
+                        (arguments, call) -> backup.restoreHistory(
+                                arguments.getHistory(), admission.admittedWithAddress(arguments.getContext(), call)))
                 .build();
     }
 }

@@ -28,4 +28,7 @@ public interface OntologyPeer {
      * @return completes once the node has activated this version or a newer one; false if it has that only in memory
      */
     CompletionStage<Boolean> ontologyChanged(String sender, OntologyHead head, long deadlineNanos);
+
+    /** Adds a history of concepts from a snapshot to the node's own. Completes with true once it is in effect. */
+    CompletionStage<Boolean> addHistory(byte[] history, long deadlineNanos);
 }

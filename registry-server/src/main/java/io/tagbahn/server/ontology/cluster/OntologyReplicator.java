@@ -27,6 +27,7 @@ import io.tagbahn.server.protocol.ReplicaStatus;
 import io.tagbahn.text.Causes;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -35,6 +36,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -212,6 +214,49 @@ public final class OntologyReplicator implements OntologyPeer {
         return repository
                 .apply(head, document, draft, admission, ifUnwritable)
                 .thenCompose(taken -> broadcast(head, deadlineNanos));
+    }
+
+    /**
+     * Makes a change that depends on the current ontologies. It runs under the {@link ChangeLock}, once this node has every
+     * change that a majority has. Two such changes therefore never succeed without one having seen the other.
+     *
+     * @param change checks its condition, and calls {@link #replicate}
+     * @return fails with {@link NotReady} without a majority
+     */
+    public CompletionStage<BroadcastResult> exclusively(
+            Supplier<CompletionStage<BroadcastResult>> change, long deadlineNanos) {
+        return ChangeLock.holding(
+                context,
+                deadlineNanos,
+                lock -> sync.pullFromMajority().thenCompose(pulled -> {
+                    checkAcceptsChanges();
+                    lock.checkHeld();
+                    Set<String> nodes = new HashSet<>(context.view().reachable().keySet());
+                    return change.get().thenApply(result -> {
+                        nodes.retainAll(context.view().reachable().keySet());
+                        result.missing().forEach(nodes::remove);
+                        lock.checkReached(nodes);
+                        return result;
+                    });
+                }));
+    }
+
+    /** Returns the history of concepts, as much of it as fits into a message. */
+    public CompletionStage<byte[]> history() {
+        return repository.history(context.config().copyBytesMax());
+    }
+
+    /** Adds a history of concepts on all reachable nodes, and returns the nodes that did not take it. */
+    public CompletionStage<List<String>> restoreHistory(byte[] history, long deadlineNanos) {
+        return addHistory(history, deadlineNanos)
+                .thenCompose(added -> Broadcast.send(
+                        context.view(),
+                        peers,
+                        peer -> peer.addHistory(history, deadlineNanos),
+                        (node, error) -> log.warn(
+                                "node {} did not take the history of concepts: {}",
+                                node,
+                                error.map(Causes::describe).orElse("refused"))));
     }
 
     /** The others pull a document from the node that has it, so a change that only a leaving node has would be lost. */
@@ -425,9 +470,7 @@ public final class OntologyReplicator implements OntologyPeer {
             return CompletableFuture.completedFuture(new OntologyHeads(status, digest, List.of(), Optional.empty()));
         }
         List<OntologyHead> heads = List.copyOf(set.heads().values());
-        return repository
-                .history(context.config().copyBytesMax())
-                .thenApply(history -> new OntologyHeads(status, set.digest(), heads, Optional.of(history)));
+        return history().thenApply(history -> new OntologyHeads(status, set.digest(), heads, Optional.of(history)));
     }
 
     @Override
@@ -453,5 +496,10 @@ public final class OntologyReplicator implements OntologyPeer {
                     }
                 })
                 .thenApply(active -> repository.isSaved(head.iri()));
+    }
+
+    @Override
+    public CompletionStage<Boolean> addHistory(byte[] history, long deadlineNanos) {
+        return repository.isLoaded() ? repository.addHistory(history).thenApply(done -> true) : stillLoading();
     }
 }

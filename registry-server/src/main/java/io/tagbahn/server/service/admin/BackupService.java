@@ -127,6 +127,24 @@ public final class BackupService {
                 replicator.get().replicate(restored, deadlineNanos).thenAccept(BroadcastResult::requireDurable));
     }
 
+    /** Returns what changed concepts last meant, without which restored leases and watches would lose their meanings. */
+    public CompletionStage<byte[]> exportHistory(CallContext context) {
+        return administer(
+                context, (deadlineNanos, gateway) -> gateway.ontologies().history());
+    }
+
+    /**
+     * Adds an exported history to that of each reachable node.
+     *
+     * @return the nodes that did not take it; fails with {@link InvalidArgument} if the history is damaged
+     */
+    public CompletionStage<List<String>> restoreHistory(byte[] history, CallContext context) {
+        CompletionStage<List<String>> missing = administer(
+                context,
+                (deadlineNanos, gateway) -> gateway.ontologiesToChange().restoreHistory(history, deadlineNanos));
+        return guard.audited("importConceptHistory", Map.of("bytes", String.valueOf(history.length)), context, missing);
+    }
+
     private <T> CompletionStage<T> administer(CallContext context, RequestGuard.GatewayCall<T> call) {
         return guard.admitted(context, Permissions.ADMINISTER, DEADLINE, (deadlineNanos, gateway) -> {
             if (!guard.data().isReady()) {

@@ -6,8 +6,10 @@ import io.tagbahn.server.ontology.OntologyDraft;
 import io.tagbahn.server.ontology.OntologyRepository;
 import io.tagbahn.server.ontology.cluster.OntologyReplicator;
 import io.tagbahn.server.protocol.OntologyHead;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 
 /** The part of a {@link Gateway} that reads and changes the ontologies. They were current when the request obtained it. */
 public final class Ontologies {
@@ -26,5 +28,21 @@ public final class Ontologies {
     public CompletionStage<BroadcastResult> replicate(
             OntologyHead head, byte[] document, Optional<OntologyDraft> draft, Runnable admission, long deadlineNanos) {
         return replicator.replicate(head, document, draft, admission, deadlineNanos);
+    }
+
+    /** See {@link OntologyReplicator#exclusively}. */
+    public CompletionStage<BroadcastResult> exclusively(
+            Supplier<CompletionStage<BroadcastResult>> change, long deadlineNanos) {
+        return replicator.exclusively(change, deadlineNanos);
+    }
+
+    /** See {@link OntologyReplicator#history}. */
+    public CompletionStage<byte[]> history() {
+        return replicator.history();
+    }
+
+    /** See {@link OntologyReplicator#restoreHistory}. */
+    public CompletionStage<List<String>> restoreHistory(byte[] history, long deadlineNanos) {
+        return replicator.restoreHistory(history, deadlineNanos);
     }
 }
