@@ -103,6 +103,7 @@ class AuditTest {
                 .containsExactly(
                         "setStatus done",
                         "setStatus NotFound",
+                        "putOntology previewed",
                         "putOntology done",
                         "putOntology InvalidArgument",
                         "removeOntology done",
@@ -121,7 +122,7 @@ class AuditTest {
         assertThat(Instant.parse(drained.get("time").asText())).isAfter(Instant.EPOCH);
         assertThat(written.get(1).get("error").asText()).isNotEmpty();
         assertThat(written.get(2).get("bytes").asText()).isEqualTo(String.valueOf(DOCUMENT.length));
-        assertThat(written.get(5).get("instance").asText()).isEqualTo("i1");
+        assertThat(written.get(6).get("instance").asText()).isEqualTo("i1");
     }
 
     @Test

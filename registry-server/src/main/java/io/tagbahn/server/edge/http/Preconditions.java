@@ -57,6 +57,11 @@ public final class Preconditions {
         return end == text.length() && !tags.isEmpty() ? Optional.of(tags) : Optional.empty();
     }
 
+    /** Returns true if the request has neither header. */
+    public boolean isEmpty() {
+        return ifMatch.isEmpty() && ifNoneMatch.isEmpty();
+    }
+
     /**
      * Returns true if a write may proceed.
      *

@@ -198,6 +198,9 @@ final class SemanticRoutes {
     /** A write accepts the tag of either encoding, because many clients ask for gzip without saying so to their user. */
     private static OntologyService.Condition condition(HttpCall call) {
         Preconditions preconditions = Preconditions.of(call.request());
+        if (preconditions.isEmpty()) {
+            return OntologyService.Condition.NONE;
+        }
         return contentHash -> preconditions.allowWrite(contentHash
                 .map(hash -> List.of(entityTag(hash, false), entityTag(hash, true)))
                 .orElse(List.of()));

@@ -26,6 +26,7 @@ import io.tagbahn.semantics.SourceFormat;
 import io.tagbahn.semantics.TaxonomySource;
 import io.tagbahn.server.access.Permission;
 import io.tagbahn.server.access.Permissions;
+import io.tagbahn.server.cluster.replica.BroadcastResult;
 import io.tagbahn.server.ontology.OntologyDraft;
 import io.tagbahn.server.ontology.OntologyRepository;
 import io.tagbahn.server.ontology.OntologySet;
@@ -94,7 +95,7 @@ public final class OntologyService {
         return put(put, Condition.NONE, context);
     }
 
-    /** A condition on the stored ontology. It is checked atomically with this node's other changes. */
+    /** A condition on the stored ontology. It is checked atomically with the conditional changes of all nodes. */
     @FunctionalInterface
     public interface Condition {
 
@@ -156,6 +157,11 @@ public final class OntologyService {
             return ontologies.repository();
         }
 
+        /** Returns true if the change may be made only on top of the ontologies that it was checked against. */
+        boolean isConditional() {
+            return options.ifSafe() || !condition.equals(Condition.NONE);
+        }
+
         boolean isApplied(OntologyImpact impact) {
             return !options.dryRun() && !options.refuses(impact);
         }
@@ -171,10 +177,15 @@ public final class OntologyService {
             Map<String, String> details,
             CallContext context,
             CompletionStage<OntologyReceipt> done) {
-        return options.dryRun()
-                ? done
-                : guard.audited(
-                        operation, details, context, done, receipt -> receipt.refused() ? "refused" : AuditEntry.DONE);
+        if (options.dryRun()) {
+            details.put("dryRun", "true");
+        }
+        return guard.audited(operation, details, context, done, receipt -> {
+            if (options.dryRun()) {
+                return "previewed";
+            }
+            return receipt.refused() ? "refused" : AuditEntry.DONE;
+        });
     }
 
     /** Runs a change that holds a draft in memory, and passes it its version. */
@@ -287,8 +298,9 @@ public final class OntologyService {
                         "the ontologies changed while the impact was computed; retry", Optional.of(DRAFTS_RETRY));
             }
         };
-        return change.ontologies()
-                .replicate(head, document, draft, admission, change.deadlineNanos())
+        Supplier<CompletionStage<BroadcastResult>> write =
+                () -> change.ontologies().replicate(head, document, draft, admission, change.deadlineNanos());
+        return (change.isConditional() ? change.ontologies().exclusively(write, change.deadlineNanos()) : write.get())
                 .thenApply(result -> {
                     AuditEntry.addNodes(change.details(), result);
                     result.requireDurable();
