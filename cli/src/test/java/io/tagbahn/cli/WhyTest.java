@@ -69,6 +69,10 @@ final class WhyTest {
         register("catalog-1?ns=prod", "'weight':1");
         register("cards-2?ns=prod", "'weight':1");
         register("wallet-2?ns=preview", "'weight':1");
+        register("ledger-1?ns=prod", "'weight':1");
+        register(
+                "ledger-2?ns=preview",
+                "'leaseMillis':3600000,'metadata':{'tagbahn.import':'east','tagbahn.import.trust-millis':'100'}");
 
         for (String service : List.of("parcels", "express", "wallet")) {
             await().until(() -> String.join("", diagnostics("lookups?explain=true&tag=" + service))
@@ -108,6 +112,27 @@ final class WhyTest {
         assertThat(outcome.exitCode()).as(cause).isEqualTo(1);
         assertThat(outcome.out()).isEmpty();
         assertThat(outcome.err()).containsIgnoringCase(sentence).doesNotContain("\u0001", "\\u0001", "incomplete");
+    }
+
+    @Test
+    void unconfirmedCopyIsNamedAsTheReasonForAFallback() {
+        for (String question : List.of("explain=true", "why=ledger")) {
+            await().untilAsserted(() -> assertThat(
+                            String.join("\n", diagnostics("lookups?ns=preview&tag=ledger&" + question)))
+                    .contains("'ledger-2' is an imported copy that its source has not confirmed lately")
+                    .doesNotContain("became available", "has no available match"));
+        }
+    }
+
+    @Test
+    void noWarningDeniesANameThatAFallbackHas() {
+        Outcome outcome = run(operator, "discover --all catalog --where zone=west --namespace preview");
+
+        assertThat(outcome.err())
+                .contains("removed the last candidates: 'catalog'")
+                .doesNotContain("is not a concept");
+        assertThat(run(operator, "discover --all katalog --namespace preview").err())
+                .contains("is not a concept");
     }
 
     @ParameterizedTest(name = "{0}")

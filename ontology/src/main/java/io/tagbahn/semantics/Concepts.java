@@ -320,7 +320,7 @@ public final class Concepts {
         }
         return TermWarnings.about(
                 term,
-                "is not a concept, and no available instance has it as its name or as a tag"
+                TermWarnings.MEANINGLESS
                         + (closest.isEmpty() ? "" : "; did you mean '" + String.join("' or '", closest) + "'?"));
     }
 

@@ -15,6 +15,10 @@ import java.util.List;
 @SuppressWarnings("InvalidBlockTag") // Error Prone does not know the tag @hidden
 public final class TermWarnings {
 
+    /** The problem of a term that means nothing. */
+    public static final String MEANINGLESS =
+            "is not a concept, and no available instance has it as its name or as a tag";
+
     private static final String START = "the term '";
 
     private TermWarnings() {}
@@ -22,6 +26,11 @@ public final class TermWarnings {
     /** @param problem continues the sentence of which the term is the subject */
     public static String about(String term, String problem) {
         return START + term + "' " + problem;
+    }
+
+    /** Returns true for the warning about a term that means nothing. */
+    public static boolean isMeaningless(String diagnostic) {
+        return diagnostic.startsWith(START) && diagnostic.contains("' " + MEANINGLESS);
     }
 
     /** Returns the warnings about terms that are among the diagnostics of a result. */

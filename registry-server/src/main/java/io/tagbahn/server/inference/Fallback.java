@@ -11,6 +11,7 @@ import io.tagbahn.model.RankedInstance;
 import io.tagbahn.model.Where;
 import io.tagbahn.server.cluster.read.LookupResult;
 import io.tagbahn.server.store.InstanceView;
+import io.tagbahn.text.TermWarnings;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
@@ -116,7 +117,11 @@ public final class Fallback {
                 found.result().instances().isEmpty(), () -> !instances(found).allMatch(ImportMetadata::isUnconfirmed));
         return first(visibility, lookup, yieldOf, Fallback::including)
                 .thenApply(found -> instances(found).anyMatch(ImportMetadata::isUnconfirmed)
-                        ? with(found, found.result().degradedReason().worst(DegradedReason.EXPIRY_PAUSED), found.by())
+                        ? with(
+                                found,
+                                found.result().diagnostics(),
+                                found.result().degradedReason().worst(DegradedReason.EXPIRY_PAUSED),
+                                found.by())
                         : found);
     }
 
@@ -177,7 +182,12 @@ public final class Fallback {
     }
 
     private static SemanticLookupResult including(SemanticLookupResult result, SemanticLookupResult empty) {
-        return with(result, worst(result.degradedReason(), empty.degradedReason()), union(result.by(), empty.by()));
+        return new SemanticLookupResult(
+                result.found(),
+                result.ontologyVersion(),
+                worst(result.degradedReason(), empty.degradedReason()),
+                confirmed(result.diagnostics(), empty.diagnostics()),
+                union(result.by(), empty.by()));
     }
 
     private static SemanticLookupResult with(SemanticLookupResult result, DegradedReason reason, Set<String> by) {
@@ -187,18 +197,27 @@ public final class Fallback {
     private static QueryLookupResult including(QueryLookupResult found, QueryLookupResult empty) {
         return with(
                 found,
+                confirmed(found.result().diagnostics(), empty.result().diagnostics()),
                 worst(found.result().degradedReason(), empty.result().degradedReason()),
                 union(found.by(), empty.by()));
     }
 
-    private static QueryLookupResult with(QueryLookupResult found, DegradedReason reason, Set<String> by) {
+    /** A warning that no instance has a term is true only if every namespace that was tried gives it. */
+    private static List<String> confirmed(List<String> diagnostics, List<String> ofOther) {
+        return diagnostics.stream()
+                .filter(text -> !TermWarnings.isMeaningless(text) || ofOther.contains(text))
+                .toList();
+    }
+
+    private static QueryLookupResult with(
+            QueryLookupResult found, List<String> diagnostics, DegradedReason reason, Set<String> by) {
         QueryResult result = found.result();
         return new QueryLookupResult(
                 new QueryResult(
                         result.instances(),
                         result.total(),
                         result.ontologyVersion(),
-                        result.diagnostics(),
+                        diagnostics,
                         reason,
                         result.freshness()),
                 by,

@@ -3,6 +3,7 @@ package io.tagbahn.server.inference.explain;
 
 import static io.tagbahn.server.inference.explain.ExplanationText.quoted;
 
+import io.tagbahn.model.ImportMetadata;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.Namespace;
@@ -55,7 +56,7 @@ final class Diagnosis {
      * @param broader the sentences about the instances under broader concepts
      */
     ExplanationText ofResult(List<String> broader) {
-        addFallback();
+        addFallback(candidates.stream().anyMatch(this::isOutranked));
         if (outcome.hasSubstitutes()) {
             sentences.add("no available instance matches, so the result has substitutes from a broader concept");
         }
@@ -63,17 +64,22 @@ final class Diagnosis {
                 .filter(candidate -> hadNoMatch(candidate.namespace()))
                 .filter(candidate -> conditions.get(0).accepts(candidate, matcher))
                 .toList();
-        List<Candidate> available =
-                missed.stream().filter(Candidate::isAvailable).toList();
+        Map<Boolean, List<Candidate>> byTrust =
+                missed.stream().filter(Candidate::isAvailable).collect(Collectors.partitioningBy(this::isOutranked));
+        List<Candidate> available = byTrust.getOrDefault(false, List.of());
+        List<Candidate> outranked = byTrust.getOrDefault(true, List.of());
+        grouped(outranked, candidate -> quoted(candidate.service()) + place(candidate))
+                .forEach((service, instances) -> sentences.addFacts(
+                        service + " matches, but its instance ", instances, each -> List.of(passedOver(each))));
         List<Candidate> unavailable = missed.stream()
                 .filter(candidate -> !candidate.isAvailable() && meetsAll(candidate))
                 .toList();
         grouped(unavailable, candidate -> quoted(candidate.service()) + place(candidate))
                 .forEach((service, instances) -> sentences.addFacts(
                         service + " would match, but its instance ", instances, Candidate::hindrances));
-        if (!available.isEmpty()) {
+        if (!available.isEmpty() && outranked.isEmpty()) {
             addLastRemoval(available);
-        } else if (unavailable.isEmpty() && !missed.isEmpty()) {
+        } else if (unavailable.isEmpty() && outranked.isEmpty() && !missed.isEmpty()) {
             addLastRemoval(missed);
         } else if (missed.isEmpty() && outcome.instances().isEmpty()) {
             sentences.add(noneRegistered(conditions.get(0).subject()));
@@ -88,6 +94,16 @@ final class Diagnosis {
         int position = searched.indexOf(namespace);
         int answered = outcome.source().map(searched::indexOf).orElse(searched.size());
         return position >= 0 && (position < answered || (position == answered && outcome.hasSubstitutes()));
+    }
+
+    /** Returns true for an unconfirmed copy that matches, but that a later namespace's instances were preferred to. */
+    private boolean isOutranked(Candidate candidate) {
+        int position = searched.indexOf(candidate.namespace());
+        return ImportMetadata.isUnconfirmed(candidate.instance())
+                && position >= 0
+                && position < outcome.source().map(searched::indexOf).orElse(0)
+                && candidate.isAvailable()
+                && meetsAll(candidate);
     }
 
     private boolean meetsAll(Candidate candidate) {
@@ -123,7 +139,10 @@ final class Diagnosis {
                 .collect(Collectors.toSet());
         sentences.add(quoted(service) + (returned.isEmpty() ? " is not" : " is") + " in the result"
                 + (!returned.isEmpty() && outcome.hasSubstitutes() ? " as a substitute" : ""));
-        addFallback();
+        // Only a lookup by name has no candidates besides this service's.
+        boolean isByName = conditions.get(0).terms().stream()
+                .allMatch(term -> term.queries().isEmpty() && term.text().equals(service.value()));
+        addFallback(!isByName || candidates.stream().anyMatch(this::isOutranked));
         for (Namespace namespace : searched) {
             List<Candidate> instances = candidates.stream()
                     .filter(candidate -> candidate.namespace().equals(namespace))
@@ -162,6 +181,10 @@ final class Diagnosis {
         if (searched.indexOf(source) < searched.indexOf(candidate.namespace())) {
             return Fact.of("is not used, because the namespace " + quoted(source) + " answered first");
         }
+        if (isOutranked(candidate)) {
+            return Fact.of("is an imported copy that its source has not confirmed lately, so the fallback "
+                    + quoted(source) + " was preferred");
+        }
         return Fact.of(
                 outcome.isCutOff() ? "ranks below the limit of the result" : "became available after the lookup");
     }
@@ -176,11 +199,14 @@ final class Diagnosis {
         return candidate.namespace().equals(requested()) ? "" : " in the fallback " + quoted(candidate.namespace());
     }
 
-    private void addFallback() {
+    /** @param mayHaveCopies true unless the requested namespace is known to have no unconfirmed copy that matches */
+    private void addFallback(boolean mayHaveCopies) {
+
         outcome.source()
                 .filter(source -> !source.equals(requested()))
-                .ifPresent(source -> sentences.add("the namespace " + quoted(requested())
-                        + " has no available match, so its fallback " + quoted(source) + " answered"));
+                .ifPresent(source -> sentences.add("the namespace " + quoted(requested()) + " has no "
+                        + (mayHaveCopies ? "available and confirmed" : "available") + " match, so its fallback "
+                        + quoted(source) + " answered"));
     }
 
     private String noneRegistered(String which) {
