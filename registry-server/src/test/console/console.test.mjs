@@ -495,7 +495,9 @@ test('an ontology is tried, put, looked at and removed; what is wrong with one i
   await picture('console-ontologies');
 
   await page.getByRole('button', { name: 'Upload…' }).click();
+  const upload = page.waitForRequest(request => request.method() === 'PUT' && request.url().includes('ifSafe=true'));
   await page.getByRole('dialog').getByRole('button', { name: 'Upload' }).click();
+  await upload;
   await page.getByRole('button', { name, exact: true }).click();
   await page.locator('dialog pre', { hasText: 'Tried' }).waitFor();
   await page.keyboard.press('Escape');

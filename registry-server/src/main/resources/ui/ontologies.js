@@ -53,14 +53,15 @@ export const ontologies = {
  * @param {() => Promise<void>} refresh
  */
 async function remove(info, refresh) {
+  const { shown, ifSafe } = await preview(call('DELETE', path(info.iri), { query: { dryRun: true } }));
   confirm({
     title: 'Remove the ontology?',
     text: [said(info.iri), `: its axioms about ${count(info.concepts)} concepts and ${count(info.properties)} properties will no longer apply. Tags stay registered, but may match fewer queries.`],
-    fields: [await call('DELETE', path(info.iri), { query: { dryRun: true } }).then(report, unchecked)],
+    fields: [shown],
     button: 'Remove',
     danger: true,
     act: async () => {
-      await call('DELETE', path(info.iri));
+      await call('DELETE', path(info.iri), { query: { ifSafe } });
       await refresh();
       return 'Removed ' + info.iri + '.';
     },
@@ -115,8 +116,8 @@ function form(refresh, signal) {
     content.placeholder = chosen ? 'contents of ' + chosen.name : TAXONOMY_EXAMPLE;
     void chosen?.slice(0, SHOWN_MAX).text().then(recognize);
   });
-  const send = (/** @type {boolean} */ dryRun) =>
-    /** @type {Promise<Receipt>} */ (call('PUT', path(iri.value.trim()), { query: { dryRun }, body: chosen ?? content.value, type: type.value, signal }));
+  const send = (/** @type {{ dryRun?: boolean, ifSafe?: boolean }} */ query) =>
+    /** @type {Promise<Receipt>} */ (call('PUT', path(iri.value.trim()), { query, body: chosen ?? content.value, type: type.value, signal }));
   const buttons = [h('button', { class: 'main', value: 'dry' }, 'Dry run'), h('button', { value: 'put' }, 'Upload…')];
   return h('section', null, h('h2', null, 'Upload a taxonomy or an ontology'),
     h('form', { class: 'put', submit: async (/** @type {SubmitEvent} */ event) => {
@@ -124,13 +125,14 @@ function form(refresh, signal) {
       trouble.show(null);
       put(outcome);
       if (/** @type {HTMLButtonElement | null} */ (event.submitter)?.value === 'put') {
+        const { shown, ifSafe } = await preview(send({ dryRun: true }));
         confirm({
           title: 'Upload the ontology?',
           text: [said(iri.value.trim()), ' will take effect on all nodes and replace any ontology with this IRI.'],
-          fields: [await send(true).then(report, unchecked)],
+          fields: [shown],
           button: 'Upload',
           act: async () => {
-            put(outcome, ...told(await send(false), false));
+            put(outcome, ...told(await send({ ifSafe }), false));
             await refresh();
             return 'Uploaded ' + iri.value.trim() + '.';
           },
@@ -139,7 +141,7 @@ function form(refresh, signal) {
       }
       buttons.forEach(each => { each.disabled = true; });
       try {
-        put(outcome, ...told(await send(true), true));
+        put(outcome, ...told(await send({ dryRun: true }), true));
       } catch (error) {
         trouble.show(error);
       } finally {
@@ -165,7 +167,7 @@ function told(receipt, dry) {
 /** @param {Receipt} receipt */
 function report({ impact }) {
   const unlisted = impact.omitted + impact.hidden;
-  return h('div', null, h('h3', null, impact.breaking ? 'This change is breaking' : 'No breaking change was found'),
+  return h('div', null, h('h3', null, verdict(impact)),
     h('ul', null,
       impact.incomplete.map(gap => h('li', { class: 'warnings' }, said(gap))),
       impact.changes.map(({ breaking, namespace, summary, remedy }) => h('li', breaking ? { class: 'warnings' } : null,
@@ -173,7 +175,20 @@ function report({ impact }) {
       unlisted > 0 ? h('li', null, `Changes not shown: ${count(unlisted)}.`) : null));
 }
 
-/** @param {Error} error */
-function unchecked(error) {
-  return h('p', null, 'The impact is unknown: ', said(error.message));
+/** @param {Receipt['impact']} impact */
+function verdict({ breaking, changes, hidden }) {
+  if (hidden > 0 || changes.some(each => each.breaking)) {
+    return 'This change is breaking';
+  }
+  return breaking ? 'This change may be breaking' : 'No breaking change was found';
+}
+
+/**
+ * Services can change while the user reads a preview. So the change is sent with `ifSafe`, unless the user has seen that it is not safe.
+ * @param {Promise<Receipt>} dryRun
+ */
+function preview(dryRun) {
+  return dryRun.then(
+    receipt => ({ shown: report(receipt), ifSafe: !receipt.impact.breaking }),
+    error => ({ shown: h('p', null, 'The impact is unknown: ', said(error.message)), ifSafe: true }));
 }

@@ -22,6 +22,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -137,13 +138,32 @@ final class ImpactReportTest {
                         "Safe changes:")
                 .doesNotContain(tokenId);
         assertThat(other.out())
-                .contains("used by 1 token", "may not read their namespaces: 2 changes")
+                .contains("used by 1 token", "may not read their namespaces: 1 breaking change")
                 .doesNotContain("cards", "prod", tokenId);
         assertThat(run(reader, check, file("pay", "credit-card-payment: {was: card-payment, services: cards}"))
                         .exitCode())
                 .isZero();
         assertThat(run(reader, "ontology put --if-safe", renamed).err()).contains("needs the ontology scope");
         assertThat(run(shop.token("read name=cards"), check, renamed).err()).contains("the read scope without limits");
+    }
+
+    @Test
+    void dryRunDoesNotTellWhatRunsInOtherNamespaces() throws IOException {
+        register("prod", "merger");
+        String reader = shop.token("read");
+
+        List<JsonObject> receipts = new ArrayList<>();
+        for (String guess : List.of("merger", "layoff")) {
+            JsonObject receipt = run(
+                            reader, "ontology put --dry-run --json", file("probe", "guess: {services: " + guess + "}"))
+                    .json()
+                    .getAsJsonObject();
+            receipt.remove("contentHash");
+            receipt.remove("info");
+            receipts.add(receipt);
+        }
+
+        assertThat(receipts.get(0)).isEqualTo(receipts.get(1));
     }
 
     @Test

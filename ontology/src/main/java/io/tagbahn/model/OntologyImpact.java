@@ -7,10 +7,10 @@ import java.util.Optional;
 /**
  * What uploading or removing an ontology changes for the services, tokens and open watches of all namespaces.
  *
- * @param breaking whether any change is breaking, even one that is omitted or hidden
+ * @param breaking whether any change is breaking, even one that is omitted or hidden, or the report is incomplete
  * @param changes breaking changes first
  * @param omitted the number of changes that were left out to bound the report's size
- * @param hidden the number of changes in namespaces that the caller may not read
+ * @param hidden the number of breaking changes in namespaces that the caller may not read
  * @param incomplete what could not be checked, in sentences; empty if the report covers everything
  */
 public record OntologyImpact(boolean breaking, List<Change> changes, int omitted, int hidden, List<String> incomplete) {
@@ -26,6 +26,12 @@ public record OntologyImpact(boolean breaking, List<Change> changes, int omitted
     /** Returns true if everything was checked and no change is breaking. */
     public boolean isSafe() {
         return !breaking && incomplete.isEmpty();
+    }
+
+    /** Says, for a message, why a change with this impact is refused. */
+    public String refusalReason() {
+        boolean isKnown = hidden > 0 || changes.stream().anyMatch(Change::breaking);
+        return isKnown || incomplete.isEmpty() ? "the change is breaking" : "the impact report is incomplete";
     }
 
     /**

@@ -87,9 +87,9 @@ final class ChangeFlags {
         if (!receipt.refused()) {
             return ExitCode.DONE;
         }
-        boolean isBreaking = receipt.impact().map(OntologyImpact::breaking).orElse(false);
         environment.printStatus(
-                (isBreaking ? "the change is breaking" : "the impact report is incomplete") + "; nothing was changed");
+                receipt.impact().map(OntologyImpact::refusalReason).orElse("the change is refused")
+                        + "; nothing was changed");
         return ExitCode.USAGE;
     }
 }

@@ -29,11 +29,8 @@ final class ImpactOutput {
             out.line("Not shown, because the report is too long: " + Plural.of(impact.omitted(), "change") + ".");
         }
         if (impact.hidden() > 0) {
-            out.line("Not shown, because you may not read their namespaces: " + Plural.of(impact.hidden(), "change")
-                    + ".");
-            if (impact.breaking() && impact.changes().stream().noneMatch(Change::breaking)) {
-                out.line("At least one of them is breaking.");
-            }
+            out.line("Not shown, because you may not read their namespaces: "
+                    + Plural.of(impact.hidden(), "breaking change") + ".");
         }
         if (!impact.incomplete().isEmpty()) {
             out.line("The report is incomplete:");

@@ -52,7 +52,8 @@ final class Findings {
     void add(Change change) {
         breaking |= change.breaking();
         if (!change.namespace().map(Namespace::new).map(this::shows).orElse(true)) {
-            hidden++;
+            // A count of safe changes would tell the caller which services run in the other namespaces.
+            hidden += change.breaking() ? 1 : 0;
             return;
         }
         visible++;
@@ -80,7 +81,8 @@ final class Findings {
                 changes.add(change);
             }
         }
-        return new OntologyImpact(breaking, changes, visible - changes.size(), hidden, List.copyOf(gaps));
+        return new OntologyImpact(
+                breaking || !gaps.isEmpty(), changes, visible - changes.size(), hidden, List.copyOf(gaps));
     }
 
     private static long chars(Change change) {

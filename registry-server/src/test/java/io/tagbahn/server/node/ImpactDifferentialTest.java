@@ -108,7 +108,7 @@ final class ImpactDifferentialTest {
 
         assertThat(refused.status()).isEqualTo(409);
         assertThat(refused.problem()).isEqualTo("unsafe-change");
-        assertThat(refused.json().at("/impact/breaking").asBoolean(true)).isFalse();
+        assertThat(refused.json().at("/impact/breaking").asBoolean()).isTrue();
         assertThat(refused.json().at("/impact/incomplete").toString()).contains("watches on node n2");
         assertThat(cluster.at("n1").listOntologies()).isEmpty();
     }

@@ -16,9 +16,7 @@ final class ReceiptView {
 
     static HttpReply reply(OntologyReceipt receipt) {
         if (receipt.refused()) {
-            String reason = receipt.impact().orElseThrow().breaking()
-                    ? "the change is breaking"
-                    : "the impact report is incomplete";
+            String reason = receipt.impact().orElseThrow().refusalReason();
             return HttpReply.of(
                     () -> Problems.unsafeChange(reason + "; nothing was changed", json -> fields(json, receipt)));
         }

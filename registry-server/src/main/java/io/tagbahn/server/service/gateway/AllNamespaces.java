@@ -47,9 +47,6 @@ public final class AllNamespaces {
     /** How long a node that hangs can delay a change before the report goes without its watches. */
     private static final Duration WATCHES_TIMEOUT = Duration.ofSeconds(10);
 
-    /** Each node sends fewer, so that no record of a page is dropped and read again. */
-    private static final int PAGE_RECORDS = 100_000;
-
     private final RequestGuard guard;
     private final Principal caller;
 
@@ -58,7 +55,7 @@ public final class AllNamespaces {
         this.caller = caller;
     }
 
-    /** Returns a page of the entries of all namespaces. */
+    /** Returns a page of the entries of all namespaces. A caller that may not change ontologies gets only those that it may read. */
     public CompletionStage<EntriesPage> entries(Optional<String> cursor, int limit, long deadlineNanos) {
         return guard.data().cluster().list("", cursor, limit, deadlineNanos).thenApply(page -> {
             List<String> keys = page.entries();
@@ -69,6 +66,7 @@ public final class AllNamespaces {
             }
             return new EntriesPage(
                     grouped.entrySet().stream()
+                            .filter(group -> Permissions.mayChangeOntologies(caller) || isQuotable(group.getKey()))
                             .map(group -> new Entries(group.getValue(), isQuotable(group.getKey())))
                             .toList(),
                     page.more() && !keys.isEmpty() ? Optional.of(keys.get(keys.size() - 1)) : Optional.empty(),
@@ -106,13 +104,12 @@ public final class AllNamespaces {
                 .exceptionally(error -> {
                     log.warn("cannot compute the impact of an ontology change: {}", Causes.describe(error));
                     return new OntologyImpact(
-                            false, List.of(), 0, 0, List.of("Nothing was checked; see the node's log."));
+                            true, List.of(), 0, 0, List.of("Nothing was checked; see the node's log."));
                 });
     }
 
     private CompletionStage<ImpactAnalysis> scan(ImpactAnalysis analysis, Executor executor, long deadlineNanos) {
-        RegistrationReader reader = new RegistrationReader(
-                (from, limit, deadline) -> guard.data().cluster().records(from, PAGE_RECORDS, deadline));
+        RegistrationReader reader = RegistrationReader.ofAll(guard.data().cluster());
         return reader.forEach(
                         registration -> {
                             guard.checkDeadline(deadlineNanos);

@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Checks an ontology draft against the registered tags, and reports warnings and the effect on matches. Read-only.
  *
- * <p>The counts cover all namespaces, and a tag counts once in each. Examples come only from the namespaces that
+ * <p>For a caller that may change ontologies, the counts cover all namespaces, and a tag counts once in each. Examples come only from the namespaces that
  * the {@link AllNamespaces} marks as quotable.
  */
 final class OntologyReview {
