@@ -5,6 +5,7 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.tagbahn.concurrent.ElasticExecutor;
 import io.tagbahn.concurrent.Scheduler;
 import io.tagbahn.model.CallContext;
+import io.tagbahn.model.CallerKind;
 import io.tagbahn.model.RegistryException;
 import io.tagbahn.model.RegistryFault;
 import io.tagbahn.model.Unreachable;
@@ -15,6 +16,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
@@ -37,12 +39,15 @@ final class CallContexts {
 
     private record Invocation(long startedNanos, CompletableFuture<CallContext> result) {}
 
+    private record Identity(Optional<String> name, CallerKind kind) {}
+
     private final RegistryClientConfig config;
     private final boolean mayBlock;
     private final Scheduler timer;
     private final LongSupplier nanos;
     private final RateLimitedLog traceFailures;
     private final ElasticExecutor threads = new ElasticExecutor(SharedResources.NAME + "-token");
+    private final AtomicReference<@Nullable Identity> identity = new AtomicReference<>();
 
     @GuardedBy("this")
     private @Nullable Invocation newest;
@@ -62,11 +67,24 @@ final class CallContexts {
                 new RateLimitedLog(LoggerFactory.getLogger(CallContexts.class), Duration.ofMinutes(1), nanos);
     }
 
+    /** Names the calls from now on, unless the client has a configured name or was named before. */
+    void identifyAs(String name, CallerKind kind) {
+        if (config.caller().isEmpty()) {
+            identity.compareAndSet(null, new Identity(Optional.of(name), kind));
+        }
+    }
+
+    private CallContext context(RegistryClientConfig view, Optional<String> token, Optional<String> traceParent) {
+        CallContext context = view.context(token, traceParent);
+        Identity own = identity.get();
+        return own == null ? context : context.withCaller(own.name(), own.kind());
+    }
+
     /** Returns the context of a new call of this client or view. The future fails only with a {@link RegistryException}. */
     CompletableFuture<CallContext> next(RegistryClientConfig view, Duration timeout) {
         try {
             return mayBlock && SharedResources.isOwnThread()
-                    ? inBackground(timeout).thenApply(usual -> view.context(usual.token(), usual.traceParent()))
+                    ? inBackground(timeout).thenApply(usual -> context(view, usual.token(), usual.traceParent()))
                     : CompletableFuture.completedFuture(invoke(view));
         } catch (RegistryException e) {
             return CompletableFuture.failedFuture(e);
@@ -78,9 +96,9 @@ final class CallContexts {
     private CallContext invoke(RegistryClientConfig view) {
         Optional<String> token = config.token().token();
         try {
-            return view.context(token, Objects.requireNonNull(config.trace().traceParent(), "it returned null"));
+            return context(view, token, Objects.requireNonNull(config.trace().traceParent(), "it returned null"));
         } catch (Throwable e) {
-            CallContext untraced = view.context(token, Optional.empty()); // throws if the token is at fault
+            CallContext untraced = context(view, token, Optional.empty()); // throws if the token is at fault
             traceFailures.warn(
                     "sending a call without a trace context; the trace source failed: " + Causes.describe(e));
             return untraced;

@@ -3,6 +3,7 @@ package io.tagbahn.client;
 
 import io.tagbahn.concurrent.Scheduler;
 import io.tagbahn.model.CallContext;
+import io.tagbahn.model.CallerKind;
 import io.tagbahn.model.Namespace;
 import io.tagbahn.model.Unreachable;
 import java.time.Duration;
@@ -96,6 +97,10 @@ final class ClientRuntime implements AutoCloseable {
         return state == State.CLOSED
                 ? CompletableFuture.failedFuture(new Unreachable("the client is closed"))
                 : shared.contexts.next(config, timeout);
+    }
+
+    void identifyAs(String name, CallerKind kind) {
+        shared.contexts.identifyAs(name, kind);
     }
 
     RegistryClientConfig config() {

@@ -2,6 +2,7 @@
 package io.tagbahn.client;
 
 import io.tagbahn.annotation.Internal;
+import io.tagbahn.model.CallerKind;
 import io.tagbahn.model.Criticality;
 import io.tagbahn.model.HeartbeatResult;
 import io.tagbahn.model.HostPort;
@@ -171,7 +172,20 @@ public final class RegistryClient implements AutoCloseable {
      *     {@code lease.registrationsMax}
      */
     public Registration keepRegistered(Instance instance, List<Tag> tags, RegistrationListener listener) {
+        runtime.identifyAs(instance.serviceName().value(), CallerKind.AUTOMATIC);
         return runtime.keeper().keep(instance, tags, listener);
+    }
+
+    /**
+     * Names a client that is not a service, unless it has a name already, and returns it.
+     *
+     * @hidden
+     */
+    @Internal
+    @SuppressWarnings("InvalidBlockTag") // Error Prone does not know the tag @hidden
+    public RegistryClient identifyAs(String name, CallerKind kind) {
+        runtime.identifyAs(name, kind);
+        return this;
     }
 
     /**

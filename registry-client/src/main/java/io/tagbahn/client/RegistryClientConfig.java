@@ -17,7 +17,8 @@ import java.util.Optional;
  * methods.
  *
  * @param registries 1 to 64 client addresses of registry nodes; any node can serve any request
- * @param caller name of the calling service, used for the registry's quotas and metrics
+ * @param caller the name in {@code tagbahn callers}; if empty, the first service that the client registers. Clients that
+ *     are given the same name share a quota
  * @param token supplies the access token sent with every call
  * @param call timeouts and retries
  * @param lease registrations and leases

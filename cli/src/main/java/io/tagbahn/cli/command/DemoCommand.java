@@ -73,7 +73,7 @@ public final class DemoCommand implements Callable<Integer> {
             List<HostPort> addresses = nodes.stream().map(Node::advertised).toList();
             awaitReady(nodes);
             narrate("Registry nodes run at " + listed(addresses) + ".");
-            try (RegistryClient client = RegistryClient.connect(RegistryOptions.configOf(addresses))) {
+            try (RegistryClient client = RegistryOptions.connect(RegistryOptions.configOf(addresses))) {
                 client.ontologies().put(CaseStudy.ontology());
                 narrate("Uploaded the ontology " + CaseStudy.ontology().iri() + ".");
                 register(client, study);

@@ -20,7 +20,7 @@ final class LookupScope {
     private boolean noFallback;
 
     RegistryClient connect(RegistryOptions registry, Environment environment) {
-        return RegistryClient.connect(
+        return RegistryOptions.connect(
                 registry.apply(environment, namespace.value(environment)).withFallback(!noFallback));
     }
 

@@ -7,6 +7,7 @@ import io.tagbahn.cli.console.HelpGroup.Section;
 import io.tagbahn.cli.console.UsageError;
 import io.tagbahn.client.RegistryClient;
 import io.tagbahn.client.RegistryClientConfig;
+import io.tagbahn.model.CallerKind;
 import io.tagbahn.model.HostPort;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Namespace;
@@ -51,12 +52,22 @@ public final class RegistryOptions {
     private AccessOptions access = new AccessOptions();
 
     public RegistryClient connect(Environment environment) {
-        return RegistryClient.connect(apply(environment));
+        return connect(apply(environment));
     }
 
     /** @param namespace if empty, the registry chooses it */
     public RegistryClient connect(Environment environment, Optional<Namespace> namespace) {
-        return RegistryClient.connect(apply(environment, namespace));
+        return connect(apply(environment, namespace));
+    }
+
+    /** Connects for a person, whose lookups raise no alert and make no change breaking. */
+    static RegistryClient connect(RegistryClientConfig config) {
+        return RegistryClient.connect(config).identifyAs("cli", CallerKind.PERSON);
+    }
+
+    /** Connects for a program that depends on what it looks up. */
+    public RegistryClient connectAs(String caller, Environment environment, Optional<Namespace> namespace) {
+        return RegistryClient.connect(apply(environment, namespace)).identifyAs(caller, CallerKind.AUTOMATIC);
     }
 
     /**

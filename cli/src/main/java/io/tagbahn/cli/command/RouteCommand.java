@@ -66,7 +66,7 @@ public final class RouteCommand implements Callable<Integer> {
         // Log rotation sends this signal to proxies. The access log notices by itself that its file has moved.
         environment.stop().intercept(List.of("USR1"), signal -> {});
         try (OutputStream accessLog = options.openAccessLog(environment);
-                RegistryClient client = registry.connect(environment, namespace.value(environment));
+                RegistryClient client = registry.connectAs("router", environment, namespace.value(environment));
                 Router router =
                         Router.start(client, accessLog == null ? config : config.withAccessLog(accessLog), listeners)) {
             environment.stop().onReload(router::reload);

@@ -6,6 +6,7 @@ import io.tagbahn.cli.command.RegistryOptions;
 import io.tagbahn.cli.console.Environment;
 import io.tagbahn.cli.console.UsageError;
 import io.tagbahn.client.RegistryClient;
+import io.tagbahn.importer.remote.ClusterSource;
 import io.tagbahn.model.Namespace;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -78,7 +79,8 @@ public final class ImportCommand implements Callable<Integer> {
         if (options.follow) {
             environment.runAsDaemon();
         }
-        try (RegistryClient client = registry.asTarget(environment).connect(environment, target)) {
+        try (RegistryClient client =
+                registry.asTarget(environment).connectAs(ClusterSource.CALLER, environment, target)) {
             return options.product.isPolled()
                     ? PolledImport.run(environment, options, client)
                     : WatchedImport.run(environment, options, target, client);

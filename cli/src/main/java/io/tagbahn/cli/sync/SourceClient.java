@@ -5,6 +5,7 @@ import io.tagbahn.cli.console.StopSignal;
 import io.tagbahn.cli.console.UsageError;
 import io.tagbahn.cli.sync.ImportCommand.Product;
 import io.tagbahn.concurrent.Progress;
+import io.tagbahn.importer.remote.ClusterSource;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.NotReady;
 import io.tagbahn.net.BadPem;
@@ -53,7 +54,9 @@ final class SourceClient {
 
     private final Product kind;
     private final String base;
-    private final HttpRequest.Builder requests = HttpRequest.newBuilder().header("Accept", "application/json");
+    private final HttpRequest.Builder requests = HttpRequest.newBuilder()
+            .header("Accept", "application/json")
+            .header("Tagbahn-Caller", ClusterSource.CALLER);
     private final HttpClient http;
     private final StopSignal stop;
     private final Progress progress;

@@ -69,8 +69,9 @@ public class TagbahnAutoConfiguration {
         if (properties.namespace() != null) {
             config = config.withNamespace(properties.namespace());
         }
-        Optional<String> caller =
-                Optional.ofNullable(properties.caller()).or(() -> Optional.ofNullable(applicationName));
+        Optional<String> caller = Optional.ofNullable(properties.caller())
+                .or(() -> Optional.ofNullable(properties.registration().serviceName()))
+                .or(() -> Optional.ofNullable(applicationName));
         if (caller.isPresent() && !caller.get().isBlank()) {
             config = config.withCaller(caller.get());
         }

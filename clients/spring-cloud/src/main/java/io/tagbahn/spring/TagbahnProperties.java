@@ -17,7 +17,8 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  *
  * @param enabled Whether to enable the Tagbahn integration.
  * @param registries Addresses of registry nodes, as HOST:PORT. One is enough; the others are discovered.
- * @param caller Name of this application in the registry's quotas and metrics. Defaults to spring.application.name.
+ * @param caller Name of this application among the registry's callers, and for its quotas. Defaults to the service name
+ *     that it registers.
  * @param token Access token sent with every call. Cannot be combined with token-file.
  * @param tokenFile File that contains the access token. It may be replaced at runtime.
  * @param tls TLS settings for connections to the registry.

@@ -50,6 +50,12 @@ class TagbahnPropertiesTest {
     }
 
     @Test
+    void theCallerIsTheRegisteredService() {
+        TagbahnProperties properties = bound(Map.of("tagbahn.registration.service-name", "checkout"));
+        assertThat(TagbahnAutoConfiguration.config(properties, "shop").caller()).contains("checkout");
+    }
+
+    @Test
     void propertiesAreMappedToTheClient() {
         RegistryClientConfig config = TagbahnAutoConfiguration.config(
                 bound(Map.of(

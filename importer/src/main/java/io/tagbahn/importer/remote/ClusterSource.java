@@ -13,6 +13,7 @@ import io.tagbahn.concurrent.Watchdog;
 import io.tagbahn.importer.Feed;
 import io.tagbahn.importer.Origin;
 import io.tagbahn.importer.Source;
+import io.tagbahn.model.CallerKind;
 import io.tagbahn.model.HostPort;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InstanceSelector;
@@ -55,6 +56,9 @@ import java.util.stream.Collectors;
  * so a poll lists all instances instead, as often as a budget allows.
  */
 public final class ClusterSource implements Source {
+
+    /** The name under which an importer appears among the callers of both clusters. */
+    public static final String CALLER = "importer";
 
     private static final String THREAD = "import-source";
 
@@ -106,7 +110,8 @@ public final class ClusterSource implements Source {
     public ClusterSource(RegistryClientConfig config, Namespace into, Duration interval, Duration grace) {
         // The addresses that the nodes advertise may be unreachable from another datacenter.
         this.connection = RegistryClient.connect(
-                config.withFallback(false).withNodes(config.nodes().withoutFollowing()));
+                        config.withFallback(false).withNodes(config.nodes().withoutFollowing()))
+                .identifyAs(CALLER, CallerKind.AUTOMATIC);
         this.client = connection;
         this.namespace = config.namespace();
         this.addresses =
