@@ -19,6 +19,7 @@
     <module>../tests/cluster</module>
     <module>../examples/java</module>
     <module>../tests/openapi-client</module>
+    <module>../tests/http-clients</module>
     <module>../clients/grpc</module>
     <module>../examples/grpc</module>
     <module>../clients/spring-cloud</module>

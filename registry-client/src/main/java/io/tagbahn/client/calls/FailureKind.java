@@ -8,12 +8,6 @@ import io.tagbahn.model.Overloaded;
 import io.tagbahn.model.RegistryException;
 import io.tagbahn.model.RegistryFault;
 import io.tagbahn.model.Signal;
-import io.tagbahn.model.Unreachable;
-import java.net.ConnectException;
-import java.net.NoRouteToHostException;
-import java.net.UnknownHostException;
-import java.net.http.HttpConnectTimeoutException;
-import java.nio.channels.UnresolvedAddressException;
 import java.util.concurrent.CancellationException;
 
 /**
@@ -39,16 +33,15 @@ public enum FailureKind {
      * Cancellation, interruption and exceptions that indicate a bug ({@code IllegalArgumentException},
      * {@code IllegalStateException}, {@code NullPointerException}) are {@link #CALLER_FAILED}. Unknown exceptions are
      * {@link #HOST_FAILED}.
+     *
+     * <p>A connection failure is a failure to resolve the host, to connect or to complete the TLS handshake. It is also
+     * recognized as the cause of another exception, unless there is a sign that a request went out before it. Not every
+     * HTTP client leaves such a sign. For a call that is not idempotent, make one request per attempt, and turn off the
+     * HTTP client's own retries and redirects.
      */
     public static FailureKind of(Throwable error) {
         Throwable cause = Futures.cause(error);
-        if (cause instanceof NotSent
-                || cause instanceof Unreachable
-                || cause instanceof ConnectException
-                || cause instanceof NoRouteToHostException
-                || cause instanceof UnknownHostException
-                || cause instanceof UnresolvedAddressException
-                || cause instanceof HttpConnectTimeoutException) {
+        if (ConnectFailures.nothingWasSent(cause)) {
             return NOT_SENT;
         }
         if (cause instanceof Overloaded overloaded && overloaded.signal() == Signal.STOP) {

@@ -23,6 +23,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
+import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -92,8 +93,9 @@ final class Attempt {
         if (cause instanceof Http2Exception.HeaderListSizeException tooLarge && !tooLarge.duringDecode()) {
             return new IllegalArgumentException(new Refusal(431, "the headers exceed the instance's limit"));
         }
-        if (Upstreams.isUnannounced(host.instance(), exchange.head())
-                && FailureKind.of(cause) != FailureKind.NOT_SENT) {
+        // The handshake fails if the instance does not offer the protocol.
+        boolean connected = cause instanceof SSLException || FailureKind.of(cause) != FailureKind.NOT_SENT;
+        if (connected && Upstreams.isUnannounced(host.instance(), exchange.head())) {
             excusedFailure = Optional.of(FailureKind.of(failure));
             return new HostRejected("the instance may not speak the request's protocol");
         }
