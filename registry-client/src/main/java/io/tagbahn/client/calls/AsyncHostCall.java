@@ -2,6 +2,7 @@
 package io.tagbahn.client.calls;
 
 import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One non-blocking attempt of a call to a host. If the stage is not complete within {@link CalledHost#remaining}, it is
@@ -12,7 +13,7 @@ import java.util.concurrent.CompletionStage;
  * @param <T> the result type
  */
 @FunctionalInterface
-public interface AsyncHostCall<T> {
+public interface AsyncHostCall<T extends @Nullable Object> {
 
     CompletionStage<T> on(CalledHost host) throws Exception;
 }

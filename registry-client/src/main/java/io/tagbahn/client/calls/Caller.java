@@ -235,17 +235,17 @@ public final class Caller implements AutoCloseable {
      * Makes a blocking call with the configured timeout.
      *
      * @param call runs on this thread, once per attempt
-     * @return the function's result
+     * @return the function's result, which may be null
      * @throws CallFailure if the call failed; the subtype tells whether a host may have executed it
      * @throws RuntimeException the function's own exception, if it represents the host's response
      *     ({@link FailureKind#ANSWERED}) or a bug in the application
      */
-    public <T> T call(Idempotency idempotency, HostCall<T> call) {
+    public <T extends @Nullable Object> T call(Idempotency idempotency, HostCall<T> call) {
         return call(context.config().timeout(), idempotency, call);
     }
 
     /** Makes a blocking call with its own timeout, typically what is left of an incoming request's deadline. */
-    public <T> T call(Duration timeout, Idempotency idempotency, HostCall<T> call) {
+    public <T extends @Nullable Object> T call(Duration timeout, Idempotency idempotency, HostCall<T> call) {
         Objects.requireNonNull(call, "call");
         CallingThread thread = new CallingThread();
         GuardedCall<T> guarded = new GuardedCall<>(
@@ -260,7 +260,7 @@ public final class Caller implements AutoCloseable {
         return result(result);
     }
 
-    private static <T> T result(CompletableFuture<T> result) {
+    private static <T extends @Nullable Object> T result(CompletableFuture<T> result) {
         try {
             return result.get();
         } catch (ExecutionException e) {
@@ -287,12 +287,13 @@ public final class Caller implements AutoCloseable {
      * @return a stage that completes on the thread that completed the function's stage, or on one of the caller's
      *     threads; it fails with the exceptions that {@link #call} throws
      */
-    public <T> CompletionStage<T> callAsync(Idempotency idempotency, AsyncHostCall<T> call) {
+    public <T extends @Nullable Object> CompletionStage<T> callAsync(Idempotency idempotency, AsyncHostCall<T> call) {
         return callAsync(context.config().timeout(), idempotency, call);
     }
 
     /** Makes a non-blocking call with its own timeout, typically what is left of an incoming request's deadline. */
-    public <T> CompletionStage<T> callAsync(Duration timeout, Idempotency idempotency, AsyncHostCall<T> call) {
+    public <T extends @Nullable Object> CompletionStage<T> callAsync(
+            Duration timeout, Idempotency idempotency, AsyncHostCall<T> call) {
         Objects.requireNonNull(call, "call");
         return new GuardedCall<>(context, idempotency, timeout, call, context.callTimer(), false).start();
     }

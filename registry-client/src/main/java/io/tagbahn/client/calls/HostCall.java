@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client.calls;
 
+import org.jspecify.annotations.Nullable;
+
 /**
  * One blocking attempt of a call to a host. It must return or throw within {@link CalledHost#remaining}.
  *
@@ -9,7 +11,7 @@ package io.tagbahn.client.calls;
  * @param <T> the result type
  */
 @FunctionalInterface
-public interface HostCall<T> {
+public interface HostCall<T extends @Nullable Object> {
 
     T on(CalledHost host) throws Exception;
 }

@@ -14,10 +14,27 @@ import java.util.Random;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /** User functions and listeners: which thread runs them, and how their failures are handled. */
 final class CallerUserCodeTest extends CallerFixture {
+
+    /** Kotlin accepts a nullable result only if the type parameter has a nullable bound. */
+    @Test
+    void resultMayBeNull() {
+        Caller caller = callerOf(1, CallerConfig.defaults());
+
+        assertThat(caller.callAsync(Idempotency.IDEMPOTENT, host -> CompletableFuture.completedFuture(null)))
+                .isCompletedWithValue(null);
+        assertThat(Stream.concat(
+                        Stream.of(Caller.class.getMethods()).flatMap(method -> Stream.of(method.getTypeParameters())),
+                        Stream.of(
+                                HostCall.class.getTypeParameters()[0],
+                                AsyncHostCall.class.getTypeParameters()[0])))
+                .allMatch(type -> type.getAnnotatedBounds()[0].isAnnotationPresent(Nullable.class));
+    }
 
     @Test
     void blockingCallRunsOnTheThreadThatMakesIt() {
