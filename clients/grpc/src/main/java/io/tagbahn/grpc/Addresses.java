@@ -11,6 +11,7 @@ import java.net.UnknownHostException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.SplittableRandom;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -47,7 +48,7 @@ final class Addresses {
         List<Instance> weighty =
                 instances.stream().filter(each -> each.weight() > 0).toList();
         List<Instance> ordered = new ArrayList<>(weighty.isEmpty() ? instances : weighty);
-        ordered.sort(Comparator.comparingInt((Instance each) -> mixed(each.id().hashCode()))
+        ordered.sort(Comparator.comparingDouble(this::rank)
                 .thenComparing(each -> each.id().toString()));
         List<EquivalentAddressGroup> groups = new ArrayList<>();
         for (Instance instance : ordered) {
@@ -60,9 +61,13 @@ final class Addresses {
         return new Found(groups, groups.size() == ordered.size());
     }
 
-    private int mixed(int hash) {
-        int mixed = (hash ^ seed) * 0x9E3779B1;
-        return mixed ^ (mixed >>> 15);
+    /**
+     * Returns a key for weighted rendezvous hashing. An instance comes first in its weight's share of the channels, which is
+     * what {@code pick_first} needs, and a change of one instance does not reorder the others.
+     */
+    private double rank(Instance instance) {
+        long key = ((long) seed << Integer.SIZE) + instance.id().hashCode();
+        return -Math.log(1 - new SplittableRandom(key).nextDouble()) / Math.max(1, instance.weight());
     }
 
     private List<SocketAddress> addresses(Instance instance) throws UnknownHostException {

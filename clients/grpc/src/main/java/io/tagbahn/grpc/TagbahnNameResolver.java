@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * the last addresses stay in effect. While it lists no instance, calls fail.
  *
  * <p>A bad token gives {@code UNAUTHENTICATED}, a missing permission {@code PERMISSION_DENIED}, and a rejected query {@code INTERNAL}.
- * Addresses are shuffled per channel and carry {@link TagbahnAttributes}. Instances with weight 0 are left out unless
+ * Addresses are shuffled by weight for each channel, and carry {@link TagbahnAttributes}. Instances with weight 0 are left out unless
  * there are no others.
  */
 final class TagbahnNameResolver extends NameResolver {

@@ -38,7 +38,7 @@ class RollingRestartTest {
             TagbahnNameResolverProvider provider = TagbahnNameResolverProvider.of(registry);
             NameResolverRegistry.getDefaultRegistry().register(provider);
             ManagedChannel channel = Grpc.newChannelBuilder("tagbahn:///books", InsecureChannelCredentials.create())
-                    .defaultLoadBalancingPolicy("round_robin")
+                    .defaultLoadBalancingPolicy(WeightedLoadBalancerProvider.POLICY)
                     .build();
             // The first call includes connection setup, so it is not measured.
             assertThat(WhoService.ask(channel)).startsWith("old-");

@@ -39,6 +39,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -120,6 +121,32 @@ class TagbahnNameResolverTest {
     }
 
     @Test
+    void weightedPolicyGivesEachConnectedInstanceItsShare() {
+        serve("books", "stable", List.of(), Map.of());
+        Server server = WhoService.start("canary");
+        opened.add(server::shutdownNow);
+        Instance canary = Instance.of(new ServiceName("books"), HostPort.parse("127.0.0.1:" + server.getPort()));
+        var registration = registry.register(canary.withWeight(25), List.of());
+        ManagedChannel channel = channel("tagbahn:///books", "tagbahn_weighted");
+        await().atMost(PATIENCE)
+                .untilAsserted(() -> assertThat(canaryCalls(channel)).isBetween(17L, 23L));
+
+        registration.update(canary.withWeight(300));
+        await().atMost(PATIENCE)
+                .untilAsserted(() -> assertThat(canaryCalls(channel)).isBetween(72L, 78L));
+
+        server.shutdownNow();
+        await().atMost(PATIENCE).ignoreExceptions().until(() -> canaryCalls(channel) == 0);
+    }
+
+    private static long canaryCalls(ManagedChannel channel) {
+        return Stream.generate(() -> WhoService.ask(channel))
+                .limit(100)
+                .filter("canary"::equals)
+                .count();
+    }
+
+    @Test
     void serviceIsCalledByConcept() throws Exception {
         Path works = Files.writeString(
                 folder.resolve("works.ttl"),
@@ -147,8 +174,10 @@ class TagbahnNameResolverTest {
     @Test
     void callsFailWhileNoInstanceIsListedAndResumeWhenOneReturns() throws Exception {
         Registration a = serve("books", "a", List.of(), Map.of()).registration();
-        List<ManagedChannel> channels =
-                List.of(channel("tagbahn:///books", "round_robin"), channel("tagbahn:///books", "pick_first"));
+        List<ManagedChannel> channels = List.of(
+                channel("tagbahn:///books", "round_robin"),
+                channel("tagbahn:///books", "tagbahn_weighted"),
+                channel("tagbahn:///books", "pick_first"));
         channels.forEach(channel -> awaitOutcome(channel, "a"));
 
         a.updateAsync(a.instance().withStatus(InstanceStatus.DRAINING))

@@ -67,7 +67,7 @@ public final class Example {
 
     private static ManagedChannel channel(String target) {
         return Grpc.newChannelBuilder(target, InsecureChannelCredentials.create())
-                .defaultLoadBalancingPolicy("round_robin")
+                .defaultLoadBalancingPolicy("tagbahn_weighted")
                 .build();
     }
 
