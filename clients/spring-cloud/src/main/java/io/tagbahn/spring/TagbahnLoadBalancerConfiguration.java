@@ -23,9 +23,11 @@ import org.springframework.cloud.client.discovery.composite.CompositeDiscoveryCl
 import org.springframework.cloud.client.discovery.composite.reactive.ReactiveCompositeDiscoveryClient;
 import org.springframework.cloud.loadbalancer.cache.LoadBalancerCacheManager;
 import org.springframework.cloud.loadbalancer.core.DiscoveryClientServiceInstanceListSupplier;
+import org.springframework.cloud.loadbalancer.core.RoundRobinLoadBalancer;
 import org.springframework.cloud.loadbalancer.core.ServiceInstanceListSupplier;
 import org.springframework.cloud.loadbalancer.core.ServiceInstanceListSupplierBuilder;
 import org.springframework.cloud.loadbalancer.support.LoadBalancerClientFactory;
+import org.springframework.cloud.loadbalancer.support.SimpleObjectProvider;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Condition;
@@ -49,6 +51,7 @@ import reactor.core.publisher.Mono;
 class TagbahnLoadBalancerConfiguration {
 
     private static final String CONFIGURATIONS = "configurations";
+    private static final String DEFAULT_BALANCER = "reactorServiceInstanceLoadBalancer";
 
     /**
      * Takes the place of the application's cache manager within one service's load balancer. That bean is absent if
@@ -69,6 +72,24 @@ class TagbahnLoadBalancerConfiguration {
             public Object postProcessAfterInitialization(Object bean, String name) {
                 return bean instanceof ServiceInstanceListSupplier supplier && StillRegistered.isNeededFor(supplier)
                         ? new StillRegistered(supplier, services.getObject())
+                        : bean;
+            }
+        };
+    }
+
+    /** Makes Spring's default balancer follow the weights. An application's own balancer stays as it is. */
+    @Bean
+    static BeanPostProcessor tagbahnWeightsPostProcessor(ObjectProvider<ServiceInstanceListSupplier> suppliers) {
+        return new BeanPostProcessor() {
+            @Override
+            public Object postProcessAfterInitialization(Object bean, String name) {
+                if (!name.equals(DEFAULT_BALANCER) || bean.getClass() != RoundRobinLoadBalancer.class) {
+                    return bean;
+                }
+                ServiceInstanceListSupplier supplier = suppliers.getIfUnique();
+                return supplier != null && ChosenByWeight.isNeededFor(supplier)
+                        ? new RoundRobinLoadBalancer(
+                                new SimpleObjectProvider<>(new ChosenByWeight(supplier)), supplier.getServiceId())
                         : bean;
             }
         };

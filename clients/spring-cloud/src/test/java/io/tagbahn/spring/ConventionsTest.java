@@ -6,8 +6,11 @@ import static org.awaitility.Awaitility.await;
 
 import com.sun.net.httpserver.HttpServer;
 import io.tagbahn.client.RegistryClient;
+import io.tagbahn.model.HostPort;
+import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceStatus;
 import io.tagbahn.model.NotReady;
+import io.tagbahn.model.ServiceName;
 import io.tagbahn.testing.RegistryCluster;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -21,6 +24,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -127,6 +131,7 @@ class ConventionsTest {
                 "--tagbahn.token=",
                 "--tagbahn.registration.service-name=gateway",
                 "--tagbahn.discovery.timeout=500ms",
+                "--spring.cloud.loadbalancer.clients.weighted-shares.configurations=weighted",
                 "--tagbahn.discovery.heartbeat-interval=100ms",
                 "--tagbahn.discovery.meanings.anything=http://example.org/Anything",
                 "--management.endpoints.web.exposure.include=health,serviceregistry",
@@ -225,6 +230,19 @@ class ConventionsTest {
                     .as("the setting of a single client applies")
                     .hasPositiveValue();
         }
+    }
+
+    /** With Spring's configuration "weighted", the weights must not be applied a second time. */
+    @ParameterizedTest
+    @ValueSource(strings = {"shares", "weighted-shares"})
+    void balancerGivesEachInstanceItsShare(String service) {
+        registry.register(service, first);
+        registry.register(
+                Instance.of(new ServiceName(service), HostPort.parse(second)).withWeight(25), List.of());
+        eventually(() -> assertThat(instances(service)).hasSize(2));
+
+        assertThat(Stream.generate(() -> balanced(service)).limit(50).filter("second"::equals))
+                .hasSizeBetween(8, 12);
     }
 
     @Test
