@@ -27,7 +27,9 @@ class ShadedJarIT {
                         "io/tagbahn/shaded/io/netty/channel/Channel.class",
                         "io/tagbahn/shaded/org/apache/thrift/TBase.class",
                         "META-INF/LICENSE",
-                        "META-INF/NOTICE");
+                        "META-INF/NOTICE",
+                        "META-INF/NOTICE-netty/NOTICE.txt",
+                        "META-INF/NOTICE-netty/license/LICENSE.jctools.txt");
     }
 
     private static List<String> entries() throws IOException {
