@@ -201,6 +201,8 @@ struct Looked {
   5: optional bool knowsNamespaces
   /** For each of `peers`, the 8 bytes of its PostedCopy.fingerprint, or of 0. Earlier releases do not send it. */
   6: optional binary fingerprints
+  /** The instances that a change of tags has recently removed from the entries, each with the milliseconds since then. */
+  7: optional map<string, i32> retagged
 }
 
 struct EntryList {
@@ -320,6 +322,8 @@ struct Matched {
   7: optional bool resolvesNames
   /** See Looked.fingerprints. */
   8: optional binary fingerprints
+  /** See Looked.retagged. */
+  9: optional map<string, i32> retagged
 }
 
 /** The metadata of an ontology document. For one IRI the higher version wins, then the greater hash. */

@@ -136,16 +136,20 @@ final class InstanceHistory {
     }
 
     /**
-     * A result may hold the instance if one version of its record matches. It must hold it if all versions match through
-     * the same entries, because a lookup may miss the entries that a registration is just adding or removing.
+     * A result may hold the instance if one version of its record matches. It must hold it if all versions match. If one
+     * of the writes failed or was delayed, it may have reached only some owners, so the versions must match through the same entries.
      */
     private static Expected byContent(List<Step> versions, List<Filter> filters) {
         boolean possible = false;
         boolean excluded = false;
         boolean certain = true;
         Set<String> common = commonEntries(versions);
+        boolean areWhole = versions.stream()
+                .allMatch(version -> version.effective().endNanos() != Interval.NEVER
+                        && version.effective().equals(version.write().interval()));
         for (Filter filter : filters) {
-            certain &= filter.hasRequired(common);
+            certain &= filter.hasRequired(common)
+                    || (areWhole && versions.stream().allMatch(version -> filter.hasRequired(version.write().entries)));
             for (Step version : versions) {
                 Set<String> entries = version.write().entries;
                 if (filter.hasRequired(entries)) {

@@ -200,7 +200,8 @@ final class InProcessReplica implements Replica {
         }
         // A lookup is for one namespace.
         Namespace namespace = entries.isEmpty() ? Namespace.DEFAULT : StoreKeys.namespace(entries.get(0));
-        return CompletableFuture.completedFuture(new LookupResponse<>(ownership.status(namespace), found));
+        return CompletableFuture.completedFuture(new LookupResponse<>(
+                ownership.status(namespace), found, local.formerPostings().under(entries)));
     }
 
     @Override

@@ -144,15 +144,31 @@ public final class ClusterInference {
         if (!selector.isNone()) {
             return matchAndFilter(query, selector, visibility, deadlineNanos);
         }
+        RecordCheck records = recordCheck(closure(), visibility, deadlineNanos);
         // Without a selector, the nodes can apply the limit, unless hidden matches use it up.
         return lookUp(visibility.namespace(), query, false, deadlineNanos).thenCompose(found -> {
             SemanticLookupResult visible = visibility.visible(found);
             boolean hiddenTookPlaces =
                     found.found().size() == query.limit() && visible.found().size() < query.limit();
-            return hiddenTookPlaces
-                    ? matchAndFilter(query, selector, visibility, deadlineNanos)
-                    : CompletableFuture.completedFuture(visible);
+            if (!hiddenTookPlaces && !mayHaveMissed(found, records)) {
+                return CompletableFuture.completedFuture(visible);
+            }
+            // Only the first lookup explains an empty result.
+            return matchAndFilter(query, selector, visibility, deadlineNanos)
+                    .thenApply(all -> all.found().isEmpty()
+                                    && !all.degraded()
+                                    && found.found().isEmpty()
+                            ? visible
+                            : all);
         });
+    }
+
+    /** Returns true if the result lacks an instance whose change of tags overlapped the lookup. */
+    private static boolean mayHaveMissed(SemanticLookupResult stored, RecordCheck records) {
+        List<InstanceId> retagged = records.overlapping(stored.retagged(), stored.by());
+        return !retagged.isEmpty()
+                && !records.missed(retagged, stored.found().stream().flatMap(each -> each.peers().stream()))
+                        .isEmpty();
     }
 
     /** Like {@link #match(MatchQuery, Selector, Visibility, long)}, for a watch, whose pattern outlives its concept. */
@@ -199,8 +215,8 @@ public final class ClusterInference {
         ResolvedTerm term = ResolvedTerm.kept("pattern", query.pattern().spelling(), last, unexplained::withPattern);
         Closure closure = closure();
         TermReads reads = termReads(closure, visibility, deadlineNanos);
-        CompletionStage<Matched> matched = reads.read(List.of(term.withoutEntry()))
-                .thenApply(hits -> {
+        Supplier<CompletionStage<Matched>> matched =
+                () -> reads.read(List.of(term.withoutEntry())).thenApply(hits -> {
                     Set<String> seen = new HashSet<>();
                     List<Hit> best = hits.stream()
                             .sorted(Hit.BEST_FIRST.thenComparing(
@@ -210,7 +226,12 @@ public final class ClusterInference {
                     return new Matched(
                             best,
                             new SemanticLookupResult(
-                                    List.of(), closure.version(), reads.degradedReason(), List.of(), reads.by()));
+                                    List.of(),
+                                    closure.version(),
+                                    reads.degradedReason(),
+                                    List.of(),
+                                    reads.by(),
+                                    reads.retagged()));
                 });
         return select(unexplained, term.withoutEntry(), matched, selector, visibility, deadlineNanos);
     }
@@ -218,7 +239,7 @@ public final class ClusterInference {
     private CompletionStage<SemanticLookupResult> matchAndFilter(
             MatchQuery query, Selector selector, Visibility visibility, long deadlineNanos) {
         MatchQuery unexplained = new MatchQuery(query.pattern(), query.mode(), query.subjects(), false, query.limit());
-        CompletionStage<Matched> matched = matchAll(unexplained, visibility, deadlineNanos)
+        Supplier<CompletionStage<Matched>> matched = () -> matchAll(unexplained, visibility, deadlineNanos)
                 .thenApply(all -> new Matched(
                         all.found().stream()
                                 .map(each -> new Hit(each.match(), each.peers(), Optional.empty(), Optional.empty()))
@@ -234,13 +255,14 @@ public final class ClusterInference {
     private CompletionStage<SemanticLookupResult> select(
             MatchQuery query,
             ResolvedTerm term,
-            CompletionStage<Matched> matched,
+            Supplier<CompletionStage<Matched>> read,
             Selector selector,
             Visibility visibility,
             long deadlineNanos) {
         RecordCheck records = recordCheck(closure(), visibility, deadlineNanos);
         List<ResolvedTerm> terms = new ArrayList<>(List.of(term));
         selector.entries().forEach(entry -> terms.add(ResolvedTerm.exactly(entry)));
+        CompletionStage<Matched> matched = read.get();
         CompletionStage<LookupResult> tagged = find(visibility.namespace(), selector.entries(), deadlineNanos);
         return matched.thenCompose(all -> tagged.thenCompose(required -> {
             List<List<Hit>> hits = new ArrayList<>();
@@ -249,7 +271,10 @@ public final class ClusterInference {
             by.addAll(required.by());
             return engine.submit(deadlineNanos, () -> {
                         hits.addAll(hits(selector.entries(), required));
-                        return records.checkIntersection(terms, hits)
+                        List<InstanceId> retagged = records.overlapping(
+                                all.lookup().retagged(), all.lookup().by());
+                        return records.addMissed(retagged, terms, hits)
+                                .thenCompose(done -> records.checkIntersection(terms, hits))
                                 .thenApply(done -> selected(query, hits, selector.where()));
                     })
                     .thenCompose(Function.identity())

@@ -2,6 +2,7 @@
 package io.tagbahn.server.inference;
 
 import io.tagbahn.model.Match;
+import io.tagbahn.model.Namespace;
 import io.tagbahn.model.NotReady;
 import io.tagbahn.model.StoreKeys;
 import io.tagbahn.semantics.MatchResult;
@@ -12,6 +13,8 @@ import io.tagbahn.server.cluster.replica.LocalStore;
 import io.tagbahn.server.protocol.MatchRequest;
 import io.tagbahn.server.protocol.MatchResponse;
 import io.tagbahn.server.protocol.OntologyVersion;
+import io.tagbahn.server.protocol.RetaggedInstances;
+import io.tagbahn.server.store.FormerPostings;
 import io.tagbahn.server.store.InstanceView;
 import io.tagbahn.server.store.Utf8;
 import java.time.Duration;
@@ -98,13 +101,39 @@ public final class LocalMatcher implements InferencePeer {
         }
         OntologyVersion version = new OntologyVersion(index.get().closure().version(), isCurrent);
         if (!request.accepts(version)) {
-            return Optional.of(new MatchResponse<>(scope.status(), version, List.of(), List.of(), List.of(), true));
+            return Optional.of(new MatchResponse<>(
+                    scope.status(), version, List.of(), List.of(), List.of(), true, RetaggedInstances.NONE));
         }
         Collector collector = new Collector(request, scope, briefly);
         return collector
                 .fill(index.get())
-                .map(result -> new MatchResponse<>(
-                        scope.status(), version, collector.found, result.diagnostics(), result.nearMisses(), true));
+                .flatMap(result -> retagged(request, briefly)
+                        .map(retagged -> new MatchResponse<>(
+                                scope.status(),
+                                version,
+                                collector.found,
+                                result.diagnostics(),
+                                result.nearMisses(),
+                                true,
+                                retagged)));
+    }
+
+    /** Finds the instances that have recently dropped a matching tag. Call this after reading the postings. */
+    private Optional<RetaggedInstances> retagged(MatchRequest request, boolean briefly) {
+        FormerPostings former = local.formerPostings();
+        if (former.isEmpty()) {
+            return Optional.of(RetaggedInstances.NONE);
+        }
+        Namespace namespace = request.namespace();
+        LiveIndex tags = engine.formerIndex();
+        return (briefly ? tags.ifCurrent(namespace) : Optional.of(tags.current(namespace)))
+                .map(index -> index.withNames(
+                        name -> !StoreKeys.isQualified(name) && former.hasEntry(StoreKeys.key(namespace, name))))
+                .flatMap(index -> index.tryMatch(
+                        request.query(), Integer.MAX_VALUE, briefly ? BRIEF_STEPS_MAX : Integer.MAX_VALUE))
+                .map(result -> former.under(result.matches().stream()
+                        .map(match -> StoreKeys.key(namespace, match.tag()))
+                        .toList()));
     }
 
     /** Collects the best matches that have instances. The others do not use up the query's limit. */

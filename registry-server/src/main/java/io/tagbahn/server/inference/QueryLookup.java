@@ -129,7 +129,8 @@ final class QueryLookup {
     private CompletionStage<List<QueryJoin.Row>> joinUntilCertain() {
         return compute(size(), () -> {
                     List<QueryJoin.Row> rows = rows(plan.clauses());
-                    return new Joined(rows, doubtful(rows));
+                    List<InstanceId> doubtful = doubtful(rows);
+                    return new Joined(rows, doubtful.isEmpty() ? missed(rows) : doubtful);
                 })
                 .thenCompose(joined -> joined.doubtful().isEmpty()
                         ? CompletableFuture.completedFuture(joined.rows())
@@ -158,6 +159,12 @@ final class QueryLookup {
         }
         sampled.addAll(samples);
         return doubtful;
+    }
+
+    /** Returns the instances that may be missing from the rows only because their tags changed during the reads. */
+    private List<InstanceId> missed(List<QueryJoin.Row> rows) {
+        return records.missed(
+                records.overlapping(reads.retagged(), reads.by()), rows.stream().map(QueryJoin.Row::view));
     }
 
     private CompletionStage<Void> correct(List<InstanceId> doubtful) {

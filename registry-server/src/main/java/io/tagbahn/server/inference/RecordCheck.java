@@ -5,30 +5,35 @@ import io.tagbahn.model.DegradedReason;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.StoreKeys;
 import io.tagbahn.semantics.Closure;
+import io.tagbahn.server.cluster.ClusterConfig;
 import io.tagbahn.server.cluster.ownership.ClusterContext;
 import io.tagbahn.server.cluster.read.RecordBatch;
 import io.tagbahn.server.protocol.Change;
+import io.tagbahn.server.protocol.RetaggedInstances;
 import io.tagbahn.server.store.ContentHash;
 import io.tagbahn.server.store.InstanceView;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * Makes one request judge each instance by a single version of its record.
  *
  * <p>The postings of an instance reach their owners in parallel, and a request does not read them at one instant. It can thus
- * see tags of different versions, or miss the tag that excludes an instance. For an instance in doubt, this class reads the
- * record from the homes, and replaces the instance's hits with those of the record.
+ * see tags of different versions, miss the tag that excludes an instance, or miss an instance under both its old and its new tag.
+ * For an instance in doubt, this class reads the record from the homes, and replaces the instance's hits with those of the record.
  */
 final class RecordCheck {
 
@@ -41,6 +46,8 @@ final class RecordCheck {
     private final Visibility visibility;
     private final long deadlineNanos;
     private final long writesAtStart;
+    private final long startNanos;
+    private final Set<InstanceId> judged = ConcurrentHashMap.newKeySet();
     private volatile boolean incomplete;
 
     /** Call this before the request's first read. */
@@ -56,6 +63,7 @@ final class RecordCheck {
         this.visibility = visibility;
         this.deadlineNanos = deadlineNanos;
         this.writesAtStart = context.local().completedWrites();
+        this.startNanos = context.nowNanos();
     }
 
     /**
@@ -65,7 +73,57 @@ final class RecordCheck {
      * @param by the nodes that supplied the reads
      */
     Predicate<InstanceView> unchanged(Set<String> by) {
-        return by.equals(Set.of(context.view().self())) ? view -> view.isUnchangedSince(writesAtStart) : view -> false;
+        return isLocal(by) ? view -> view.isUnchangedSince(writesAtStart) : view -> false;
+    }
+
+    private boolean isLocal(Set<String> by) {
+        return by.equals(Set.of(context.view().self()));
+    }
+
+    /**
+     * Returns the plain ids of the instances whose change of tags may have overlapped the request.
+     *
+     * @param by the nodes that supplied the reads
+     */
+    List<InstanceId> overlapping(RetaggedInstances retagged, Set<String> by) {
+        if (retagged.isEmpty()) {
+            return List.of();
+        }
+        // A write reaches another owner up to one timeout later, and that owner's result may come from the cache.
+        long lagNanos = isLocal(by)
+                ? 0
+                : context.config()
+                        .peerTimeout()
+                        .plus(ClusterConfig.STALE_READ_MAX)
+                        .toNanos();
+        return retagged.since(startNanos - lagNanos).stream()
+                .map(StoreKeys::plain)
+                .toList();
+    }
+
+    /**
+     * Adds the hits of instances that the reads of the first term may have missed because their tags changed.
+     *
+     * @param retagged plain ids
+     * @param hits for each term; these lists are changed
+     */
+    CompletionStage<Void> addMissed(List<InstanceId> retagged, List<ResolvedTerm> terms, List<List<Hit>> hits) {
+        List<InstanceId> missed = missed(retagged, Hit.peers(hits.get(0)));
+        return missed.isEmpty()
+                ? CompletableFuture.completedFuture(null)
+                : correct(missed, hits, reads -> reads.readEach(terms))
+                        .thenCompose(used -> addMissed(missed, terms, hits));
+    }
+
+    /** Returns those of the plain ids that were neither found nor judged by their records. */
+    List<InstanceId> missed(List<InstanceId> retagged, Stream<InstanceView> found) {
+        if (retagged.isEmpty()) {
+            return retagged;
+        }
+        Set<InstanceId> missed = new LinkedHashSet<>(retagged);
+        missed.removeAll(judged);
+        found.forEach(view -> missed.remove(StoreKeys.plain(view.instance().id())));
+        return List.copyOf(missed);
     }
 
     /** Returns true if an instance may have been left out, because its homes did not respond. */
@@ -134,6 +192,7 @@ final class RecordCheck {
             Function<TermReads, CompletionStage<List<List<Hit>>>> read) {
         if (deadlineNanos - context.nowNanos() <= 0) {
             incomplete = true;
+            judged.addAll(doubtful);
             remove(Set.copyOf(doubtful), hits);
             return CompletableFuture.completedFuture(List.of());
         }
@@ -150,10 +209,11 @@ final class RecordCheck {
             RecordBatch batch,
             List<List<Hit>> hits,
             Function<TermReads, CompletionStage<List<List<Hit>>>> read) {
-        Set<InstanceId> judged = new HashSet<>();
-        keys.forEach(key -> judged.add(StoreKeys.plain(key)));
-        batch.unread().forEach(key -> judged.remove(StoreKeys.plain(key)));
-        Map<InstanceId, List<InstanceView>> seen = remove(judged, hits);
+        Set<InstanceId> round = new HashSet<>();
+        keys.forEach(key -> round.add(StoreKeys.plain(key)));
+        batch.unread().forEach(key -> round.remove(StoreKeys.plain(key)));
+        judged.addAll(round);
+        Map<InstanceId, List<InstanceView>> seen = remove(round, hits);
 
         Set<InstanceId> uncertain = new HashSet<>(batch.unanswered());
         uncertain.addAll(batch.unknown());
@@ -176,7 +236,8 @@ final class RecordCheck {
                 records.add(available, record.plain().entries());
                 used.add(available);
             });
-            if (posted.stream().allMatch(each -> each.hasSameEntries(ofRecord) || !each.hasFingerprint())) {
+            if (!posted.isEmpty()
+                    && posted.stream().allMatch(each -> each.hasSameEntries(ofRecord) || !each.hasFingerprint())) {
                 uncertain.remove(record.id()); // no posting is ahead of the homes that responded
             }
         }

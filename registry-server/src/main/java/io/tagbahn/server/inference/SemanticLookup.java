@@ -19,6 +19,7 @@ import io.tagbahn.server.cluster.replica.PeerLookup;
 import io.tagbahn.server.protocol.MatchRequest;
 import io.tagbahn.server.protocol.MatchResponse;
 import io.tagbahn.server.protocol.ReplicaStatus;
+import io.tagbahn.server.protocol.RetaggedInstances;
 import io.tagbahn.server.store.InstanceView;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -119,7 +120,8 @@ final class SemanticLookup {
         return new ScatterGather<>(
                         ownership.view(),
                         peers,
-                        peer -> peer.match(request, deadlineNanos),
+                        peer -> peer.match(request, deadlineNanos)
+                                .thenApply(response -> response.receivedAt(ticker.getAsLong())),
                         this::statusOf,
                         error -> error instanceof InvalidArgument || error instanceof Overloaded)
                 .send(known);
@@ -155,9 +157,11 @@ final class SemanticLookup {
         }
         Set<String> diagnostics = new LinkedHashSet<>();
         Set<String> nearMisses = new HashSet<>();
+        RetaggedInstances retagged = RetaggedInstances.NONE;
         for (MatchResponse<InstanceView> response : all) {
             diagnostics.addAll(response.diagnostics());
             nearMisses.addAll(response.nearMisses());
+            retagged = retagged.plus(response.retagged());
         }
         if (!found.isEmpty() || exhaustive) {
             diagnostics.removeAll(nearMisses);
@@ -177,7 +181,8 @@ final class SemanticLookup {
                 version,
                 mixed ? DegradedReason.INCOMPLETE : responses.degradedReason(),
                 reported,
-                Set.copyOf(counted.keySet()));
+                Set.copyOf(counted.keySet()),
+                retagged);
         return new Gathered(merged, counted);
     }
 

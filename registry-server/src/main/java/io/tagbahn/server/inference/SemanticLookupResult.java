@@ -4,6 +4,7 @@ package io.tagbahn.server.inference;
 import io.tagbahn.model.Degradable;
 import io.tagbahn.model.DegradedReason;
 import io.tagbahn.model.Match;
+import io.tagbahn.server.protocol.RetaggedInstances;
 import io.tagbahn.server.store.InstanceView;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,8 +23,18 @@ public record SemanticLookupResult(
         String ontologyVersion,
         DegradedReason degradedReason,
         List<String> diagnostics,
-        Set<String> by)
+        Set<String> by,
+        RetaggedInstances retagged)
         implements Degradable {
+
+    public SemanticLookupResult(
+            List<Found> found,
+            String ontologyVersion,
+            DegradedReason degradedReason,
+            List<String> diagnostics,
+            Set<String> by) {
+        this(found, ontologyVersion, degradedReason, diagnostics, by, RetaggedInstances.NONE);
+    }
 
     /** A matching tag and its instances, of which there is at least one. */
     public record Found(Match match, List<InstanceView> peers) {}
@@ -31,6 +42,6 @@ public record SemanticLookupResult(
     SemanticLookupResult withDiagnostic(String diagnostic) {
         List<String> all = new ArrayList<>(diagnostics);
         all.add(diagnostic);
-        return new SemanticLookupResult(found, ontologyVersion, degradedReason, all, by);
+        return new SemanticLookupResult(found, ontologyVersion, degradedReason, all, by, retagged);
     }
 }

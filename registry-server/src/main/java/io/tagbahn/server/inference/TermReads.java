@@ -11,6 +11,7 @@ import io.tagbahn.model.NotReady;
 import io.tagbahn.model.StoreKeys;
 import io.tagbahn.semantics.MatchQuery;
 import io.tagbahn.semantics.PlainNames;
+import io.tagbahn.server.protocol.RetaggedInstances;
 import io.tagbahn.server.store.InstanceView;
 import io.tagbahn.text.TermWarnings;
 import java.time.Duration;
@@ -45,6 +46,9 @@ public final class TermReads {
 
     @GuardedBy("this")
     private boolean outdated;
+
+    @GuardedBy("this")
+    private RetaggedInstances retagged = RetaggedInstances.NONE;
 
     TermReads(TermSource source, Visibility visibility, String ontologyVersion) {
         this.source = source;
@@ -90,7 +94,7 @@ public final class TermReads {
 
     private CompletionStage<List<Hit>> lookUp(String entry) {
         return source.find(entry).thenApply(found -> {
-            record(found, found.by(), ontologyVersion, List.of());
+            record(found, found.by(), found.retagged(), ontologyVersion, List.of());
             return List.of(
                     Hit.exact(entry, visibility.visible(entry, found.peers().get(0))));
         });
@@ -105,14 +109,16 @@ public final class TermReads {
                 throw new CompletionException(
                         cause instanceof InvalidArgument invalid ? invalid.at(term.field()) : cause);
             }
-            record(found, found.by(), found.ontologyVersion(), found.diagnostics());
+            record(found, found.by(), found.retagged(), found.ontologyVersion(), found.diagnostics());
             List<Hit> hits = new ArrayList<>(found.found().size());
             found.found().forEach(each -> hits.add(new Hit(each.match(), each.peers(), matched, ancestor)));
             return hits;
         });
     }
 
-    private synchronized void record(Degradable result, Set<String> nodes, String version, List<String> hints) {
+    private synchronized void record(
+            Degradable result, Set<String> nodes, RetaggedInstances left, String version, List<String> hints) {
+        retagged = retagged.plus(left);
         degradedReason = degradedReason.worst(result.degradedReason());
         by.addAll(nodes);
         diagnostics.addAll(hints);
@@ -148,6 +154,10 @@ public final class TermReads {
                 ? SemanticLookup.TOO_OLD
                 : "some nodes did not respond or have only part of their data; retry later";
         return new NotReady(consequence + ": " + cause, Optional.of(RETRY_AFTER));
+    }
+
+    synchronized RetaggedInstances retagged() {
+        return retagged;
     }
 
     synchronized Set<String> by() {

@@ -46,7 +46,8 @@ public interface Visibility {
                 found.ontologyVersion(),
                 found.degradedReason(),
                 isLimited() ? TermWarnings.among(found.diagnostics()) : found.diagnostics(),
-                found.by());
+                found.by(),
+                found.retagged());
     }
 
     /** Returns the namespace in which the caller looks. */

@@ -9,7 +9,7 @@ import java.util.List;
  * @param <P> the representation of an instance
  * @param found in request order
  */
-public record LookupResponse<P>(ReplicaStatus node, List<Found<P>> found) {
+public record LookupResponse<P>(ReplicaStatus node, List<Found<P>> found, RetaggedInstances retagged) {
 
     /**
      * The instances under one entry.

@@ -20,7 +20,22 @@ public record MatchResponse<P>(
         List<Found<P>> found,
         List<String> diagnostics,
         List<String> nearMisses,
-        boolean resolvesNames) {
+        boolean resolvesNames,
+        RetaggedInstances retagged) {
+
+    /** Returns this response with the times of the receiver's clock. */
+    public MatchResponse<P> receivedAt(long nowNanos) {
+        return retagged.isEmpty()
+                ? this
+                : new MatchResponse<>(
+                        node,
+                        ontologyVersion,
+                        found,
+                        diagnostics,
+                        nearMisses,
+                        resolvesNames,
+                        retagged.receivedAt(nowNanos));
+    }
 
     /**
      * A matching tag in its plain spelling, and its instances as they are stored.

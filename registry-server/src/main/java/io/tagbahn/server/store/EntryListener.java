@@ -53,6 +53,11 @@ public interface EntryListener {
                 one.recordChanged(id);
                 other.recordChanged(id);
             }
+
+            @Override
+            public EntryListener ofFormerPostings() {
+                return both(one.ofFormerPostings(), other.ofFormerPostings());
+            }
         };
     }
 
@@ -67,4 +72,9 @@ public interface EntryListener {
 
     /** Called, possibly several times per write, when anything about an instance but its lease changes. */
     default void recordChanged(InstanceId id) {}
+
+    /** Returns the listener for the entries of the {@link FormerPostings}. */
+    default EntryListener ofFormerPostings() {
+        return NONE;
+    }
 }

@@ -71,6 +71,7 @@ public final class RegistrationStore {
     /** Sets the listener for entry changes. Call before the first write. */
     public void onEntries(EntryListener listener) {
         state.postings.listener(listener);
+        state.formerPostings.listener(listener.ofFormerPostings());
     }
 
     /** Sets the listener for instances that end. Call before the first write. */
@@ -322,6 +323,7 @@ public final class RegistrationStore {
                 ended.add(expire(stored, now));
             }
         }
+        state.formerPostings.tick(now.nanos());
         boolean more = state.showImported(EXPIRED_PER_TICK_MAX) || due.size() == EXPIRED_PER_TICK_MAX;
         if (!more) {
             state.tombstones.forget(now.nanos());
@@ -559,6 +561,10 @@ public final class RegistrationStore {
     /** Returns whether any instance is registered under the entry, available or not. */
     public boolean hasEntry(String entry) {
         return state.postings.hasEntry(entry);
+    }
+
+    public FormerPostings formerPostings() {
+        return state.formerPostings;
     }
 
     /**

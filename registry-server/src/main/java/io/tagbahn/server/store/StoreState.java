@@ -33,6 +33,7 @@ final class StoreState {
     final StoreLimits limits;
     final LeaseTerms leaseLimits;
     final Postings postings;
+    final FormerPostings formerPostings = new FormerPostings();
     final Tombstones tombstones;
     final StatusOverrides overrides;
     final PersistentTable persistent;
@@ -300,6 +301,10 @@ final class StoreState {
         String[] posted = stored.posted();
         if (!diff.isEmpty()) {
             List<String> shared = postings.add(diff.added(), stored);
+            if (!diff.removed().isEmpty()) {
+                // An entry that this node no longer owns has moved to another node, and the tags have not changed.
+                formerPostings.add(ownedOf(diff.removed()), stored.id());
+            }
             postings.remove(diff.removed(), stored);
             posted = EntrySets.union(EntrySets.minus(diff.before(), diff.removed()), shared)
                     .toArray(String[]::new);

@@ -194,6 +194,61 @@ class RecordVersionsTest {
         assertAllRight();
     }
 
+    @Seeds(count = 4)
+    void instanceStaysWhileItReplacesOneMatchingTagWithAnother(long seed) {
+        start(seed, seed % 2 == 0 ? 3 : 1);
+        write("stable", RegisterMode.REPLACE, OptionalLong.empty(), CARD, "blue", "eu");
+        cluster.run(Duration.ofSeconds(1));
+
+        for (int i = 0; i < 12; i++) {
+            write(
+                    "stable",
+                    RegisterMode.REPLACE,
+                    OptionalLong.empty(),
+                    i % 2 == 0 ? WALLET : CARD,
+                    i % 2 == 0 ? "green" : "blue",
+                    "eu");
+            duringWrite(() -> {
+                expect(InstanceQuery.builder().all(PAYMENT), "stable");
+                expect(InstanceQuery.builder().any("blue", "green"), "stable");
+                expect(InstanceQuery.builder().all(PAYMENT, "eu").not(PREVIEW), "stable");
+                expectPayment(Selector.NONE, "stable");
+                expectPayment(new Selector(Where.NONE, Tag.parseAll("tag", List.of("eu"))), "stable");
+            });
+        }
+        write("stable", RegisterMode.REPLACE, OptionalLong.empty(), "eu");
+        cluster.run(Duration.ofMillis(200));
+        duringWrite(() -> {
+            expect(InstanceQuery.builder().all(PAYMENT));
+            expectPayment(Selector.NONE);
+        });
+
+        assertAllRight();
+        cluster.run(Duration.ofSeconds(11));
+        assertThat(cluster.running())
+                .allMatch(
+                        node -> node.cluster.context().local().formerPostings().isEmpty());
+    }
+
+    private void expectPayment(Selector selector, String... ids) {
+        anyInference()
+                .match(MatchQuery.parse(PAYMENT), selector, Visibility.ALL, cluster.deadline())
+                .whenComplete((result, error) -> {
+                    if (error != null) {
+                        check("the match failed with " + error, false);
+                        return;
+                    }
+                    List<String> actual = result.found().stream()
+                            .flatMap(found -> found.peers().stream())
+                            .map(peer -> peer.instance().id().value())
+                            .distinct()
+                            .toList();
+                    check(
+                            "the match with " + selector + " found " + actual,
+                            actual.equals(List.of(ids)) && !result.degraded());
+                });
+    }
+
     private void write(String id, RegisterMode mode, OptionalLong generation, String... tags) {
         Instance instance = Instance.of(new ServiceName("pay"), HostPort.parse("10.0.0.1:80"))
                 .withId(new InstanceId(id));

@@ -7,6 +7,7 @@ import io.tagbahn.server.cluster.replica.Replica;
 import io.tagbahn.server.cluster.replica.Replicas;
 import io.tagbahn.server.cluster.view.ClusterView;
 import io.tagbahn.server.protocol.LookupResponse;
+import io.tagbahn.server.protocol.RetaggedInstances;
 import io.tagbahn.server.store.InstanceView;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -48,6 +49,7 @@ public final class HedgedLookup {
     private final List<Scheduler.Scheduled> scheduled = new ArrayList<>();
     private int open;
     private boolean selfPreserving;
+    private RetaggedInstances retagged = RetaggedInstances.NONE;
 
     /** A candidate owner. Lower numbers are asked first. */
     private record Candidate(Replica replica, int usability, int distance) {}
@@ -243,6 +245,9 @@ public final class HedgedLookup {
         List<Integer> retry = new ArrayList<>();
         synchronized (this) {
             selfPreserving |= response.node().selfPreserving();
+            if (!response.retagged().isEmpty()) {
+                retagged = retagged.plus(response.retagged().receivedAt(ticker.getAsLong()));
+            }
             for (int i = 0; i < indexes.size(); i++) {
                 EntryState of = states.get(indexes.get(i));
                 of.pending--;
@@ -322,7 +327,7 @@ public final class HedgedLookup {
                 }
                 all.add(complete != null ? complete : part != null ? part : List.of());
             }
-            found = new LookupResult(all, gap, selfPreserving, answered, Set.copyOf(by));
+            found = new LookupResult(all, gap, selfPreserving, answered, Set.copyOf(by), retagged);
         }
         result.complete(found);
     }

@@ -4,6 +4,7 @@ package io.tagbahn.server.cluster.read;
 import io.tagbahn.model.Degradable;
 import io.tagbahn.model.DegradedReason;
 import io.tagbahn.model.Where;
+import io.tagbahn.server.protocol.RetaggedInstances;
 import io.tagbahn.server.store.InstanceView;
 import java.util.List;
 import java.util.Optional;
@@ -20,8 +21,22 @@ import java.util.stream.Collectors;
  * @param by the nodes that supplied the result
  */
 public record LookupResult(
-        List<List<InstanceView>> peers, Optional<ReadGap> gap, boolean expiryPaused, boolean answered, Set<String> by)
+        List<List<InstanceView>> peers,
+        Optional<ReadGap> gap,
+        boolean expiryPaused,
+        boolean answered,
+        Set<String> by,
+        RetaggedInstances retagged)
         implements Degradable {
+
+    public LookupResult(
+            List<List<InstanceView>> peers,
+            Optional<ReadGap> gap,
+            boolean expiryPaused,
+            boolean answered,
+            Set<String> by) {
+        this(peers, gap, expiryPaused, answered, by, RetaggedInstances.NONE);
+    }
 
     @Override
     public DegradedReason degradedReason() {
@@ -55,6 +70,6 @@ public record LookupResult(
     }
 
     public LookupResult withPeers(List<List<InstanceView>> selected) {
-        return new LookupResult(selected, gap, expiryPaused, answered, by);
+        return new LookupResult(selected, gap, expiryPaused, answered, by, retagged);
     }
 }

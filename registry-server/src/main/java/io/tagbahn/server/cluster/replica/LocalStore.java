@@ -20,6 +20,7 @@ import io.tagbahn.server.store.DeregisterResult;
 import io.tagbahn.server.store.EntryListener;
 import io.tagbahn.server.store.Expiry;
 import io.tagbahn.server.store.ExpiryPause;
+import io.tagbahn.server.store.FormerPostings;
 import io.tagbahn.server.store.HybridClock;
 import io.tagbahn.server.store.ImportedCopies;
 import io.tagbahn.server.store.InstanceSnapshot;
@@ -378,6 +379,10 @@ public final class LocalStore implements AutoCloseable {
     /** Returns true if any instance is posted under the entry. */
     public boolean hasEntry(String entry) {
         return store.hasEntry(entry);
+    }
+
+    public FormerPostings formerPostings() {
+        return store.formerPostings();
     }
 
     /** Visits the entries with a prefix in order, starting after a given one, while the visitor returns true. */

@@ -61,7 +61,8 @@ final class WireMatch {
                         response.diagnostics(),
                         response.nearMisses())
                 .setResolvesNames(response.resolvesNames())
-                .setFingerprints(views.fingerprints());
+                .setFingerprints(views.fingerprints())
+                .setRetagged(WireViews.toWire(response.retagged()));
     }
 
     /** @throws InvalidArgument if an index is outside the list of instances, or a distance is negative */
@@ -87,6 +88,7 @@ final class WireMatch {
                 found,
                 wire.getDiagnostics(),
                 wire.getNearMisses(),
-                wire.isResolvesNames());
+                wire.isResolvesNames(),
+                WireViews.retagged(wire.getRetagged()));
     }
 }

@@ -205,7 +205,8 @@ public final class WirePeer {
             places.add(views.add(found.peers()));
         }
         return new io.tagbahn.thrift.peer.Looked(toWire(response.node()), views.peers(), places, unfilled)
-                .setFingerprints(views.fingerprints());
+                .setFingerprints(views.fingerprints())
+                .setRetagged(WireViews.toWire(response.retagged()));
     }
 
     /** @throws InvalidArgument if an index is out of range */
@@ -221,7 +222,7 @@ public final class WirePeer {
             }
             found.set(place, new LookupResponse.Found<>(found.get(place).peers(), false));
         }
-        return new LookupResponse<>(fromWire(wire.getNode()), found);
+        return new LookupResponse<>(fromWire(wire.getNode()), found, WireViews.retagged(wire.getRetagged()));
     }
 
     public static io.tagbahn.thrift.peer.EntryList toWire(EntryList list) {

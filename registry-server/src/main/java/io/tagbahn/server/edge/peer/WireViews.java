@@ -1,16 +1,21 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.edge.peer;
 
+import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.server.protocol.RecordFingerprint;
+import io.tagbahn.server.protocol.RetaggedInstances;
 import io.tagbahn.server.store.InstanceView;
 import io.tagbahn.thrift.ServicePeer;
 import io.tagbahn.wire.EncodedServicePeer;
 import io.tagbahn.wire.WireInstance;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** The instances of one response to a lookup or a match. Each is encoded once, and the response refers to it by its index. */
@@ -78,5 +83,25 @@ final class WireViews {
             selected.add(views.get(place));
         }
         return selected;
+    }
+
+    /** Returns null if there are none, so that the field is left out. */
+    static @Nullable Map<String, Integer> toWire(RetaggedInstances retagged) {
+        if (retagged.isEmpty()) {
+            return null;
+        }
+        Map<String, Integer> ages = new HashMap<>();
+        retagged.atNanos().forEach((id, nanos) -> ages.put(id.value(), (int) TimeUnit.NANOSECONDS.toMillis(-nanos)));
+        return ages;
+    }
+
+    static RetaggedInstances retagged(@Nullable Map<String, Integer> ages) {
+        if (ages == null) {
+            return RetaggedInstances.NONE;
+        }
+        Map<InstanceId, Long> atNanos = new HashMap<>();
+        ages.forEach(
+                (id, millis) -> atNanos.put(new InstanceId(id), -TimeUnit.MILLISECONDS.toNanos(Math.max(0, millis))));
+        return new RetaggedInstances(atNanos);
     }
 }
