@@ -245,6 +245,7 @@ struct LeaseExpired {
 
 struct LeaseDeregistered {
   1: required string instanceId
+  /** Empty if the service is unknown. */
   2: required string serviceName
   3: required i64 generation
   4: required i64 atMillis

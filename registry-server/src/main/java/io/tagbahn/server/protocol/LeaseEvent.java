@@ -4,6 +4,7 @@ package io.tagbahn.server.protocol;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.ServiceName;
 import io.tagbahn.model.Unauthorized;
+import java.util.Optional;
 
 /** Something that ended a lease or kept it from being renewed. Its id is a store key. */
 public sealed interface LeaseEvent {
@@ -26,8 +27,13 @@ public sealed interface LeaseEvent {
         }
     }
 
-    /** An instance was removed on purpose. */
-    record Deregistered(InstanceId id, ServiceName service, long generation, long atMillis) implements LeaseEvent {}
+    /**
+     * An instance was removed on purpose.
+     *
+     * @param service empty if the node that took the request knew nothing of the instance
+     */
+    record Deregistered(InstanceId id, Optional<ServiceName> service, long generation, long atMillis)
+            implements LeaseEvent {}
 
     /** A heartbeat was unauthorized. Its instance may not exist. */
     record Denied(InstanceId id, Unauthorized.Reason reason, long atMillis) implements LeaseEvent {}

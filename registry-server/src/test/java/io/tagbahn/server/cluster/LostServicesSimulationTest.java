@@ -14,6 +14,7 @@ import io.tagbahn.model.ServiceName;
 import io.tagbahn.model.ServiceSummary;
 import io.tagbahn.model.ServicesQuery;
 import io.tagbahn.server.service.Services;
+import io.tagbahn.server.sim.SwimCluster;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -44,23 +45,62 @@ class LostServicesSimulationTest {
                 .toList();
     }
 
+    private void register(String name) {
+        RegisterRequest request = new RegisterRequest(
+                Instance.of(new ServiceName(name), HostPort.parse("10.0.0.1:80"))
+                        .withId(new InstanceId(name)),
+                List.of(),
+                Optional.of(Duration.ofSeconds(1)),
+                RegisterMode.REPLACE,
+                OptionalLong.empty());
+        call("n0", services -> services.registry().register(request, CallContext.NONE));
+    }
+
+    private void deregister(String node, String id) {
+        call(node, services -> services.registry().deregister(new LeaseRef(new InstanceId(id), 0), CallContext.NONE));
+    }
+
+    @Test
+    void serviceCanBeRetiredOnTheSideOfAPartitionThatNeverSawIt() {
+        cluster.withServices = true;
+        cluster.startAll(4);
+        List.of("n2", "n3")
+                .forEach(node -> cluster.members.network().side(SwimCluster.address(cluster.node(node).number), 1));
+        cluster.run(Duration.ofSeconds(30));
+        register("cards");
+        register("wallet");
+        cluster.run(Duration.ofSeconds(3));
+
+        deregister("n3", "wallet");
+        cluster.members.network().heal();
+        cluster.run(Duration.ofSeconds(40));
+
+        assertThat(lostServices("n1")).containsExactly("cards");
+    }
+
+    @Test
+    void deregistrationThatOverlapsTheExpiryRetiresTheService() {
+        cluster.withServices = true;
+        cluster.startAll(4);
+        cluster.running().forEach(node -> cluster.lateAt.put(node.id, Duration.ofMillis(100)));
+
+        for (int millis = 600; millis < 1_600; millis += 20) {
+            register("job-" + millis);
+            cluster.run(Duration.ofMillis(millis));
+            deregister("n3", "job-" + millis);
+        }
+
+        assertThat(lostServices("n2")).isEmpty();
+    }
+
     @Test
     void theyStayWhileEveryNodeIsReplaced() {
         cluster.withServices = true;
         cluster.startAll(4);
-        for (String name : List.of("cards", "wallet")) {
-            RegisterRequest request = new RegisterRequest(
-                    Instance.of(new ServiceName(name), HostPort.parse("10.0.0.1:80"))
-                            .withId(new InstanceId(name)),
-                    List.of(),
-                    Optional.of(Duration.ofSeconds(1)),
-                    RegisterMode.REPLACE,
-                    OptionalLong.empty());
-            call("n0", services -> services.registry().register(request, CallContext.NONE));
-        }
+        register("cards");
+        register("wallet");
         cluster.run(Duration.ofSeconds(3));
-        LeaseRef wallet = new LeaseRef(new InstanceId("wallet"), 0);
-        call("n0", services -> services.registry().deregister(wallet, CallContext.NONE));
+        deregister("n0", "wallet");
 
         for (int old = 0; old < 4; old++) {
             cluster.kill("n" + old);

@@ -65,6 +65,7 @@ public final class LostInstances {
     private final List<LeaseEvent.Expired> expiries = new ArrayList<>();
     private final Map<ServiceName, LeaseEvent.Deregistered> deregisteredByService = new HashMap<>();
     private final Map<InstanceId, LeaseEvent.Deregistered> deregisteredById = new HashMap<>();
+    private final Map<InstanceId, LeaseEvent.Deregistered> withoutService = new HashMap<>();
     private final Map<InstanceId, Denial> denials = new HashMap<>();
 
     /** The expiries that are reported, and the deregistrations that cancel the others. */
@@ -127,8 +128,11 @@ public final class LostInstances {
     private void add(String node, LeaseEvent event) {
         if (event instanceof LeaseEvent.Expired expired) {
             expiries.add(expired);
+        } else if (event instanceof LeaseEvent.Deregistered gone
+                && gone.service().isEmpty()) {
+            withoutService.merge(gone.id(), gone, BinaryOperator.maxBy(BY_TIME));
         } else if (event instanceof LeaseEvent.Deregistered gone) {
-            deregisteredByService.merge(gone.service(), gone, BinaryOperator.maxBy(BY_TIME));
+            deregisteredByService.merge(gone.service().orElseThrow(), gone, BinaryOperator.maxBy(BY_TIME));
             deregisteredById.merge(
                     gone.id(),
                     gone,
@@ -143,6 +147,13 @@ public final class LostInstances {
 
     private List<Lost> lost() {
         expiries.sort(BY_TIME.reversed());
+        for (LeaseEvent.Expired expired : expiries) {
+            // The expiry tells which service the deregistration of an unknown id has retired.
+            LeaseEvent.Deregistered gone = withoutService.get(expired.id());
+            if (gone != null && gone.atMillis() >= expired.atMillis()) {
+                deregisteredByService.merge(expired.service(), gone, BinaryOperator.maxBy(BY_TIME));
+            }
+        }
         Set<Offer> seen = new HashSet<>();
         List<Lost> lost = new ArrayList<>();
         for (LeaseEvent.Expired expired : expiries) {
@@ -163,7 +174,11 @@ public final class LostInstances {
         return Optional.ofNullable(deregisteredByService.get(expired.service()))
                 .filter(gone -> gone.atMillis() >= expired.atMillis())
                 .or(() -> Optional.ofNullable(deregisteredById.get(expired.id()))
-                        .filter(gone -> gone.generation() >= expired.record().generation()));
+                        .filter(gone -> gone.generation() >= expired.record().generation()))
+                // The generation of an unknown id is a timestamp, which says nothing about a caller's counter.
+                .or(() -> Optional.ofNullable(withoutService.get(expired.id()))
+                        .filter(gone -> expired.record().generation() >= RegistrationStore.TIMESTAMP_MIN
+                                && gone.generation() >= expired.record().generation()));
     }
 
     /** The cause names no token, because everyone who may read the service sees it. */

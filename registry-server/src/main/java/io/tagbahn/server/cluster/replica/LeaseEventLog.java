@@ -21,6 +21,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
@@ -102,13 +103,18 @@ public final class LeaseEventLog implements DepartureListener {
 
     @Override
     public void deregistered(Instance stored, long generation, long atMillis) {
-        add(new LeaseEvent.Deregistered(stored.id(), stored.serviceName(), generation, atMillis));
+        add(new LeaseEvent.Deregistered(stored.id(), Optional.of(stored.serviceName()), generation, atMillis));
     }
 
     /** Records the deregistration of a lost instance. Completes once that is on disk, or the write has failed. */
     public CompletionStage<Boolean> retire(LeaseEvent.Deregistered event) {
         add(event);
         return save();
+    }
+
+    /** Like {@link #retire}, but leaves the write to the background. */
+    public void retireLater(LeaseEvent.Deregistered event) {
+        add(event);
     }
 
     /** Records that a heartbeat was unauthorized. */
@@ -140,7 +146,7 @@ public final class LeaseEventLog implements DepartureListener {
         return EVENT_BYTES
                 + BatchLimits.bytesOf(event.id())
                 + (event instanceof LeaseEvent.Deregistered gone
-                        ? Utf8.length(gone.service().value())
+                        ? Utf8.length(gone.service().map(ServiceName::value).orElse(""))
                         : 0);
     }
 
@@ -148,7 +154,9 @@ public final class LeaseEventLog implements DepartureListener {
         if (event instanceof LeaseEvent.Expired expired) {
             return new Offer(expired.service(), expired.record().entries().hashCode());
         }
-        return event instanceof LeaseEvent.Deregistered gone ? gone.service() : event.id();
+        return event instanceof LeaseEvent.Deregistered gone && gone.service().isPresent()
+                ? gone.service().get()
+                : event.id();
     }
 
     private static PartitionKey partitionOf(LeaseEvent event) {
@@ -224,8 +232,9 @@ public final class LeaseEventLog implements DepartureListener {
                 .sum();
     }
 
-    /** Returns the events of a namespace that follow a position. */
+    /** Returns the events of a namespace that follow a position. They are saved at once, because a caller is about to rely on them. */
     public LeaseEventPage page(Namespace namespace, long after, int pageBytesMax) {
+        flush();
         List<Logged> rest = logged(namespace).stream()
                 .filter(each -> each.position() > after)
                 .sorted(Comparator.comparingLong(Logged::position))

@@ -13,6 +13,7 @@ import io.tagbahn.wire.WireErrors;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import org.apache.thrift.TDeserializer;
 import org.apache.thrift.TException;
@@ -53,7 +54,10 @@ public final class WireLeaseEvents {
                 wire.addToExpired(new LeaseExpired(WireChange.record(expired.record()), event.atMillis()));
             } else if (event instanceof LeaseEvent.Deregistered gone) {
                 wire.addToDeregistered(new LeaseDeregistered(
-                        gone.id().value(), gone.service().value(), gone.generation(), event.atMillis()));
+                        gone.id().value(),
+                        gone.service().map(ServiceName::value).orElse(""),
+                        gone.generation(),
+                        event.atMillis()));
             } else if (event instanceof LeaseEvent.Denied denied) {
                 wire.addToDenied(
                         new LeaseDenied(denied.id().value(), WireErrors.toWire(denied.reason()), event.atMillis()));
@@ -71,7 +75,9 @@ public final class WireLeaseEvents {
         for (LeaseDeregistered gone : wire.getDeregistered()) {
             events.add(new LeaseEvent.Deregistered(
                     new InstanceId(gone.getInstanceId()),
-                    new ServiceName(gone.getServiceName()),
+                    Optional.of(gone.getServiceName())
+                            .filter(name -> !name.isEmpty())
+                            .map(ServiceName::new),
                     gone.getGeneration(),
                     gone.getAtMillis()));
         }

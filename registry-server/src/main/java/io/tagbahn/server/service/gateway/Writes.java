@@ -130,13 +130,13 @@ public final class Writes {
     public CompletionStage<Boolean> deregister(LeaseRef lease, boolean findOut, long deadlineNanos) {
         guard.check(caller, Permissions.DEREGISTER);
         LeaseRef key = key(lease);
-        Function<Boolean, CompletionStage<Boolean>> removal =
-                existed -> coordinator().deregister(key, deadlineNanos).thenCompose(done -> {
-                    gate().deregistered(key.instanceId());
-                    return existed || lease.generation() != 0
-                            ? CompletableFuture.completedFuture(existed)
-                            : retire(key.instanceId(), deadlineNanos).thenApply(retired -> false);
-                });
+        Supplier<CompletionStage<Void>> removal =
+                () -> coordinator().deregister(key, deadlineNanos).thenRun(() -> gate().deregistered(key.instanceId()));
+        Function<Optional<Change.RecordCopy>, CompletionStage<Boolean>> removalOf = known -> removal.get()
+                .thenCompose(done -> lease.generation() == 0
+                        ? retire(key.instanceId(), known, deadlineNanos)
+                        : CompletableFuture.completedFuture(null))
+                .thenApply(done -> known.isPresent());
         if (!caller.isUnlimited()) {
             // A limited token must not leave a tombstone that blocks later registrations by others.
             return withinLimits(
@@ -144,29 +144,51 @@ public final class Writes {
                     deadlineNanos,
                     known -> known.isEmpty() && lease.generation() > guard.epochMillis()
                             ? CompletableFuture.completedFuture(false)
-                            : removal.apply(known.isPresent()));
+                            : removalOf.apply(known));
         }
         return findOut
                 ? stored(lease.instanceId(), deadlineNanos)
                         // If the read fails, the instance may have been registered, but it may also be lost.
                         .handle((known, error) -> error == null
-                                ? removal.apply(known.isPresent())
-                                : removal.apply(false).thenApply(existed -> true))
+                                ? removalOf.apply(known)
+                                : removalOf.apply(Optional.empty()).thenApply(existed -> true))
                         .thenCompose(Function.identity())
-                : removal.apply(true);
+                : removal.get().thenApply(done -> true);
     }
 
     /** Records the deregistration of an instance if it is lost, so that its service is no longer listed. */
-    private CompletionStage<Void> retire(InstanceId key, long deadlineNanos) {
+    private CompletionStage<Void> retire(InstanceId key, Optional<Change.RecordCopy> known, long deadlineNanos) {
         NodeData data = guard.data();
+        if (known.isPresent()) {
+            // The lease may have expired since the record was read, and then no home has logged a deregistration.
+            data.store()
+                    .leaseEvents()
+                    .retireLater(new LeaseEvent.Deregistered(
+                            key,
+                            Optional.of(known.get().instance().serviceName()),
+                            known.get().generation(),
+                            data.hybridMillis()));
+            return CompletableFuture.completedFuture(null);
+        }
         Supplier<CompletionStage<List<LostInstances.Lost>>> read =
                 () -> data.cluster().lost(caller.namespace(), guard.preliminaryDeadline(deadlineNanos));
         return read.get().thenCompose(all -> {
-            List<CompletionStage<Boolean>> retired = all.stream()
+            List<Change.RecordCopy> lost = all.stream()
                     .map(LostInstances.Lost::record)
-                    .filter(record -> record.id().equals(key) && mayModify(record.plain()))
+                    .filter(record -> record.id().equals(key))
+                    .toList();
+            long nowMillis = data.hybridMillis();
+            if (lost.isEmpty() && caller.isUnlimited()) {
+                // Nodes that cannot be reached may know of the loss.
+                return data.store()
+                        .leaseEvents()
+                        .retire(new LeaseEvent.Deregistered(key, Optional.empty(), nowMillis, nowMillis))
+                        .thenAccept(saved -> {});
+            }
+            List<CompletionStage<Boolean>> retired = lost.stream()
+                    .filter(record -> mayModify(record.plain()))
                     .map(record -> new LeaseEvent.Deregistered(
-                            key, record.instance().serviceName(), record.generation(), data.hybridMillis()))
+                            key, Optional.of(record.instance().serviceName()), record.generation(), nowMillis))
                     .map(event -> data.store().leaseEvents().retire(event))
                     .toList();
             // Reading again copies the retirement to the other nodes.

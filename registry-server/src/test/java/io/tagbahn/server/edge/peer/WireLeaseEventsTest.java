@@ -14,6 +14,7 @@ import io.tagbahn.server.protocol.LeaseEvent;
 import io.tagbahn.server.protocol.LeaseEventPage;
 import io.tagbahn.server.protocol.StatusOverride;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
 
@@ -28,7 +29,8 @@ final class WireLeaseEventsTest {
         LeaseEventPage page = new LeaseEventPage(
                 List.of(
                         new LeaseEvent.Expired(record, 1),
-                        new LeaseEvent.Deregistered(stored.id(), stored.serviceName(), 8, 2),
+                        new LeaseEvent.Deregistered(stored.id(), Optional.of(stored.serviceName()), 8, 2),
+                        new LeaseEvent.Deregistered(stored.id(), Optional.empty(), 9, 2),
                         new LeaseEvent.Denied(stored.id(), Unauthorized.Reason.BAD_TOKEN, 3)),
                 OptionalLong.of(9));
 
