@@ -10,7 +10,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
 /**
- * Hands out this node's ontologies, and only while they are current. An outdated closure would find nothing under a new
+ * Provides this node's ontologies, and only while they are current. An outdated closure would find nothing under a new
  * concept, and would let the instances pass that a query excludes by it. Thread-safe; reads take no lock.
  */
 final class CurrentOntologies implements Supplier<Closure> {

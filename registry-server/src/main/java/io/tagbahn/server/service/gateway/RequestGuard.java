@@ -48,7 +48,7 @@ import java.util.function.Supplier;
  * <p>Authorization happens here for all protocols. An edge only forwards the token's text. A request that passes
  * gets a {@link Gateway}.
  *
- * <p>Nothing outdated is handed out. Tokens, fallback lists and ontologies are checked where they are obtained, so a request
+ * <p>A request never gets outdated data. Tokens, fallback lists and ontologies are checked where they are obtained, so a request
  * that needs one of them waits briefly or fails with {@link NotReady}, and a request that needs none is not delayed.
  */
 public final class RequestGuard {
