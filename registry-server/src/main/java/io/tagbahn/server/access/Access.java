@@ -15,7 +15,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
@@ -91,12 +90,10 @@ public final class Access {
     /**
      * Lets this node's DNS server read exactly these namespaces, whatever the access mode.
      *
-     * @return the secret for its requests to present as their token, which never leaves the process
+     * @param secret what its requests present as their token; it is random, and never leaves the process
      */
-    public String admitDns(List<String> namespaces) {
-        String secret = UUID.randomUUID().toString();
+    public void admitDns(String secret, List<String> namespaces) {
         dnsReaders.put(secret, dnsReader(namespaces));
-        return secret;
     }
 
     private static Principal dnsReader(List<String> namespaces) {

@@ -26,6 +26,7 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -71,8 +72,14 @@ final class NodeAccess implements AutoCloseable {
     DnsServer.Credentials admitDns() {
         Optional<List<String>> namespaces = config.access().dnsNamespaces();
         return new DnsServer.Credentials(
-                namespaces.map(access::admitDns),
-                namespaces.map(listed -> access.admitDns(List.of(Namespace.DEFAULT.name()))));
+                namespaces.map(this::dnsSecret),
+                namespaces.map(listed -> dnsSecret(List.of(Namespace.DEFAULT.name()))));
+    }
+
+    private String dnsSecret(List<String> namespaces) {
+        String secret = UUID.randomUUID().toString();
+        access.admitDns(secret, namespaces);
+        return secret;
     }
 
     Access access() {
