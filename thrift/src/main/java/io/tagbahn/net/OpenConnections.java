@@ -2,10 +2,13 @@
 package io.tagbahn.net;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
-import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.ServerChannelRecvByteBufAllocator;
+import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.util.concurrent.ScheduledFuture;
 import io.tagbahn.text.Plural;
 import java.time.Duration;
@@ -53,6 +56,15 @@ public final class OpenConnections<C> {
     /** Time allowed for closing, in addition to the drain time. */
     public static final Duration CLOSE_BOUND = Duration.ofSeconds(2);
 
+    /** Connections that may wait to be accepted, as when a fleet returns after a restart. The kernel may allow fewer. */
+    private static final int BACKLOG = 4_096;
+
+    /**
+     * Connections accepted in one round of the loop. Netty's default of 16 leaves the others waiting for seconds while a
+     * busy loop has long rounds, so that their clients take the server for frozen.
+     */
+    private static final int ACCEPTS_PER_ROUND_MAX = 512;
+
     private static final long ACCEPT_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     /** Evicted connections close on their own loops, so the limit may briefly be exceeded by this many. */
@@ -81,9 +93,16 @@ public final class OpenConnections<C> {
         this.server = server;
     }
 
-    /** Returns the handler for the listening socket. */
-    public ChannelHandler acceptHandler() {
-        return new AcceptHandler();
+    /** Returns a bootstrap for the listening socket, to which the server adds the options and the handler of its connections. */
+    public ServerBootstrap bootstrap(EventLoops loops) {
+        AcceptHandler accepting = new AcceptHandler();
+        return new ServerBootstrap()
+                .group(loops.group())
+                .channel(NioServerSocketChannel.class)
+                .option(ChannelOption.SO_BACKLOG, BACKLOG)
+                .option(ChannelOption.SO_REUSEADDR, true)
+                .option(ChannelOption.RECVBUF_ALLOCATOR, accepting.rounds)
+                .handler(accepting);
     }
 
     /** Tracks a connection until it closes. */
@@ -188,6 +207,23 @@ public final class OpenConnections<C> {
 
     /** Closes connections above the limit before anything is set up for them. */
     private final class AcceptHandler extends ChannelInboundHandlerAdapter {
+        private final ServerChannelRecvByteBufAllocator rounds = new ServerChannelRecvByteBufAllocator();
+
+        AcceptHandler() {
+            limitNextRound();
+        }
+
+        /** Near the limit, a round accepts only as many connections as can evict others. */
+        private void limitNextRound() {
+            rounds.maxMessagesPerRead(Math.max(EVICTING_MAX, Math.min(ACCEPTS_PER_ROUND_MAX, openMax - count.get())));
+        }
+
+        @Override
+        public void channelReadComplete(ChannelHandlerContext context) {
+            limitNextRound();
+            context.fireChannelReadComplete();
+        }
+
         @Override
         public void channelRead(ChannelHandlerContext context, Object message) {
             Channel channel = (Channel) message;

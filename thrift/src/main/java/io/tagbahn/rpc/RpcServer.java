@@ -8,7 +8,6 @@ import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.ChannelPipeline;
 import io.netty.channel.WriteBufferWaterMark;
-import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.util.concurrent.ScheduledFuture;
 import io.tagbahn.net.Addresses;
 import io.tagbahn.net.Backlog;
@@ -32,7 +31,6 @@ import java.util.concurrent.TimeUnit;
 public final class RpcServer implements AutoCloseable {
 
     private static final String BEFORE_TLS = "before-tls";
-    private static final int BACKLOG = 1024;
     private static final long SWEEP_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(10);
     private static final long SWEEP_NANOS_MAX = TimeUnit.SECONDS.toNanos(1);
 
@@ -55,12 +53,8 @@ public final class RpcServer implements AutoCloseable {
         this.handshakeStart = handshakeStart;
         this.connections = new OpenConnections<>(
                 shared.counters.connections, shared.limits.connectionsMax(), shared.nanoTicker, new Connections());
-        ServerBootstrap bootstrap = new ServerBootstrap()
-                .group(loops.group())
-                .channel(NioServerSocketChannel.class)
-                .option(ChannelOption.SO_BACKLOG, BACKLOG)
-                .option(ChannelOption.SO_REUSEADDR, true)
-                .handler(connections.acceptHandler())
+        ServerBootstrap bootstrap = connections
+                .bootstrap(loops)
                 .childOption(ChannelOption.TCP_NODELAY, true)
                 // One read per loop iteration, so that a busy sender cannot starve the loop's other connections.
                 .childOption(ChannelOption.RECVBUF_ALLOCATOR, new AdaptiveRecvByteBufAllocator().maxMessagesPerRead(1))

@@ -7,7 +7,6 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.WriteBufferWaterMark;
-import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.handler.codec.http.HttpResponseEncoder;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.concurrent.ScheduledFuture;
@@ -33,7 +32,6 @@ import java.util.function.Predicate;
 @SuppressWarnings("FutureReturnValueIgnored")
 public final class HttpServer implements AutoCloseable {
 
-    private static final int BACKLOG = 1024;
     private static final int READ_BYTES_MAX = 1 << 14;
     private static final int WRITE_BYTES_HIGH = 1 << 18;
     private static final long SWEEP_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(10);
@@ -52,12 +50,8 @@ public final class HttpServer implements AutoCloseable {
         this.shared = shared;
         this.connections = new OpenConnections<>(
                 shared.counters.connections, shared.limits.connectionsMax(), shared.ticker, new Connections());
-        ServerBootstrap bootstrap = new ServerBootstrap()
-                .group(shared.loops.group())
-                .channel(NioServerSocketChannel.class)
-                .option(ChannelOption.SO_BACKLOG, BACKLOG)
-                .option(ChannelOption.SO_REUSEADDR, true)
-                .handler(connections.acceptHandler())
+        ServerBootstrap bootstrap = connections
+                .bootstrap(shared.loops)
                 .childOption(ChannelOption.TCP_NODELAY, true)
                 .childOption(ChannelOption.ALLOW_HALF_CLOSURE, true)
                 // One read per turn, so that a client that keeps sending cannot starve others on its loop.
