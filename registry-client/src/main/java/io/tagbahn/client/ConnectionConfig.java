@@ -8,7 +8,8 @@ import java.time.Duration;
  * others as they need. A value outside its range causes an {@link IllegalArgumentException}.
  *
  * @param connectTimeout time allowed to connect. A connection is also closed once a call has timed out and no byte has
- *     arrived for this long, because TCP could take a quarter of an hour to give up; 1 ms to 1 min, default 1 s
+ *     arrived for this long, because TCP could take a quarter of an hour to give up. A node that watches have found busy
+ *     gets up to 7.5 s instead; 1 ms to 1 min, default 1 s
  * @param reconnectDelayMin initial delay before reconnecting; doubles with each failure; 1 ms to 1 min, default 50 ms
  * @param reconnectDelayMax cap on that delay; {@code reconnectDelayMin} to 1 min, default 1 s
  * @param callsPendingMax calls in flight per connection. Further calls wait within their deadline, and further watches use

@@ -7,6 +7,7 @@ import io.tagbahn.concurrent.Threads;
 import io.tagbahn.model.HostPort;
 import io.tagbahn.model.Locality;
 import io.tagbahn.net.EventLoops;
+import io.tagbahn.rpc.PingPace;
 import io.tagbahn.rpc.RpcClient;
 import io.tagbahn.rpc.RpcClientConfig;
 import io.tagbahn.rpc.RpcClientConfig.WhileDisconnected;
@@ -118,17 +119,20 @@ final class SharedResources implements AutoCloseable {
     }
 
     private RegistryNode node(HostPort address) {
+        PingPace pace = new PingPace();
         return new ThriftNode(
                 address,
-                connection(address),
-                new ThriftPolls(() -> connection(address), config.connection().callsPendingMax(), timer));
+                connection(address, pace),
+                new ThriftPolls(
+                        () -> connection(address, pace), config.connection().callsPendingMax(), pace, timer, nanos));
     }
 
     /** Creates a connection that opens on the first call. */
-    private ThriftConnection connection(HostPort address) {
+    private ThriftConnection connection(HostPort address, PingPace pace) {
         RpcClient rpc = RpcClient.create(
                 loops, socketAddress(address), rpc(config.connection()), tls.map(each -> each.to(address)), random);
         rpc.onConnectionLost(() -> restarts.connectionLost());
+        rpc.tolerateSilence(pace::busySilence);
         return new ThriftConnection(rpc, nanos);
     }
 

@@ -6,6 +6,7 @@ import io.tagbahn.concurrent.Futures;
 import io.tagbahn.concurrent.Scheduler;
 import io.tagbahn.model.CallContext;
 import io.tagbahn.model.Unreachable;
+import io.tagbahn.rpc.PingPace;
 import io.tagbahn.thrift.Discovery;
 import io.tagbahn.wire.WireContext;
 import java.time.Duration;
@@ -14,6 +15,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.apache.thrift.TBase;
 
@@ -24,14 +26,11 @@ import org.apache.thrift.TBase;
  * the poll was cancelled here. Polls are therefore spread over as many connections as they need.
  *
  * <p>A frozen node looks like one that has no changes to report. Each connection with polls is therefore pinged. If a ping
- * times out, the connection closes as silent, and its polls fail over.
+ * times out, the connection closes as silent, and its polls fail over. The {@link PingPace} gives a busy node more time.
  */
 final class ThriftPolls {
 
     static final int CONNECTIONS_MAX = 64;
-
-    private static final Duration PING_INTERVAL = Duration.ofSeconds(1);
-    private static final CallContext PING = CallContext.NONE.withDeadline(Duration.ofMillis(1_500));
 
     /** One connection and its polls. The counts are guarded by the enclosing object. */
     private static final class Lane {
@@ -48,7 +47,9 @@ final class ThriftPolls {
 
     private final Supplier<ThriftConnection> connect;
     private final int pollsPerConnectionMax;
+    private final PingPace pace;
     private final Scheduler timer;
+    private final LongSupplier nanos;
 
     @GuardedBy("this")
     private final List<Lane> lanes = new ArrayList<>();
@@ -60,10 +61,17 @@ final class ThriftPolls {
     private boolean closed;
 
     /** @param callsPendingMax calls in flight per connection, of which one is reserved for the ping */
-    ThriftPolls(Supplier<ThriftConnection> connect, int callsPendingMax, Scheduler timer) {
+    ThriftPolls(
+            Supplier<ThriftConnection> connect,
+            int callsPendingMax,
+            PingPace pace,
+            Scheduler timer,
+            LongSupplier nanos) {
         this.connect = connect;
         this.pollsPerConnectionMax = Math.max(1, callsPendingMax - 1);
+        this.pace = pace;
         this.timer = timer;
+        this.nanos = nanos;
     }
 
     /** Sends a poll. Cancelling the stage gives the poll up. */
@@ -132,7 +140,7 @@ final class ThriftPolls {
         if (!ticking) {
             ticking = true;
             try {
-                timer.after(PING_INTERVAL, this::tick);
+                timer.after(pace.interval(), this::tick);
             } catch (RejectedExecutionException e) {
                 closed = true; // the client is closed
             }
@@ -144,11 +152,27 @@ final class ThriftPolls {
         closeUnused(1);
         for (Lane lane : lanes) {
             if (lane.awaited > 0) {
-                var arguments = new Discovery.status_args(WireContext.toWire(PING));
-                lane.connection.call("status", arguments, Discovery.status_result::new, PING);
+                ping(lane.connection);
                 tickLater();
             }
         }
+    }
+
+    private void ping(ThriftConnection connection) {
+        CallContext context = CallContext.NONE.withDeadline(pace.timeout());
+        var arguments = new Discovery.status_args(WireContext.toWire(context));
+        long sentNanos = nanos.getAsLong();
+        connection
+                .call("status", arguments, Discovery.status_result::new, context)
+                .whenComplete((result, error) -> {
+                    Duration took = Duration.ofNanos(nanos.getAsLong() - sentNanos);
+                    if (result != null && result.isSetSuccess()) {
+                        pace.responded(
+                                took, Duration.ofMillis(result.getSuccess().getPingMillis()));
+                    } else {
+                        pace.failed(took);
+                    }
+                });
     }
 
     void close() {
