@@ -24,7 +24,8 @@ import org.slf4j.LoggerFactory;
  * Renews all leases of a client together, at the shortest heartbeat interval granted to any of them.
  *
  * <p>Each delay is a random 80 to 100% of the interval, so that clients that started together drift apart. After a
- * failure it is 0 to 50%. Confined to the timer thread.
+ * failure it is 0 to 50%. When the client learns that the registry has restarted, the next heartbeat goes out at once, so
+ * that lost leases are registered again early. Confined to the timer thread.
  *
  * <p>The same calls carry the probes of standbys. A probe has generation 0, so it renews nothing, and it is unknown
  * only if the id is free.
@@ -45,13 +46,16 @@ final class Heartbeat {
     private final RandomGenerator random;
     private final LeaseKeeper keeper;
 
+    private final Runnable restartListener = this::restarted;
+
     private Optional<Scheduler.Scheduled> next = Optional.empty();
     private long nextAtNanos;
     private int callsInFlight;
     private boolean failed;
     private boolean failing;
     private boolean stopped;
-    private boolean probeDue;
+    private boolean dueNow;
+    private boolean afterRestart;
 
     Heartbeat(
             RegistryCalls calls,
@@ -70,20 +74,33 @@ final class Heartbeat {
 
     /** Ensures a heartbeat within the interval of a newly granted lease, even if the next one was due later. */
     void soon(LeaseGrant grant) {
+        calls.restarts().addListener(restartListener);
         if (callsInFlight == 0) { // otherwise it is scheduled when the current heartbeat ends
             schedule(part(interval(grant), 0.5, 1.0));
         }
     }
 
     /** Sends the next heartbeat as soon as the current one has ended. */
-    void probeNow() {
-        probeDue = true;
+    void beatNow() {
+        dueNow = true;
         if (callsInFlight == 0) {
             schedule(INTERVAL_MIN);
         }
     }
 
+    private void restarted() {
+        try {
+            timer.execute(() -> {
+                afterRestart = true;
+                beatNow();
+            });
+        } catch (RejectedExecutionException e) {
+            log.debug("client closed before it noticed a restart", e);
+        }
+    }
+
     void stop() {
+        calls.restarts().removeListener(restartListener);
         stopped = true;
         next.ifPresent(Scheduler.Scheduled::cancel);
         next = Optional.empty();
@@ -99,7 +116,7 @@ final class Heartbeat {
                 LeaseGrant grant = lease.grant.orElseThrow();
                 refs.add(new LeaseRef(
                         grant.instanceId(), lease.accepted.orElseThrow().generation()));
-                lease.recordCall(now);
+                lease.recordCall(now, afterRestart ? grant.heartbeat() : Duration.ZERO);
                 interval = min(interval, interval(grant));
                 if (now - lease.renewedAtNanos > grant.lease().toNanos()) {
                     keeper.lost(lease);
@@ -109,7 +126,8 @@ final class Heartbeat {
                 interval = min(interval, interval(lease.grant.orElseThrow()));
             }
         }
-        probeDue = false;
+        dueNow = false;
+        afterRestart = false;
         failed = false;
         for (int from = 0; from < refs.size(); from += LEASES_PER_CALL_MAX) {
             callsInFlight++;
@@ -180,7 +198,7 @@ final class Heartbeat {
                 interval = Optional.of(interval.isPresent() ? min(interval.get(), own) : own);
             }
         }
-        if (probeDue) {
+        if (dueNow) {
             schedule(INTERVAL_MIN);
         }
         interval.ifPresent(length -> schedule(failed ? part(length, 0.0, 0.5) : part(length, 0.8, 1.0)));

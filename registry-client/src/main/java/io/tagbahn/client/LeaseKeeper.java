@@ -389,7 +389,7 @@ final class LeaseKeeper {
             // The newer generation may belong to a successor that has ended since, which only a probe can tell.
             standBy(lease, stale);
             lease.wanted = lease.wanted.withGeneration(stale.current());
-            heartbeat.probeNow();
+            heartbeat.beatNow();
         } else {
             superseded(lease, stale);
         }

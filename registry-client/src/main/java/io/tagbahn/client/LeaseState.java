@@ -4,6 +4,7 @@ package io.tagbahn.client;
 import io.tagbahn.concurrent.Scheduler;
 import io.tagbahn.model.LeaseGrant;
 import io.tagbahn.model.RegistryException;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Iterator;
@@ -73,8 +74,9 @@ final class LeaseState {
         return state == RegistrationState.STANDBY && !inFlight && retry.isEmpty();
     }
 
-    void recordCall(long nowNanos) {
-        callGapNanos = nowNanos - lastCallAtNanos;
+    /** @param gapMin the gap to assume for an early call that follows a restart, since reconnecting has spread the clients apart */
+    void recordCall(long nowNanos, Duration gapMin) {
+        callGapNanos = Math.max(nowNanos - lastCallAtNanos, gapMin.toNanos());
         lastCallAtNanos = nowNanos;
     }
 

@@ -125,6 +125,9 @@ final class NodePicker {
     private final AtomicLong turn = new AtomicLong();
     private final LongAdder ejections = new LongAdder();
     private final Set<KnownNode> retired = ConcurrentHashMap.newKeySet(); // pruned on every change
+    /** This client's random, fixed order among equally near nodes. */
+    private final Map<HostPort, Long> positions = new ConcurrentHashMap<>();
+
     private volatile List<KnownNode> nodes = List.of();
 
     @GuardedBy("this")
@@ -186,6 +189,7 @@ final class NodePicker {
         }
         now.sort(Comparator.comparingInt(KnownNode::distance));
         nodes = List.copyOf(now);
+        positions.keySet().retainAll(addresses.keySet());
         retired.removeIf(known -> known.pending() == 0);
         before.values().forEach(known -> {
             retired.add(known);
@@ -210,11 +214,25 @@ final class NodePicker {
         return new Pick(best, now);
     }
 
-    /** Like {@link #pick}, but does not use a long poll as a probe, because it would take long to tell the outcome. */
+    /**
+     * Like {@link #pick}, for a long poll, which is no probe because it would take long to tell the outcome. Without a
+     * preferred node, it takes the nearest healthy one in this client's own order. The polls of one client thus share a
+     * connection, and those of many clients spread evenly.
+     */
     Pick pickForPoll(Collection<KnownNode> tried, Optional<KnownNode> preferred) {
         long now = nanos.getAsLong();
         return pick(
-                tried, preferred.filter(known -> isUsable(known, tried, now)).or(() -> cheapest(tried, now)));
+                tried, preferred.filter(known -> isUsable(known, tried, now)).or(() -> favourite(tried, now)));
+    }
+
+    private Optional<KnownNode> favourite(Collection<KnownNode> tried, long now) {
+        return nodes.stream()
+                .filter(known -> isHealthy(known, tried, now))
+                .min(Comparator.comparingInt(KnownNode::distance).thenComparingLong(this::position));
+    }
+
+    private long position(KnownNode known) {
+        return positions.computeIfAbsent(known.node().address(), address -> random.nextLong());
     }
 
     private boolean isUsable(KnownNode known, Collection<KnownNode> tried, long now) {

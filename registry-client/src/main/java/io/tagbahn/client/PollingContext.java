@@ -5,6 +5,7 @@ import io.tagbahn.concurrent.Scheduler;
 import io.tagbahn.model.Backoff;
 import java.time.Duration;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
@@ -31,6 +32,25 @@ record PollingContext(
     /** Returns a jittered exponential backoff, given the number of earlier consecutive failures. */
     Duration pauseAfter(int failures) {
         return BACKOFF.pauseAtLeastHalf(failures, random);
+    }
+
+    /**
+     * Schedules a poll after a failure. The backoff ends early if the client learns that the registry has restarted, so
+     * that its polls return together, in few packets. Returns false if the client is closed.
+     */
+    boolean afterBackoff(int failures, Runnable call) {
+        AtomicBoolean resumed = new AtomicBoolean();
+        Runnable resume = new Runnable() {
+            @Override
+            public void run() {
+                if (resumed.compareAndSet(false, true)) {
+                    calls.restarts().removeListener(this);
+                    call.run();
+                }
+            }
+        };
+        calls.restarts().addListener(resume);
+        return after(pauseAfter(failures), resume);
     }
 
     /** Schedules the next poll. Returns false if the client is closed. */

@@ -56,9 +56,15 @@ final class RegistryCalls {
         CompletionStage<T> on(RegistryNode node, CallContext context);
     }
 
-    /** Pins a series of calls to one node until that node fails. */
+    /** Pins a series of calls to one node until that node fails, or the series is released. */
     static final class NodeAffinity {
         private volatile Optional<KnownNode> node = Optional.empty();
+        private final AtomicBoolean released = new AtomicBoolean();
+
+        /** Lets the next call try the client's favourite node first, and return if that fails. */
+        void release() {
+            released.set(true);
+        }
     }
 
     /** Supplies the caller name, token, trace parent and namespace of each new call, within the timeout. */
@@ -175,6 +181,10 @@ final class RegistryCalls {
         return call(config.writeTimeout(), Criticality.NORMAL, call);
     }
 
+    RestartDetector restarts() {
+        return restarts;
+    }
+
     /** Returns when the client last noticed that the registry had restarted. */
     OptionalLong lastRestartNanos() {
         return restarts.lastRestartNanos();
@@ -249,6 +259,7 @@ final class RegistryCalls {
         private final CallMode mode;
         private final RetryScope retryScope;
         private final NodeAffinity affinity;
+        private final boolean mayMove;
         private final Criticality criticality;
         private final List<KnownNode> tried = new ArrayList<>(2);
         private CallContext context = CallContext.NONE;
@@ -273,6 +284,7 @@ final class RegistryCalls {
             this.mode = mode;
             this.retryScope = retryScope;
             this.affinity = affinity;
+            this.mayMove = affinity.released.getAndSet(false);
             this.criticality = criticality;
         }
 
@@ -353,7 +365,7 @@ final class RegistryCalls {
 
         private void send(long leftNanos) {
             NodePicker.Pick pick = mode == CallMode.ON_CHANGE
-                    ? nodes.pickForPoll(tried, affinity.node)
+                    ? nodes.pickForPoll(tried, mayMove && made == 0 ? Optional.empty() : affinity.node)
                     : nodes.pick(tried, affinity.node);
             tried.add(pick.known());
             int attempt = made++;
@@ -464,7 +476,7 @@ final class RegistryCalls {
         private void rejected(NodePicker.Pick pick, Overloaded error) {
             counters.rejected.increment();
             AdaptiveThrottle throttle = throttles.get(criticality);
-            if (throttle != null) {
+            if (throttle != null && !(canReturn() && error.signal() == Signal.TRY_ELSEWHERE)) {
                 throttle.rejected();
             }
             switch (error.signal()) {
@@ -511,10 +523,16 @@ final class RegistryCalls {
             }
         }
 
+        /** Returns whether the call has only tried to move, and can return to the node that served the previous one. */
+        private boolean canReturn() {
+            return mayMove
+                    && affinity.node.filter(node -> !tried.contains(node)).isPresent();
+        }
+
         private boolean takeRetry(RegistryException error) {
             // Neither adds load: no node has seen the call, or a poll merely moves. All polls of a node move at once.
-            if (unsent == made
-                    || (mode == CallMode.ON_CHANGE && !(error instanceof Overloaded) && nodes.hasHealthy(tried))) {
+            boolean moves = mode == CallMode.ON_CHANGE && (canReturn() || !(error instanceof Overloaded));
+            if (unsent == made || (moves && nodes.hasHealthy(tried))) {
                 return true;
             }
             if (retryScope == RetryScope.WITHIN_SHARE && !nodes.hasHealthy(tried)) {

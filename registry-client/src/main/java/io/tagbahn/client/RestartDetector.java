@@ -6,8 +6,10 @@ import io.tagbahn.model.CallContext;
 import java.time.Duration;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
 
 /**
@@ -28,6 +30,8 @@ final class RestartDetector {
     private final NodePicker nodes;
     private final long refillNanos;
     private final LongSupplier nanos;
+
+    private final Set<Runnable> listeners = ConcurrentHashMap.newKeySet();
 
     private volatile boolean responded;
     private volatile long respondedNanos;
@@ -60,6 +64,15 @@ final class RestartDetector {
         return checked;
     }
 
+    /** Runs a task, which must not block, whenever a restart is noticed. Adding it again has no effect. */
+    void addListener(Runnable listener) {
+        listeners.add(listener);
+    }
+
+    void removeListener(Runnable listener) {
+        listeners.remove(listener);
+    }
+
     /** Returns when the last restart was noticed. */
     OptionalLong lastRestartNanos() {
         return restartNanos;
@@ -88,6 +101,7 @@ final class RestartDetector {
         return survived.thenAccept(trusted -> {
             if (!trusted) {
                 restartNanos = OptionalLong.of(nowNanos);
+                List.copyOf(listeners).forEach(Runnable::run);
             }
         });
     }

@@ -16,8 +16,8 @@ import org.slf4j.LoggerFactory;
 /**
  * A subscription to a discovery result, active until it is closed.
  *
- * <p>The client long-polls one node and switches only if that node fails, because another node may lag behind and
- * report an older result. A slow listener skips intermediate results and receives the newest one. The node sends only what
+ * <p>The client long-polls one node, because another node may lag behind and report an older result. It switches if that
+ * node fails, and returns some time after it has recovered, so that the clients stay spread over the nodes. A slow listener skips intermediate results and receives the newest one. The node sends only what
  * has changed, and the client assembles the whole result for the listener.
  */
 public final class Watch implements AutoCloseable {
@@ -27,6 +27,9 @@ public final class Watch implements AutoCloseable {
     private static final Duration WAIT = Duration.ofSeconds(30);
     /** Allowance on top of the wait. The sum is doubled, because a first attempt gets only half of the deadline. */
     private static final Duration SLACK = Duration.ofSeconds(5);
+
+    /** How long a watch stays with a node before it checks whether the client's favourite node is available. */
+    private static final Duration STAY = Duration.ofSeconds(25);
 
     private final PollingContext polling;
     private final WatchedTarget target;
@@ -41,6 +44,7 @@ public final class Watch implements AutoCloseable {
     private OptionalLong restartNanos = OptionalLong.empty();
     private int failures;
     private long respondedNanos;
+    private long releasedNanos;
 
     /** Receives updates and errors, from one thread at a time. Implementations must not block. */
     interface Observer {
@@ -60,6 +64,7 @@ public final class Watch implements AutoCloseable {
         this.target = target;
         this.observer = observer;
         this.respondedNanos = polling.nanos().getAsLong() - PollingContext.PAUSE.toNanos();
+        this.releasedNanos = respondedNanos;
     }
 
     Watch start() {
@@ -71,6 +76,11 @@ public final class Watch implements AutoCloseable {
         if (hasEnded()) {
             forgetFailure();
             return;
+        }
+        long nowNanos = polling.nanos().getAsLong();
+        if (nowNanos - releasedNanos >= STAY.toNanos()) {
+            releasedNanos = nowNanos;
+            affinity.release();
         }
         CompletableFuture<WatchUpdate> call = polling.calls()
                 .longPoll(
@@ -162,7 +172,7 @@ public final class Watch implements AutoCloseable {
                 .counters()
                 .staleWatches
                 .putIfAbsent(this, polling.nanos().getAsLong());
-        scheduleNext(polling.pauseAfter(failures++));
+        closed |= !polling.afterBackoff(failures++, this::next);
     }
 
     private void scheduleNext(Duration pause) {

@@ -42,6 +42,7 @@ final class InMemoryNode implements RegistryNode {
     /** The context of each call, in call order. */
     final List<CallContext> calls = new ArrayList<>();
 
+    Duration startedAt = Duration.ZERO;
     boolean down;
     boolean hung;
     /** Executes calls but drops the responses. */
@@ -141,7 +142,10 @@ final class InMemoryNode implements RegistryNode {
 
     @Override
     public CompletionStage<NodeStatus> status(CallContext context) {
-        return call(context, () -> new NodeStatus(id, "test", true, 3, 0, 0, "", timer.elapsed()));
+        return call(
+                context,
+                () -> new NodeStatus(
+                        id, "test", true, 3, 0, 0, "", timer.elapsed().minus(startedAt)));
     }
 
     @Override

@@ -209,6 +209,24 @@ class LeaseKeeperTest {
                 .allSatisfy(count -> assertThat(count).isLessThanOrEqualTo(30));
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void restartThatAnotherCallFindsRenewsTheLeaseAtOnce(boolean leasesAreLost) {
+        registered("urn:a");
+        client.timer.runUntil(HEARTBEAT, () -> client.registry.heartbeats == 1);
+        client.timer.run(Duration.ofSeconds(1));
+        if (leasesAreLost) {
+            client.registry.restartEmpty();
+        }
+        client.nodes.get(0).startedAt = client.timer.elapsed();
+        client.restarts.connectionLost();
+        var unused = client.guard.read((node, context) -> node.members(context));
+        client.timer.run(Duration.ofMillis(1_100));
+        assertThat(client.registry.heartbeats).isEqualTo(2);
+        assertThat(client.registry.holds(BOOKS.id())).isTrue();
+        assertThat(client.registry.history).hasSize(leasesAreLost ? 2 : 1);
+    }
+
     private static Map<Long, Integer> perSecond(List<Duration> times) {
         Map<Long, Integer> counts = new HashMap<>();
         times.forEach(time -> counts.merge(time.toSeconds(), 1, Integer::sum));

@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.InvalidArgument;
+import io.tagbahn.model.Overloaded;
 import io.tagbahn.model.RegistryException;
+import io.tagbahn.model.Signal;
 import io.tagbahn.model.TagPeers;
 import io.tagbahn.model.Unreachable;
 import java.time.Duration;
@@ -78,11 +80,75 @@ class LongPollingTest {
         int calls = first.calls.size();
         first.failure = Optional.empty();
         client.timer.run(Duration.ofSeconds(20));
-        assertThat(first.calls).as("it does not come back by itself").hasSize(calls);
+        assertThat(first.calls).as("it does not come back at once").hasSize(calls);
         assertThat(nodes).filteredOn(node -> !node.calls.isEmpty()).hasSize(2);
         assertThat(nodes.stream().flatMap(node -> node.tokens.stream()).filter(Optional::isEmpty))
                 .as("the other node goes on from the token")
                 .hasSize(1);
+    }
+
+    @Test
+    void watchReturnsToItsNodeAfterThatHasRecovered() {
+        nodes.forEach(node -> node.answersAfter = Duration.ofSeconds(1));
+        watch(new QueueingExecutor(1));
+        client.timer.run(Duration.ofSeconds(2));
+        ChangingNode first = asked();
+        first.failure = Optional.of(new Unreachable("gone"));
+        client.timer.run(Duration.ofSeconds(10));
+        first.failure = Optional.empty();
+        var unused = client.guard.read((node, context) -> node.members(context)); // probes the node
+        client.timer.run(Duration.ofSeconds(30));
+        int elsewhere = calls() - first.calls.size();
+        client.timer.run(Duration.ofMinutes(2));
+        assertThat(first.calls).hasSizeGreaterThan(100).hasSize(calls() - elsewhere);
+    }
+
+    @Test
+    void watchesStayWhereTheyAreIfTheirFirstNodeIsFull() {
+        nodes.forEach(node -> node.answersAfter = Duration.ofSeconds(30));
+        QueueingExecutor callbacks = new QueueingExecutor(1_000);
+        IntStream.range(0, 300).forEach(i -> watch(callbacks));
+        ChangingNode first = asked();
+        first.failure = Optional.of(new Unreachable("gone"));
+        client.timer.run(Duration.ofSeconds(40));
+        first.failure = Optional.of(new Overloaded("too many watches", Signal.TRY_ELSEWHERE, Optional.empty()));
+        first.answersAfter = Duration.ofMillis(1);
+        var unused = client.guard.read((node, context) -> node.members(context));
+        client.timer.run(Duration.ofSeconds(25));
+        callbacks.runAll();
+        assertThat(first.calls).hasSize(600);
+        assertThat(errors).isEmpty();
+    }
+
+    @Test
+    void watchesOfOneClientShareANodeAndClientsSpreadEvenly() {
+        int[] clientsPerNode = new int[3];
+        for (int seed = 0; seed < 1_500; seed++) {
+            SimulatedClient other = new SimulatedClient(RegistryClientConfig.defaults(), 3, seed);
+            List<RegistryNode> picked = IntStream.range(0, 5)
+                    .mapToObj(i -> other.picker
+                            .pickForPoll(List.of(), Optional.empty())
+                            .node())
+                    .distinct()
+                    .toList();
+            assertThat(picked).hasSize(1);
+            clientsPerNode[other.nodes.indexOf(picked.get(0))]++;
+        }
+        assertThat(IntStream.of(clientsPerNode)).allMatch(count -> count > 425);
+    }
+
+    @Test
+    void restartEndsTheBackoffOfAllWatches() {
+        IntStream.range(0, 20).forEach(i -> watch(new QueueingExecutor(1)));
+        client.timer.run(Duration.ofSeconds(1));
+        client.restarts.connectionLost();
+        nodes.forEach(node -> node.failure = Optional.of(new Unreachable("gone")));
+        client.timer.run(Duration.ofSeconds(20));
+        client.nodes.forEach(node -> node.startedAt = client.timer.elapsed());
+        nodes.forEach(node -> node.failure = Optional.empty());
+        client.timer.runUntil(Duration.ofSeconds(5), () -> client.tally.staleWatches.size() < 20);
+        client.timer.run(Duration.ofMillis(200));
+        assertThat(client.tally.staleWatches).isEmpty();
     }
 
     /** Runs a watch for a few responses, each of which has one row and, if the watch takes it, a delta. */
