@@ -128,8 +128,8 @@ class InstallationTest(unittest.TestCase):
     def check_node_suites(self, node, project):
         tap = [node, "--test-reporter=tap"]
         self.assertRegex(self.run_suite(*tap, shutil.copy(TESTS / "node-client.test.mjs", project)), r"# pass [1-9]")
-        protocol = shutil.copy(TESTS / "node-protocol.test.cjs", project)
-        self.assertRegex(self.work.run([*tap, protocol]), r"# pass [1-9]")
+        for name in ("node-protocol.test.cjs", "node-recovery.test.cjs"):
+            self.assertRegex(self.work.run([*tap, shutil.copy(TESTS / name, project)]), r"# pass [1-9]")
         jest = [node, RUNTIMES / "jest/node_modules/jest/bin/jest.js", "--no-cache", "--runInBand"]
         test = shutil.copy(TESTS / "jest.test.cjs", project)
         self.assertRegex(self.work.run([*jest, test], self.variables("readme"), project.name), r"Tests: +1 passed")

@@ -54,6 +54,7 @@ class Client {
     checks.options('options', options, CLIENT_OPTIONS);
     const { timeoutMillis = 5000 } = options;
     const logger = checkedLogger(options.logger);
+    const here = checkedLocality(options.locality);
     const nodes = new Nodes({
       seeds: checkedSeeds(options.registry),
       token: tokenSource(options),
@@ -61,8 +62,10 @@ class Client {
       namespace: checkedNamespace(options.namespace),
       caller: checks.optionalText('caller', options.caller),
       timeoutMillis: checks.millis('timeoutMillis', timeoutMillis),
+      here,
+      onRestart: () => this.#shared.open.forEach((task) => task.restarted()),
     });
-    this.#shared = { nodes, here: checkedLocality(options.locality), logger, open: new Set() };
+    this.#shared = { nodes, here, logger, open: new Set() };
   }
 
   /**

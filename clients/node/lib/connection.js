@@ -10,9 +10,6 @@ const { Discovery } = require('./wire.js');
 
 /** @import { Host } from './host.js' */
 
-const PING_MILLIS = 1000;
-const PING_TIMEOUT_MILLIS = 2000;
-
 /**
  * Framed binary Thrift over one socket, which does not keep the process alive. A timeout or a broken socket closes the
  * connection and fails all of its calls.
@@ -28,7 +25,7 @@ class Connection {
   #pending = new Set();
   /** @type {Error | undefined} */
   #failure;
-  /** @type {Promise<{id: string, startedAt: number}> | undefined} */
+  /** @type {Promise<{id: string, isReady: boolean, startedAt: number}> | undefined} */
   #node;
   #knowsNamespaces = false;
 
@@ -73,13 +70,13 @@ class Connection {
   }
 
   /**
-   * Returns the node's id, and its start as a time of `performance.now`. This call sends no token.
+   * Returns the node's id, its readiness, and its start as a time of `performance.now`. This call sends no token.
    *
    * @param {number} deadline
    */
   identify(deadline) {
-    this.#node ??= this.call('status', {}, deadline).then(
-      (status) => ({ id: status.id, startedAt: performance.now() - status.uptimeMillis }),
+    this.#node ??= this.#ping(deadline).then(
+      (status) => ({ id: status.id, isReady: status.ready, startedAt: performance.now() - status.uptimeMillis }),
       (error) => {
         this.close();
         throw error;
@@ -138,13 +135,30 @@ class Connection {
    * @param {number} deadline
    */
   async poll(method, request, deadline) {
-    // A ping that times out closes the connection, which fails the poll.
-    const ping = () => this.call('status', {}, performance.now() + PING_TIMEOUT_MILLIS).catch(() => {});
-    const pings = setInterval(ping, PING_MILLIS).unref();
+    const { pace } = this.#host;
+    const ping = () => {
+      // A ping that times out closes the connection, which fails the poll.
+      this.#ping(performance.now() + pace.timeoutMillis).catch(() => {});
+      timer = setTimeout(ping, pace.intervalMillis).unref();
+    };
+    let timer = setTimeout(ping, pace.intervalMillis).unref();
     try {
       return await this.call(method, request, deadline);
     } finally {
-      clearInterval(pings);
+      clearTimeout(timer);
+    }
+  }
+
+  /** @param {number} deadline */
+  async #ping(deadline) {
+    const sentAt = performance.now();
+    try {
+      const status = await this.call('status', {}, deadline);
+      this.#host.pace.responded(performance.now() - sentAt, Number(status.pingMillis ?? 0));
+      return status;
+    } catch (error) {
+      this.#host.pace.failed(performance.now() - sentAt);
+      throw error;
     }
   }
 

@@ -2,9 +2,13 @@
 'use strict';
 
 const dns = require('node:dns');
+const { PingPace } = require('./pace.js');
 
 /** The IP addresses of one host name, which may lead to different nodes. Those that failed most recently come last. */
 class Host {
+  pace = new PingPace();
+  /** This client's fixed order among equally near nodes. */
+  rank = Math.random();
   /** Whether the name had more than one address at the last lookup. */
   hasSeveralAddresses = false;
   /**

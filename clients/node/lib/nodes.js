@@ -4,10 +4,12 @@
 const { Connection } = require('./connection.js');
 const { RegistryError, Unavailable } = require('./errors.js');
 const { Host } = require('./host.js');
+const { distance } = require('./result.js');
 const { Wakeup, between, pause } = require('./retries.js');
 const { types } = require('./wire.js');
 
 /** @import { SecureContext } from 'node:tls' */
+/** @import { Locality } from '../api' */
 
 /**
  * @typedef {object} Settings
@@ -17,7 +19,11 @@ const { types } = require('./wire.js');
  * @property {string | undefined} namespace
  * @property {string | undefined} caller
  * @property {number} timeoutMillis
+ * @property {Locality} here
+ * @property {() => void} onRestart called when a node has started since the last response
  */
+
+/** @typedef {{id: string, address: string, state: number, locality?: Locality}} Member */
 
 const ATTEMPTS_MIN = 3;
 const NODES_MAX = 16;
@@ -32,8 +38,9 @@ const shuffled = (items) => items
   .map(({ item }) => item);
 
 /**
- * Calls to the registry as a whole: deadlines, failover, and learning the cluster's nodes. All calls go to one node, and
- * move on only if it fails, because another node may lag behind.
+ * Calls to the registry as a whole: deadlines, failover, and learning the cluster's nodes. All calls go to one node,
+ * because another node may lag behind. Each client has its own order of the nodes. It moves on if its node fails, and
+ * returns once that node has recovered, so that the clients stay spread over the nodes.
  */
 class Nodes {
   /** The latest start of a node that this client has called. */
@@ -50,13 +57,14 @@ class Nodes {
   /** @type {Map<string, Host>} */
   #hosts = new Map();
   #responses = 0;
+  #respondedAt = Infinity;
   #follower = new Wakeup();
   #following = false;
 
   /** @param {Settings} settings */
   constructor(settings) {
     this.#settings = settings;
-    this.#addresses = shuffled(settings.seeds);
+    this.#addresses = [...settings.seeds].sort((one, other) => this.#host(one).rank - this.#host(other).rank);
   }
 
   get timeoutMillis() {
@@ -148,9 +156,10 @@ class Nodes {
   async #attempt(connections, kind, method, request, context) {
     this.checkUsable();
     const deadline = performance.now() + context.deadlineMillis;
-    // No ping reveals a frozen node before a long poll has begun, so the calls before it get the usual time.
-    const readyBy = kind === 'poll' ? performance.now() + this.timeoutMillis / 2 : deadline;
     const [address] = this.#addresses;
+    // No ping reveals a frozen node before a long poll has begun, so the calls before it get the usual time.
+    const readyMillis = Math.max(this.timeoutMillis / 2, this.#host(address).pace.busySilenceMillis);
+    const readyBy = kind === 'poll' ? performance.now() + readyMillis : deadline;
     let connection = connections.get(address);
     if (!connection?.isOpen) {
       connection = this.#connect(address);
@@ -159,6 +168,10 @@ class Nodes {
     try {
       const node = await connection.identify(readyBy);
       this.#nodeIds.set(address, node.id);
+      if (node.startedAt > this.#respondedAt) {
+        this.#respondedAt = performance.now();
+        this.#settings.onRestart();
+      }
       await connection.checkNamespaces(context, readyBy);
       this.nodeStartedAt = Math.max(this.nodeStartedAt, node.startedAt);
       if (!this.#following) {
@@ -186,14 +199,20 @@ class Nodes {
   }
 
   /** @param {string} address */
-  #connect(address) {
+  #host(address) {
     const host = this.#hosts.get(address) ?? new Host();
     this.#hosts.set(address, host);
-    return new Connection(address, host, this.#settings.tls());
+    return host;
+  }
+
+  /** @param {string} address */
+  #connect(address) {
+    return new Connection(address, this.#host(address), this.#settings.tls());
   }
 
   #responded() {
     this.#responses++;
+    this.#respondedAt = performance.now();
     this.isSilent = false;
   }
 
@@ -211,7 +230,7 @@ class Nodes {
     } while (await this.#follower.wait(between(pauseMillis / 2, pauseMillis)));
   }
 
-  /** @param {{id: string, address: string, state: number}[]} members */
+  /** @param {Member[]} members */
   async #learn(members) {
     const wanted = new Set(this.#settings.seeds);
     const seedIds = this.#settings.seeds.map((seed) => this.#nodeIds.get(seed));
@@ -225,6 +244,27 @@ class Nodes {
     this.#nodeIds = new Map([...this.#nodeIds].filter(([address]) => wanted.has(address)));
     this.#hosts = new Map([...this.#hosts].filter(([address]) => wanted.has(address)));
     closeExcept(this.#connections, this.#addresses);
+    await this.#returnToFavourite(members.filter(({ state }) => state === types.MemberState.ALIVE));
+  }
+
+  /**
+   * Moves to the nearest node that is ready, and among those to the first in this client's order.
+   *
+   * @param {Member[]} alive
+   */
+  async #returnToFavourite(alive) {
+    /** @type {(id: string | undefined) => Member | undefined} */
+    const member = (id) => alive.find((each) => each.id === id);
+    // A rank is below 1, so it only orders equally near nodes.
+    /** @type {(address: string) => number} */
+    const order = (address) => distance(this.#settings.here, member(this.#nodeIds.get(address))?.locality ?? {}) + this.#host(address).rank;
+    const ordered = [...this.#addresses].sort((one, other) => order(one) - order(other));
+    for (const address of ordered) {
+      if (address === this.#addresses[0] || await this.#identify(address).then((node) => node?.isReady && member(node.id))) {
+        this.#addresses = [address, ...ordered.filter((other) => other !== address)];
+        return;
+      }
+    }
   }
 
   /**
@@ -235,18 +275,29 @@ class Nodes {
    */
   async #leadsTo(address, nodeId) {
     if (this.#nodeIds.get(address) !== nodeId) {
-      let connection;
-      try {
-        this.checkUsable();
-        connection = this.#connect(address);
-        this.#nodeIds.set(address, (await connection.identify(performance.now() + this.#settings.timeoutMillis)).id);
-      } catch {
-        return false;
-      } finally {
-        connection?.close();
-      }
+      await this.#identify(address);
     }
     return this.#nodeIds.get(address) === nodeId;
+  }
+
+  /**
+   * Asks for the node's status on a connection of its own. Returns undefined if it does not respond.
+   *
+   * @param {string} address
+   */
+  async #identify(address) {
+    let connection;
+    try {
+      this.checkUsable();
+      connection = this.#connect(address);
+      const node = await connection.identify(performance.now() + this.#settings.timeoutMillis);
+      this.#nodeIds.set(address, node.id);
+      return node;
+    } catch {
+      return undefined;
+    } finally {
+      connection?.close();
+    }
   }
 }
 

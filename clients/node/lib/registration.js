@@ -132,6 +132,11 @@ class Registration {
     return this.#closing;
   }
 
+  /** Renews the lease at once, since the registry may have lost it. */
+  restarted() {
+    this.#wakeup.wake();
+  }
+
   async start() {
     this.#run(await this.#step().catch((error) => {
       if (this.#isMistake(error)) {

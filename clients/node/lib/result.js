@@ -84,4 +84,5 @@ function instanceFromWire({ instance }, preferred = 0) {
 }
 
 exports.Result = Result;
+exports.distance = distance;
 exports.instanceFromWire = instanceFromWire;

@@ -6,7 +6,7 @@ const { InvalidArgument, Unavailable, messageOf } = require('./errors.js');
 const { Lookup } = require('./lookup.js');
 const { closeExcept } = require('./nodes.js');
 const { Result } = require('./result.js');
-const { Retries, backoff, pause } = require('./retries.js');
+const { Retries, Wakeup, backoff } = require('./retries.js');
 const { rowsOf } = require('./target.js');
 
 /** @import * as api from '../api' */
@@ -32,7 +32,7 @@ class Watch {
   #onChange;
   #lookup;
   #retries;
-  #stop = new AbortController();
+  #wakeup = new Wakeup();
   /** @type {Map<string, Connection>} */
   #connections = new Map();
   #result;
@@ -64,7 +64,7 @@ class Watch {
   }
 
   get result() {
-    return this.#stop.signal.aborted ? new Result({ ...this.#result, stale: true }, this.#shared.here) : this.#result;
+    return this.#wakeup.isStopped ? new Result({ ...this.#result, stale: true }, this.#shared.here) : this.#result;
   }
 
   pick() {
@@ -72,9 +72,14 @@ class Watch {
   }
 
   close() {
-    this.#stop.abort();
+    this.#wakeup.stop();
     this.#shared.open.delete(this);
     closeExcept(this.#connections, []);
+  }
+
+  /** Ends the pause after a failure. */
+  restarted() {
+    this.#wakeup.wake();
   }
 
   async start() {
@@ -91,8 +96,8 @@ class Watch {
     // The caller gets the watch before its listener gets the first result.
     await new Promise(setImmediate);
     this.#deliver();
-    while (await pause(pauseMillis, this.#stop.signal)) {
-      pauseMillis = await this.#poll().catch((error) => (this.#stop.signal.aborted ? 0 : this.#failed(error)));
+    while (await this.#wakeup.wait(pauseMillis)) {
+      pauseMillis = await this.#poll().catch((error) => (this.#wakeup.isStopped ? 0 : this.#failed(error)));
       this.#deliver();
     }
   }
@@ -157,7 +162,7 @@ class Watch {
     }
     this.#delivering = true;
     const onChange = this.#onChange;
-    while (onChange && this.#token && !this.#stop.signal.aborted && !isDeepStrictEqual(this.#result, this.#delivered)) {
+    while (onChange && this.#token && !this.#wakeup.isStopped && !isDeepStrictEqual(this.#result, this.#delivered)) {
       this.#delivered = this.#result;
       try {
         await onChange(this.#result);

@@ -67,6 +67,8 @@ class Client:
             checked_namespace(namespace),
             _checks.optional_text("caller", caller),
             _checks.seconds("timeout_seconds", timeout_seconds),
+            self._here,
+            self._restarted,
         )
         self._lookup_of = functools.lru_cache(LOOKUPS_MAX)(lambda target: Lookup(target, self._nodes, self._here))
         # No lock guards these, so that a signal handler can close the client; see `_wakeup`.
@@ -180,6 +182,13 @@ class Client:
         except BaseException:
             task.close()
             raise
+
+    def _restarted(self) -> None:
+        """Renews the leases at once, since the registry may have lost them, and ends the pauses of the watches."""
+        for registration in self._registrations.copy().values():
+            registration._wakeup.wake()
+        for watch in self._watches.copy():
+            watch._stop.wake()
 
     def _check_open(self) -> None:
         if self._closing:

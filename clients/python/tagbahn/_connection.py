@@ -17,8 +17,8 @@ from ._host import Host, seconds_until
 from ._wakeup import Wakeup
 
 FRAME_BYTES_MAX = 16_384_000
-PING_SECONDS = 1.0
-SILENCE_SECONDS_MAX = 3.0
+CHECK_SECONDS = 1.0
+"""How often a long poll checks whether it was stopped, and whether a ping is due or late."""
 
 
 class CannotRun(ConnectionError):
@@ -37,6 +37,8 @@ class Connection:
         self._received = bytearray()
         self._sequence = 0
         self._heard_at = 0.0
+        self._ping: int | None = None  # The sequence number of the ping whose response is awaited.
+        self._pinged_at = time.monotonic()
         try:
             self._socket.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
             if tls:
@@ -46,10 +48,14 @@ class Connection:
         except BaseException as error:
             self.close()
             self.failed()
+            if isinstance(error, TimeoutError):
+                host.pace.timed_out(time.monotonic() - self._pinged_at)
             if not tls and isinstance(error, ConnectionError):
                 raise ConnectionError(f"{error} (if it uses TLS, set tls_ca or TAGBAHN_TLS_CA)") from error
             raise
+        self._ping_answered(status)
         self.node_id: str = status.id
+        self.node_is_ready: bool = status.ready
         self.node_started_at: float = time.monotonic() - status.uptimeMillis / 1000
         self.knows_namespaces = False
 
@@ -59,14 +65,23 @@ class Connection:
     def poll(self, method: str, request: Any, deadline: float, stop: Wakeup) -> Any:
         """Makes a long poll. A frozen node looks like one with nothing to report, so the node is pinged meanwhile."""
         sequence = self._send(method, request, deadline)
-        self._heard_at = time.monotonic()
-        while True:
-            try:
-                return self._receive(method, sequence, min(deadline, time.monotonic() + PING_SECONDS))
-            except TimeoutError:
-                if stop.is_stopped or time.monotonic() - self._heard_at >= SILENCE_SECONDS_MAX:
-                    raise
-                self._send("status", ttypes.CallContext(), deadline)
+        self._pinged_at = time.monotonic()
+        pace = self._host.pace
+        try:
+            while True:
+                try:
+                    return self._receive(method, sequence, min(deadline, time.monotonic() + CHECK_SECONDS))
+                except TimeoutError:
+                    now = time.monotonic()
+                    if stop.is_stopped or now >= deadline:
+                        raise
+                    if self._ping is None and now - self._pinged_at >= pace.interval_seconds:
+                        self._ping, self._pinged_at = self._send("status", ttypes.CallContext(), deadline), now
+                    elif self._ping is not None and now - max(self._pinged_at, self._heard_at) >= pace.timeout_seconds:
+                        pace.timed_out(now - self._pinged_at)
+                        raise
+        finally:
+            self._ping = None  # Its response may now lie unread for a while, which says nothing about the node.
 
     def failed(self) -> None:
         """Makes the next connection try the host's other IP addresses first."""
@@ -74,6 +89,11 @@ class Connection:
 
     def close(self) -> None:
         self._socket.close()
+
+    def _ping_answered(self, status: Any) -> None:
+        self._ping = None
+        requested_millis = getattr(status, "pingMillis", None) or 0
+        self._host.pace.responded(time.monotonic() - self._pinged_at, requested_millis / 1000)
 
     def _send(self, method: str, request: Any, deadline: float) -> int:
         self._sequence = (self._sequence + 1) % 2**31
@@ -89,7 +109,11 @@ class Connection:
     def _receive(self, method: str, sequence: int, deadline: float) -> Any:
         result = None
         while result is None:
-            result = decode(self._read_frame(deadline), method, sequence)
+            frame = self._read_frame(deadline)
+            if self._ping is not None and (pong := decode(frame, "status", self._ping)) is not None:
+                self._ping_answered(getattr(pong, "success", None))
+            else:
+                result = decode(frame, method, sequence)
         if isinstance(result, TApplicationException):
             raise CannotRun(f"the node cannot run {method}: {result.message}")
         for field, value in vars(result).items():
@@ -120,7 +144,7 @@ class Connection:
 
 
 def decode(frame: bytes, method: str, sequence: int) -> Any:
-    """Returns the result of the call with this sequence number, or None if the frame answers a ping."""
+    """Returns the result of the call with this sequence number, or None if the frame answers another call."""
     protocol = TBinaryProtocolAccelerated(
         TMemoryBuffer(frame), string_length_limit=len(frame), container_length_limit=len(frame)
     )

@@ -5,12 +5,14 @@ import contextlib
 import ipaddress
 import math
 import queue
+import random
 import socket
 import threading
 import time
 from typing import Any
 
 from ._checks import Address
+from ._pace import PingPace
 
 NEXT_ADDRESS_SECONDS_MAX = 2.0
 
@@ -23,6 +25,9 @@ class Host:
 
     def __init__(self, address: Address) -> None:
         self.address = address
+        self.pace = PingPace()
+        self.rank = random.random()
+        """This client's fixed order among equally near nodes."""
         self._failed_at: dict[Endpoint, float] = {}
 
     @property

@@ -18,6 +18,7 @@ from ._checks import Address
 from ._connection import CannotRun, Connection
 from ._errors import InvalidArgument, RegistryError, Unavailable, log
 from ._host import Host
+from ._result import Locality
 from ._wakeup import Wakeup
 
 ATTEMPTS_MIN = 3
@@ -29,7 +30,10 @@ LEASE_METHODS = ("advertise", "heartbeat", "deregister")
 
 
 class Nodes:
-    """Sends all calls to one node, and moves on only if it fails, because another node may lag behind.
+    """Sends all calls to one node, because another node may lag behind.
+
+    Each client has its own order of the nodes. It moves on if its node fails, and returns once that node has recovered,
+    so that the clients stay spread over the nodes.
 
     It is thread-safe without locks; see `_wakeup`. A race on the order of the addresses costs at most one attempt.
     """
@@ -42,6 +46,8 @@ class Nodes:
         namespace: str | None,
         caller: str | None,
         timeout_seconds: float,
+        here: Locality,
+        on_restart: Callable[[], object],
     ) -> None:
         self.timeout_seconds = timeout_seconds
         self.node_started_at = -math.inf
@@ -49,7 +55,11 @@ class Nodes:
         self.is_silent = False
         """Whether a call has got no response from any node, and none has responded since."""
         self._responses = 0
-        self._seeds = random.sample(seeds, len(seeds))
+        self._responded_at = math.inf
+        self._hosts = {seed: Host(seed) for seed in seeds}
+        self._seeds = sorted(seeds, key=lambda seed: self._hosts[seed].rank)
+        self._here = here
+        self._on_restart = on_restart
         self._token = token
         self._tls = tls
         self._namespace = namespace
@@ -59,7 +69,6 @@ class Nodes:
         self._follower_started = threading.Lock()  # The first thread that acquires it keeps it; none waits for it.
         self._addresses = list(self._seeds)  # The first one is in use.
         self._node_ids: dict[Address, str] = {}
-        self._hosts: dict[Address, Host] = {}
         self._idle: dict[Address, deque[Connection]] = {}
 
     def call(self, method: str, request: Any, timeout_seconds: float = math.inf, namespace: str | None = None) -> Any:
@@ -124,13 +133,14 @@ class Nodes:
         """Sends a request with its context. Without a request, the context is the method's argument."""
         self.check_usable()
         deadline = time.monotonic() + context.deadlineMillis / 1000
+        address = self._addresses[0]
         # No ping reveals a frozen node before a long poll has begun, so the calls before it get the usual time.
-        ready_by = time.monotonic() + self.timeout_seconds / 2 if stop else deadline
+        ready_seconds = max(self.timeout_seconds / 2, self._host(address).pace.busy_silence_seconds)
+        ready_by = time.monotonic() + ready_seconds if stop else deadline
         argument = context
         if request is not None:
             argument = copy.copy(request)
             argument.context = context
-        address = self._addresses[0]
         connection = None
         try:
             connection = self._take(address) or self._connect(address, ready_by)
@@ -166,6 +176,7 @@ class Nodes:
 
     def _responded(self) -> None:
         self._responses += 1
+        self._responded_at = time.monotonic()
         self.is_silent = False
 
     def _host(self, address: Address) -> Host:
@@ -202,6 +213,9 @@ class Nodes:
 
     def _connected(self, connection: Connection) -> None:
         self.node_started_at = max(self.node_started_at, connection.node_started_at)
+        if connection.node_started_at > self._responded_at:
+            self._responded_at = time.monotonic()
+            self._on_restart()
         if self._follower_started.acquire(blocking=False):
             # The interpreter starts no thread once it is exiting, but a deregistration must still go out.
             with contextlib.suppress(RuntimeError):
@@ -234,6 +248,31 @@ class Nodes:
             self._node_ids.pop(address, None)
             self._hosts.pop(address, None)
             self._close_idle(address)
+        self._return_to_favourite({member.id: member for member in members if member.state == ttypes.MemberState.ALIVE})
+
+    def _return_to_favourite(self, alive: dict[str, Any]) -> None:
+        """Moves to the nearest node that is ready, and among those to the first in this client's order."""
+
+        def order(address: Address) -> tuple[int, float]:
+            place = getattr(alive.get(self._node_ids.get(address, "")), "locality", None)
+            there = Locality(place.node, place.zone, place.region) if place else Locality()
+            return self._here.distance_to(there), self._host(address).rank
+
+        ordered = sorted(self._addresses, key=order)
+        for address in ordered:
+            if address == self._addresses[0] or self._is_ready(address, alive):
+                self._addresses = [address, *(other for other in ordered if other != address)]
+                for other in self._addresses[1:]:
+                    self._close_idle(other)
+                return
+
+    def _is_ready(self, address: Address, alive: dict[str, Any]) -> bool:
+        try:
+            connection = self._connect(address, time.monotonic() + self.timeout_seconds / 2)
+        except (OSError, RegistryError):
+            return False
+        connection.close()
+        return connection.node_is_ready and connection.node_id in alive
 
     def _leads_to(self, address: Address, node_id: str) -> bool:
         """An advertised address may be unreachable from here, or lead to another host. The check sends no token."""

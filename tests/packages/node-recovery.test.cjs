@@ -1,0 +1,132 @@
+// SPDX-License-Identifier: Apache-2.0
+// Tests how the installed npm package treats nodes that restart, are busy or return.
+'use strict';
+
+const assert = require('node:assert/strict');
+const { once } = require('node:events');
+const { afterEach, test } = require('node:test');
+const { setTimeout: delay } = require('node:timers/promises');
+const { isDeepStrictEqual } = require('node:util');
+const { Client } = require('tagbahn');
+const Discovery = require('./node_modules/tagbahn/generated/Discovery.js');
+const { MemberState } = require('./node_modules/tagbahn/generated/tagbahn_types.js');
+const thrift = require('thrift');
+
+const HOUR_MILLIS = 3_600_000;
+const cluster = [];
+const clients = [];
+
+/** Grants long leases, and never ends a long poll. While it is busy, it asks for few pings and answers none during a poll. */
+class ScriptedNode {
+  isReady = true;
+  isBusy = false;
+  #sockets = [];
+  #calls = [];
+  #startedAt = performance.now();
+
+  static async start(zone) {
+    const node = new ScriptedNode();
+    const handlers = Object.entries(node.#results).map(([method, result]) => [method, (argument) => {
+      node.#calls.push(method);
+      return result(argument);
+    }]);
+    node.server = thrift.createServer(Discovery, Object.fromEntries(handlers), { transport: thrift.TFramedTransport });
+    node.server.on('connection', (socket) => node.#sockets.push(socket)).on('error', () => {});
+    await once(node.server.listen(0, '127.0.0.1'), 'listening');
+    node.address = `127.0.0.1:${node.server.address().port}`;
+    node.member = { id: node.address, address: node.address, state: MemberState.ALIVE, incarnation: 1, locality: { zone } };
+    cluster.push(node);
+    return node;
+  }
+
+  #results = {
+    status: () => (this.isBusy && this.count('watch') > 1 ? new Promise(() => {}) : {
+      id: this.address, version: '', ready: this.isReady, replicas: 1, tags: 0, instances: 0, ontologyVersion: '',
+      uptimeMillis: Math.floor(performance.now() - this.#startedAt), pingMillis: this.isBusy ? 5000 : 1000,
+    }),
+    members: () => cluster.map(({ member }) => member),
+    advertise: ({ instance, generation }) => ({
+      instanceId: instance.id, generation, leaseMillis: 3 * HOUR_MILLIS, heartbeatMillis: HOUR_MILLIS, copiesMade: 1, copiesWanted: 1,
+    }),
+    heartbeat: ({ leases }) => ({ unknown: this.count('advertise') > 0 ? [] : leases }),
+    deregister: () => {},
+    watch: ({ waitMillis }) => (Number(waitMillis) > 0 ? new Promise(() => {}) : { token: 'token', changed: true, tags: { peers: {} } }),
+    tagDiscover: () => ({ peers: {} }),
+  };
+
+  count(method) {
+    return this.#calls.filter((call) => call === method).length;
+  }
+
+  restart() {
+    this.#startedAt = performance.now();
+    this.#calls = [];
+    this.#sockets.splice(0).forEach((socket) => socket.destroy());
+  }
+}
+
+function open(node, options) {
+  const logger = { info() {}, warn() {} };
+  clients.push(new Client({ registry: node.address, tls: false, namespace: 'default', token: '', timeoutMillis: 30_000, logger, ...options }));
+  return clients.at(-1);
+}
+
+afterEach(async () => {
+  await Promise.all(clients.splice(0).map((client) => client.close()));
+  for (const node of cluster.splice(0)) {
+    node.restart();
+    node.server.close();
+  }
+});
+
+async function until(condition) {
+  const deadline = Date.now() + 60_000;
+  while (!(await condition())) {
+    assert.ok(Date.now() < deadline, `did not come true: ${condition}`);
+    await delay(20);
+  }
+}
+
+async function lookupsPerNode() {
+  const before = cluster.map((node) => node.count('tagDiscover'));
+  await Promise.all(clients.map((client) => client.discover('cards')));
+  return cluster.map((node, index) => node.count('tagDiscover') - before[index]);
+}
+
+test('a restart that a watch finds renews the lease at once', async () => {
+  const node = await ScriptedNode.start();
+  const client = open(node);
+  await client.register('cards', '127.0.0.1:9001');
+  await client.watch('wallet');
+  await until(() => node.count('status') >= 3); // The poll is being pinged, so no other call is in flight.
+  node.restart();
+  await until(() => node.count('advertise') > 0);
+});
+
+test('a watch waits longer for a busy node', async () => {
+  const node = await ScriptedNode.start();
+  node.isBusy = true;
+  await open(node).watch('wallet');
+  await until(() => node.count('watch') === 2);
+  const began = performance.now();
+  await until(() => node.count('watch') > 2);
+  assert.ok(performance.now() - began > 6000);
+});
+
+test('clients spread over a node that has become ready', async () => {
+  const [first, second] = [await ScriptedNode.start(), await ScriptedNode.start()];
+  second.isReady = false;
+  Array.from({ length: 30 }, () => open(first));
+  await lookupsPerNode();
+  await until(() => first.count('members') >= 2 * clients.length);
+  assert.deepEqual(await lookupsPerNode(), [30, 0]);
+  second.isReady = true;
+  await until(async () => Math.min(...(await lookupsPerNode())) > 0);
+});
+
+test('clients prefer their own zone', async () => {
+  const far = await ScriptedNode.start('east');
+  await ScriptedNode.start('west');
+  Array.from({ length: 10 }, () => open(far, { locality: { zone: 'west' } }));
+  await until(async () => isDeepStrictEqual(await lookupsPerNode(), [0, 10]));
+});

@@ -1,0 +1,141 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Tests how the installed wheel treats nodes that restart, are busy or return."""
+
+import contextlib
+import socket
+import socketserver
+import struct
+import threading
+import time
+import unittest
+
+from python_client import ADDRESS, until
+from tagbahn import Client, Discovery, Locality, ttypes
+from thrift.protocol.TBinaryProtocol import TBinaryProtocol
+from thrift.Thrift import TMessageType
+from thrift.transport.TTransport import TMemoryBuffer
+
+HOUR_MILLIS = 3_600_000
+
+
+class Calls(socketserver.StreamRequestHandler):
+    def handle(self):
+        self.server.sockets.append(self.request)
+        is_polling = False
+        with contextlib.suppress(OSError):
+            while size := self.rfile.read(4):
+                request = TBinaryProtocol(TMemoryBuffer(self.rfile.read(*struct.unpack("!I", size))))
+                method, _, sequence = request.readMessageBegin()
+                arguments = getattr(Discovery, f"{method}_args")()
+                arguments.read(request)
+                self.server.calls.append(method)
+                is_polling |= method == "watch" and arguments.query.waitMillis > 0
+                if not (is_polling and (method == "watch" or self.server.is_busy)):
+                    self.respond(method, sequence, self.server.result(method, arguments))
+
+    def respond(self, method, sequence, success):
+        buffer = TMemoryBuffer()
+        protocol = TBinaryProtocol(buffer)
+        protocol.writeMessageBegin(method, TMessageType.REPLY, sequence)
+        getattr(Discovery, f"{method}_result")(success).write(protocol)
+        self.wfile.write(struct.pack("!I", len(buffer.getvalue())) + buffer.getvalue())
+
+
+class ScriptedNode(socketserver.ThreadingTCPServer):
+    """Grants long leases, and never ends a long poll. While it is busy, it asks for few pings and answers none."""
+
+    daemon_threads = True
+    request_queue_size = 128
+
+    def __init__(self, cluster, zone):
+        super().__init__(("127.0.0.1", 0), Calls)
+        self.address = f"127.0.0.1:{self.server_address[1]}"
+        locality = ttypes.Locality(zone=zone)
+        self.member = ttypes.MemberInfo(self.address, self.address, ttypes.MemberState.ALIVE, 1, locality)
+        self.cluster = cluster
+        self.sockets = []
+        self.is_ready = True
+        self.is_busy = False
+        self.restart()
+
+    def restart(self):
+        self.started_at = time.monotonic()
+        self.calls = []
+        for each in self.sockets.copy():
+            with contextlib.suppress(OSError):
+                each.shutdown(socket.SHUT_RDWR)
+
+    def result(self, method, arguments):
+        match method:
+            case "status":
+                uptime_millis = int((time.monotonic() - self.started_at) * 1000)
+                status = ttypes.NodeStatus(self.address, "", self.is_ready, 1, 0, 0, "", uptime_millis)
+                status.pingMillis = 5000 if self.is_busy else 1000
+                return status
+            case "members":
+                return [node.member for node in self.cluster]
+            case "advertise":
+                query = arguments.query
+                return ttypes.LeaseGrant(query.instance.id, query.generation, 3 * HOUR_MILLIS, HOUR_MILLIS, 1, 1, [])
+            case "heartbeat":
+                return ttypes.HeartbeatResult([] if "advertise" in self.calls else arguments.query.leases)
+            case "watch":
+                return ttypes.WatchResult("token", True, ttypes.TagDiscoveryResult({}))
+            case "tagDiscover":
+                return ttypes.TagDiscoveryResult({})
+        return None
+
+
+class RecoveryTest(unittest.TestCase):
+    def setUp(self):
+        self.cluster = []
+
+    def node(self, zone=None):
+        node = self.enterContext(ScriptedNode(self.cluster, zone))
+        self.cluster.append(node)
+        threading.Thread(target=node.serve_forever, daemon=True).start()
+        self.addCleanup(node.shutdown)
+        return node
+
+    def client(self, node, **options):
+        options |= {"tls": False, "namespace": "default", "token": "", "timeout_seconds": 30}
+        return self.enterContext(Client(node.address, **options))
+
+    def lookups_per_node(self, clients):
+        before = [node.calls.count("tagDiscover") for node in self.cluster]
+        for client in clients:
+            client.discover("cards")
+        return [node.calls.count("tagDiscover") - count for node, count in zip(self.cluster, before, strict=True)]
+
+    def test_a_restart_that_a_watch_finds_renews_the_lease_at_once(self):
+        node = self.node()
+        client = self.client(node)
+        client.register("cards", ADDRESS)
+        client.watch("wallet")
+        until(lambda: node.calls.count("status") >= 4)  # The poll is being pinged, so no other call is in flight.
+        node.restart()
+        until(lambda: "advertise" in node.calls)
+
+    def test_a_watch_waits_longer_for_a_busy_node(self):
+        node = self.node()
+        node.is_busy = True
+        self.client(node).watch("wallet")
+        until(lambda: node.calls.count("watch") == 2)
+        began = time.monotonic()
+        until(lambda: node.calls.count("watch") > 2)
+        self.assertGreater(time.monotonic() - began, 6)
+
+    def test_clients_spread_over_a_node_that_has_become_ready(self):
+        first, second = self.node(), self.node()
+        second.is_ready = False
+        clients = [self.client(first) for _ in range(30)]
+        self.lookups_per_node(clients)
+        until(lambda: first.calls.count("members") >= 2 * len(clients))
+        self.assertEqual([30, 0], self.lookups_per_node(clients))
+        second.is_ready = True
+        until(lambda: min(self.lookups_per_node(clients)) > 0)
+
+    def test_clients_prefer_their_own_zone(self):
+        far, _ = self.node("east"), self.node("west")
+        clients = [self.client(far, locality=Locality(zone="west")) for _ in range(10)]
+        until(lambda: self.lookups_per_node(clients) == [0, 10])
