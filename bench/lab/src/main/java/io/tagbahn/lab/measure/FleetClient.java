@@ -2,155 +2,270 @@
 package io.tagbahn.lab.measure;
 
 import io.tagbahn.model.HostPort;
-import io.tagbahn.model.Instance;
-import io.tagbahn.model.ServiceName;
-import io.tagbahn.rpc.RpcClient;
+import io.tagbahn.net.EventLoops;
 import io.tagbahn.thrift.Discovery;
 import io.tagbahn.thrift.HeartbeatQuery;
 import io.tagbahn.thrift.LeaseRef;
+import io.tagbahn.thrift.Overloaded;
 import io.tagbahn.thrift.RegisterQuery;
+import io.tagbahn.thrift.Signal;
 import io.tagbahn.thrift.WatchQuery;
 import io.tagbahn.thrift.WatchResult;
 import io.tagbahn.thrift.WatchTarget;
 import io.tagbahn.wire.WireInstance;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.Random;
 import java.util.SplittableRandom;
+import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.function.Consumer;
+import java.util.function.IntConsumer;
+import java.util.function.Supplier;
+import org.apache.thrift.TBase;
+import org.apache.thrift.TFieldIdEnum;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One instance of a service, which renews its lease and watches five other services over its own connection. It has the
- * Java client's timing but not its threads, so that one process can run thousands. It learns of a restart from its next
- * heartbeat.
+ * A model of the Java client, which runs a {@link FleetMember} over one connection. It has the Java client's timing but not
+ * its threads, so that one process can run thousands. Confined to the only thread of its event loops.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // every callback handles the failure itself
 final class FleetClient {
 
-    private static final int WATCHES = 5;
-    private static final int INSTANCES_PER_SERVICE = 10;
+    /** The client that is modelled. */
+    enum Release {
+        CURRENT,
+        /** Learns of a lost lease only from its next heartbeat. The model spares the node this client's pings. */
+        EARLIER
+    }
+
     private static final long HEARTBEAT_MILLIS = 10_000;
+    private static final long REGISTER_SPREAD_MILLIS = 1_000;
+    private static final long REFRESH_MILLIS = 30_000;
     private static final long POLL_PAUSE_MILLIS = 50;
     private static final long BACKOFF_MILLIS_MIN = 100;
     private static final long BACKOFF_MILLIS_MAX = 5_000;
+    private static final Duration GRACE_PERIOD = Duration.ofSeconds(30);
     private static final Duration WAIT = Duration.ofSeconds(30);
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
-    private final int number;
-    private final int services;
-    private final RpcClient connection;
+    private final FleetMember member;
+    private final EventLoops loops;
     private final ScheduledExecutorService timer;
+    private final Supplier<Release> release;
     private final SplittableRandom random;
-    private final AtomicInteger failures = new AtomicInteger();
-    /** For each watch, when it last received all instances. */
-    private final AtomicLongArray completeNanos = new AtomicLongArray(WATCHES);
+    /** The first one is this client's favourite. */
+    private final List<HostPort> nodes;
+    /** The last one is in use. The others stay open until their polls have ended. */
+    private final List<FleetConnection> connections = new ArrayList<>();
 
-    FleetClient(int number, int clients, RpcClient connection, ScheduledExecutorService timer) {
-        this.number = number;
-        this.services = clients / INSTANCES_PER_SERVICE;
-        this.connection = connection;
-        this.timer = timer;
-        this.random = new SplittableRandom(number);
+    private boolean connectionLost;
+    private @Nullable LeaseRef lease;
+    private @Nullable Future<?> nextHeartbeat;
+
+    FleetClient(FleetMember member, List<HostPort> nodes, EventLoops loops, Supplier<Release> release) {
+        this.member = member;
+        this.loops = loops;
+        this.timer = loops.group().next();
+        this.release = release;
+        this.random = new SplittableRandom(member.number());
+        this.nodes = new ArrayList<>(nodes);
+        Collections.shuffle(this.nodes, new Random(random.nextLong()));
+        connections.add(connect(this.nodes.get(0)));
     }
 
     /** Starts at a random time within one heartbeat interval, as in a fleet that has grown over time. */
     void start() {
         after(random.nextLong(HEARTBEAT_MILLIS), () -> {
             register(0);
-            for (int watch = 0; watch < WATCHES; watch++) {
-                poll(watch, null, 0);
+            for (int watch = 0; watch < FleetMember.WATCHES; watch++) {
+                new Watch(watch).poll(0);
+            }
+            ping();
+            returnToFavourite();
+        });
+    }
+
+    // ------------------------------------------------------------ the lease
+
+    private void register(int failures) {
+        RegisterQuery query = new RegisterQuery(WireInstance.toWire(member.instance()), List.of());
+        call(
+                "advertise",
+                new Discovery.advertise_args(query),
+                Discovery.advertise_result::new,
+                TIMEOUT,
+                result -> {
+                    lease = new LeaseRef(
+                            result.getSuccess().getInstanceId(),
+                            result.getSuccess().getGeneration());
+                    renewAfter(random.nextLong(HEARTBEAT_MILLIS / 2, HEARTBEAT_MILLIS));
+                },
+                pauseMillis -> after(pauseMillis + backoffMillis(failures), () -> register(failures + 1)));
+    }
+
+    private void renewAfter(long millis) {
+        nextHeartbeat = timer.schedule(this::renew, millis, TimeUnit.MILLISECONDS);
+    }
+
+    private void renew() {
+        nextHeartbeat = null;
+        call(
+                "heartbeat",
+                new Discovery.heartbeat_args(new HeartbeatQuery(Collections.singletonList(lease))),
+                Discovery.heartbeat_result::new,
+                TIMEOUT,
+                result -> {
+                    if (result.getSuccess().getUnknown().isEmpty()) {
+                        renewAfter(random.nextLong(HEARTBEAT_MILLIS * 4 / 5, HEARTBEAT_MILLIS));
+                    } else {
+                        member.lostLeases.incrementAndGet();
+                        after(random.nextLong(REGISTER_SPREAD_MILLIS), () -> register(0));
+                    }
+                },
+                pauseMillis -> renewAfter(pauseMillis + random.nextLong(HEARTBEAT_MILLIS / 2)));
+    }
+
+    /** Checks the uptime of the node that has responded first after a lost connection. */
+    private void checkForRestart(FleetConnection connection) {
+        connectionLost = false;
+        connection.status(Duration.ofMillis(500)).whenComplete((status, error) -> {
+            boolean restarted = status == null || status.getUptimeMillis() < GRACE_PERIOD.toMillis();
+            if (restarted && release.get() == Release.CURRENT && nextHeartbeat != null) {
+                nextHeartbeat.cancel(false);
+                renew();
             }
         });
     }
 
-    boolean isCompleteSince(long nanos) {
-        for (int watch = 0; watch < WATCHES; watch++) {
-            if (completeNanos.get(watch) == 0 || completeNanos.get(watch) - nanos < 0) {
-                return false;
+    // ------------------------------------------------------------ watches
+
+    private final class Watch {
+        private final int index;
+        private @Nullable String token;
+        private int instances;
+        private @Nullable Future<?> endOfGrace;
+
+        Watch(int index) {
+            this.index = index;
+        }
+
+        /** After a failure, the node is asked to respond at once, even if nothing has changed. */
+        void poll(int failures) {
+            WatchQuery query = new WatchQuery(WatchTarget.serviceTags(List.of(member.watched(index))))
+                    .setToken(token)
+                    .setWaitMillis(failures == 0 ? WAIT.toMillis() : 0);
+            call(
+                    "watch",
+                    new Discovery.watch_args(query),
+                    Discovery.watch_result::new,
+                    WAIT.plus(TIMEOUT),
+                    result -> responded(result.getSuccess()),
+                    pauseMillis -> after(pauseMillis + backoffMillis(failures), () -> poll(failures + 1)));
+        }
+
+        private void responded(WatchResult result) {
+            token = result.getToken();
+            if (result.isSetTags()) {
+                member.results.incrementAndGet();
+                listed(result.getTags()
+                        .getPeers()
+                        .getOrDefault(member.watched(index), List.of())
+                        .size());
+            }
+            member.confirmed(index, instances);
+            after(POLL_PAUSE_MILLIS, () -> poll(0));
+        }
+
+        private void listed(int count) {
+            if (count < instances && endOfGrace == null) {
+                endOfGrace =
+                        timer.schedule(member.drops::incrementAndGet, GRACE_PERIOD.toMillis(), TimeUnit.MILLISECONDS);
+            } else if (count == FleetMember.INSTANCES_PER_SERVICE && endOfGrace != null) {
+                endOfGrace.cancel(false);
+                endOfGrace = null;
+            }
+            instances = count;
+        }
+    }
+
+    // ------------------------------------------------------------ nodes
+
+    private FleetConnection connect(HostPort address) {
+        return new FleetConnection(loops, address, random.split(), () -> {
+            member.lostConnections.incrementAndGet();
+            connectionLost = true;
+        });
+    }
+
+    private FleetConnection current() {
+        return connections.get(connections.size() - 1);
+    }
+
+    private void ping() {
+        for (FleetConnection connection : List.copyOf(connections)) {
+            if (connection != current() && connection.rpc.callsPending() == 0) {
+                connections.remove(connection);
+                connection.rpc.close();
+            } else if (connection.rpc.callsPending() > 0 && release.get() == Release.CURRENT) {
+                connection.ping();
             }
         }
-        return true;
+        after(current().pace.interval().toMillis(), this::ping);
     }
 
-    void close() {
-        connection.close();
-    }
-
-    int failures() {
-        return failures.get();
-    }
-
-    private String service(int offset) {
-        return "service-" + (number + offset) % services;
-    }
-
-    private void register(int attempts) {
-        HostPort address = HostPort.parse("10.0." + number / 250 % 250 + "." + (1 + number % 250) + ":8080");
-        RegisterQuery query =
-                new RegisterQuery(WireInstance.toWire(Instance.of(new ServiceName(service(0)), address)), List.of());
-        connection
-                .call("advertise", new Discovery.advertise_args(query), Discovery.advertise_result::new, TIMEOUT)
-                .whenComplete((result, error) -> {
-                    if (error != null || !result.isSetSuccess()) {
-                        retry(attempts, () -> register(attempts + 1));
-                    } else {
-                        LeaseRef lease = new LeaseRef(
-                                result.getSuccess().getInstanceId(),
-                                result.getSuccess().getGeneration());
-                        after(HEARTBEAT_MILLIS, () -> renew(lease, 0));
-                    }
-                });
-    }
-
-    private void renew(LeaseRef lease, int attempts) {
-        Discovery.heartbeat_args call = new Discovery.heartbeat_args(new HeartbeatQuery(List.of(lease)));
-        connection
-                .call("heartbeat", call, Discovery.heartbeat_result::new, TIMEOUT)
-                .whenComplete((result, error) -> {
-                    if (error != null || !result.isSetSuccess()) {
-                        retry(attempts, () -> renew(lease, attempts + 1));
-                    } else if (result.getSuccess().getUnknown().isEmpty()) {
-                        after(HEARTBEAT_MILLIS, () -> renew(lease, 0));
-                    } else {
-                        register(0);
-                    }
-                });
-    }
-
-    private void poll(int watch, @Nullable String token, int attempts) {
-        String name = service(1 + watch);
-        WatchQuery query = new WatchQuery(WatchTarget.serviceTags(List.of(name))).setWaitMillis(WAIT.toMillis());
-        if (token != null) {
-            query.setToken(token);
+    private void returnToFavourite() {
+        if (!current().address.equals(nodes.get(0))) {
+            FleetConnection probe = connect(nodes.get(0));
+            probe.status(TIMEOUT).whenComplete((status, error) -> {
+                if (status != null && status.isReady()) {
+                    connections.add(probe);
+                } else {
+                    probe.rpc.close();
+                }
+            });
         }
-        connection
-                .call("watch", new Discovery.watch_args(query), Discovery.watch_result::new, WAIT.plus(TIMEOUT))
-                .whenComplete((result, error) -> {
-                    if (error != null || !result.isSetSuccess()) {
-                        // Without the token, the response shows whether the result is complete.
-                        retry(attempts, () -> poll(watch, null, attempts + 1));
-                        return;
-                    }
-                    WatchResult seen = result.getSuccess();
-                    if (seen.isSetTags()
-                            && seen.getTags()
-                                            .getPeers()
-                                            .getOrDefault(name, List.of())
-                                            .size()
-                                    == INSTANCES_PER_SERVICE) {
-                        completeNanos.set(watch, System.nanoTime());
-                    }
-                    after(POLL_PAUSE_MILLIS, () -> poll(watch, seen.getToken(), 0));
-                });
+        after(random.nextLong(REFRESH_MILLIS / 2, REFRESH_MILLIS), this::returnToFavourite);
     }
 
-    private synchronized void retry(int attempts, Runnable call) {
-        failures.incrementAndGet();
-        long capMillis = Math.min(BACKOFF_MILLIS_MAX, BACKOFF_MILLIS_MIN << Math.min(attempts, 10));
-        after(random.nextLong(capMillis / 2, capMillis + 1), call);
+    /** @param failed receives the milliseconds for which the node asks the client to pause */
+    private <R extends TBase<R, F>, F extends TFieldIdEnum> void call(
+            String method,
+            TBase<?, ?> arguments,
+            Supplier<R> newResult,
+            Duration timeout,
+            Consumer<R> succeeded,
+            IntConsumer failed) {
+        FleetConnection connection = current();
+        connection.rpc.call(method, arguments, newResult, timeout).whenComplete((result, error) -> {
+            if (result != null && result.isSet(result.fieldForId(0))) {
+                if (connectionLost) {
+                    checkForRestart(connection);
+                }
+                succeeded.accept(result);
+                return;
+            }
+            member.failedCalls.incrementAndGet();
+            if (result != null
+                    && result.getFieldValue(result.fieldForId(4)) instanceof Overloaded overloaded
+                    && overloaded.getSignal() == Signal.RETRY_AFTER) {
+                failed.accept((int) overloaded.getRetryAfterMillis());
+                return;
+            }
+            if (connection == current() && nodes.size() > 1) {
+                connections.add(connect(nodes.get((nodes.indexOf(connection.address) + 1) % nodes.size())));
+            }
+            failed.accept(0);
+        });
+    }
+
+    private long backoffMillis(int failures) {
+        long capMillis = Math.min(BACKOFF_MILLIS_MAX, BACKOFF_MILLIS_MIN << Math.min(failures, 10));
+        return random.nextLong(capMillis / 2, capMillis + 1);
     }
 
     private void after(long millis, Runnable task) {

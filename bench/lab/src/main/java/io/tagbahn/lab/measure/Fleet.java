@@ -1,0 +1,82 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.lab.measure;
+
+import io.tagbahn.bench.process.Waiting;
+import io.tagbahn.model.HostPort;
+import io.tagbahn.net.EventLoops;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
+
+/** The clients of {@link FleetBench}, which run until the process exits. A few are Java clients, and the others are models. */
+final class Fleet {
+
+    /** Sums of the counters of {@link FleetMember}. */
+    record Counts(int failedCalls, int lostConnections, int lostLeases, int results, int incompleteResults, int drops) {
+
+        Counts minus(Counts before) {
+            return new Counts(
+                    failedCalls - before.failedCalls,
+                    lostConnections - before.lostConnections,
+                    lostLeases - before.lostLeases,
+                    results - before.results,
+                    incompleteResults - before.incompleteResults,
+                    drops - before.drops);
+        }
+
+        @Override
+        public String toString() {
+            return "%d results (%d incomplete), %d failed calls, %d lost connections, %d lost leases, %d dropped instances"
+                    .formatted(results, incompleteResults, failedCalls, lostConnections, lostLeases, drops);
+        }
+    }
+
+    private final List<FleetMember> members = new ArrayList<>();
+    private volatile FleetClient.Release release = FleetClient.Release.CURRENT;
+
+    Fleet(int clients, int javaClients, List<HostPort> nodes) {
+        EventLoops loops = EventLoops.start("fleet", 1, System::nanoTime);
+        for (int i = 0; i < clients; i++) {
+            FleetMember member = new FleetMember(i, clients);
+            members.add(member);
+            // Spaces the Java clients evenly.
+            if ((long) i * javaClients % clients < javaClients) {
+                JavaFleetClient.start(member, nodes);
+            } else {
+                loops.group().execute(() -> new FleetClient(member, nodes, loops, () -> release).start());
+            }
+        }
+    }
+
+    /** Changes the behaviour of the modelled clients. */
+    void actAs(FleetClient.Release newRelease) {
+        release = newRelease;
+    }
+
+    /** Waits until a node has confirmed all instances of every watch since a time. Returns false if it gives up. */
+    boolean awaitComplete(long sinceNanos, Duration longest) {
+        while (!members.stream().allMatch(member -> member.isCompleteSince(sinceNanos))) {
+            if (System.nanoTime() - sinceNanos > longest.toNanos()) {
+                return false;
+            }
+            Waiting.pause(Duration.ofMillis(100));
+        }
+        return true;
+    }
+
+    Counts counts() {
+        return new Counts(
+                sum(member -> member.failedCalls),
+                sum(member -> member.lostConnections),
+                sum(member -> member.lostLeases),
+                sum(member -> member.results),
+                sum(member -> member.incompleteResults),
+                sum(member -> member.drops));
+    }
+
+    private int sum(Function<FleetMember, AtomicInteger> counter) {
+        return members.stream().map(counter).mapToInt(AtomicInteger::get).sum();
+    }
+}
