@@ -39,6 +39,10 @@ struct NodeView {
   4: required list<i64> whole
   /** A hash of the pending and the current ring together. Nodes of earlier releases do not send it. */
   5: optional i64 layout
+  /** For how long the node's results stay incomplete, because its cluster has restarted from checkpoints. */
+  6: optional i32 recoveryMillis
+  /** The namespaces in which the node has restored leases that no heartbeat has confirmed. Only `hello` sends them. */
+  7: optional list<string> restoredIn
 }
 
 /** An operator's status override. The higher version wins. */
@@ -95,6 +99,8 @@ struct RecordCopy {
   7: optional i64 origin
   /** The health verdict on this version of the instance. */
   8: optional Verdict verdict
+  /** Whether the record comes from a checkpoint, and its instance has sent no heartbeat since. */
+  9: optional bool restored
 }
 
 /** An instance and those of its entries that the receiver owns. */
