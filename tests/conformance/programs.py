@@ -160,6 +160,7 @@ class Node:
             "access.mode=tokens",
             # The clients share the machine with the nodes, and their load is not what is tested.
             "admission.mode=observe",
+            "lease.checkpoint=false",  # so that clients must register again after a restart of all nodes
         ]
         self._settings = list({setting.partition("=")[0]: setting for setting in [*defaults, *settings]}.values())
         tls = urllib.request.HTTPSHandler(context=ssl.create_default_context(cafile=ca))

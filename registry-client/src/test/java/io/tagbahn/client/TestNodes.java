@@ -32,6 +32,8 @@ final class TestNodes {
         all.put("node.listen", "127.0.0.1:" + port);
         // Any free port: an outgoing connection may have taken the one after the client port.
         all.putIfAbsent("cluster.listen", "127.0.0.1:0");
+        // These tests are about what a client does when the registry has forgotten its leases.
+        all.putIfAbsent("lease.checkpoint", "false");
         all.put("node.data-dir", folder.resolve("node").toString());
         return Node.start(NodeConfig.parse(all));
     }

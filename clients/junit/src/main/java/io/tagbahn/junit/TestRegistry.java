@@ -39,8 +39,17 @@ final class TestRegistry implements AutoCloseable {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(10);
 
     private final Path directory;
-    private final Map<String, String> settings = new HashMap<>(
-            Map.of(LISTEN, HOST + ":0", HTTP_LISTEN, HOST + ":0", "cluster.listen", HOST + ":0", "node.drain", "0ms"));
+    private final Map<String, String> settings = new HashMap<>(Map.of(
+            LISTEN,
+            HOST + ":0",
+            HTTP_LISTEN,
+            HOST + ":0",
+            "cluster.listen",
+            HOST + ":0",
+            "node.drain",
+            "0ms",
+            "lease.checkpoint",
+            "false"));
     private final RegistryClient client;
     private @Nullable IsolatedNode node;
 

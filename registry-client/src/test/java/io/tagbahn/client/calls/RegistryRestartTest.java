@@ -118,6 +118,8 @@ final class RegistryRestartTest {
                 "127.0.0.1:" + port,
                 "cluster.listen",
                 "127.0.0.1:0",
+                "lease.checkpoint",
+                "false",
                 "node.drain",
                 "0s",
                 "node.data-dir",

@@ -156,7 +156,7 @@ public final class Cluster implements AutoCloseable {
         List<BooleanSupplier> conditions = new ArrayList<>(readiness);
         conditions.addAll(List.of(overrides.sync()::isReady, persistent.sync()::isReady, ownership.voters()::isSaved));
         ownership.start(
-                peers,
+                context,
                 new StateTransfer(ownership::view, membership, local, peers, persistent::pull, timer, ticker, random),
                 // Asking a condition starts its work, so all are asked.
                 () -> conditions.stream().filter(BooleanSupplier::getAsBoolean).count() == conditions.size());
@@ -197,7 +197,7 @@ public final class Cluster implements AutoCloseable {
 
     /** Returns true once this node has the data it owns and serves reads. */
     public boolean isReady() {
-        return ownership.isReady() || (view().isAlone() && ownership.isBootstrapped());
+        return !ownership.isRestoring() && (ownership.isReady() || (view().isAlone() && ownership.isBootstrapped()));
     }
 
     /** Returns true if this is the only node and its local store can answer every query completely. */

@@ -100,7 +100,7 @@ final class InProcessReplica implements Replica {
 
     @Override
     public CompletionStage<ReplicaStatus> hello(long deadlineNanos) {
-        return CompletableFuture.completedFuture(ownership.status());
+        return CompletableFuture.completedFuture(ownership.fullStatus());
     }
 
     @Override

@@ -130,9 +130,7 @@ final class SemanticLookup {
     /** Counts a node that cannot find all matches as one with incomplete data, so that other owners are asked too. */
     private ReplicaStatus statusOf(MatchResponse<InstanceView> response) {
         ReplicaStatus node = response.node();
-        return isTooOld(response)
-                ? new ReplicaStatus(node.ring(), node.bootstrapped(), node.selfPreserving(), List.of(), node.layout())
-                : node;
+        return isTooOld(response) ? node.withCompleteRings(List.of()) : node;
     }
 
     private boolean isTooOld(MatchResponse<InstanceView> response) {

@@ -36,12 +36,14 @@ import io.tagbahn.server.node.config.DnsSettings;
 import io.tagbahn.server.node.config.NodeSettings;
 import io.tagbahn.server.node.disk.AuditFile;
 import io.tagbahn.server.node.disk.AuditRouter;
+import io.tagbahn.server.node.disk.CheckpointFile;
 import io.tagbahn.server.node.disk.DataDirectory;
 import io.tagbahn.server.node.disk.DiskWriter;
 import io.tagbahn.server.node.disk.LeaseEventFile;
 import io.tagbahn.server.node.disk.OntologyFolder;
 import io.tagbahn.server.node.disk.OperatorStatusFile;
 import io.tagbahn.server.node.disk.PersistentLog;
+import io.tagbahn.server.protocol.Checkpoint;
 import io.tagbahn.server.security.ClusterKeys;
 import io.tagbahn.server.service.Services;
 import io.tagbahn.server.service.admin.NamespaceService;
@@ -58,11 +60,13 @@ import io.tagbahn.server.service.ontology.OntologyService;
 import io.tagbahn.server.service.registration.NodeInfo;
 import io.tagbahn.server.service.registration.RegistryService;
 import io.tagbahn.server.store.EntryListener;
+import io.tagbahn.server.store.StoreLimits;
 import io.tagbahn.server.swim.SwimCounter;
 import io.tagbahn.server.trace.Tracing;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.security.SecureRandom;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
@@ -139,6 +143,7 @@ public final class Node implements AutoCloseable {
             OperatorStatusFile statuses = opened.add(new OperatorStatusFile(directory));
             PersistentLog registrations = opened.add(new PersistentLog(directory));
             LeaseEventFile leaseEvents = opened.add(new LeaseEventFile(directory));
+            CheckpointFile checkpoint = opened.add(new CheckpointFile(directory, sources.clock()));
             LocalStore store = opened.add(new LocalStore(
                     config.limits().store(),
                     config.lease(),
@@ -164,6 +169,7 @@ public final class Node implements AutoCloseable {
             store.restorePersistent(registrations.load(), registrations);
             store.leaseEvents()
                     .restore(leaseEvents.load(), leaseEvents, sources.ticker().getAsLong());
+            keepCheckpoint(config, store, checkpoint);
             inference.start();
             store.start();
             this.guard = new RequestGuard(access.access(), data(store), id, sources.ticker());
@@ -252,6 +258,21 @@ public final class Node implements AutoCloseable {
         } catch (RuntimeException e) {
             opened.close();
             throw e;
+        }
+    }
+
+    private void keepCheckpoint(NodeConfig config, LocalStore store, CheckpointFile file) {
+        Optional<Checkpoint> loaded = Optional.empty();
+        if (config.lease().checkpoint()) {
+            Duration ageMax = config.lease().tombstone();
+            StoreLimits limits = config.limits().store();
+            loaded = file.load(ageMax, (long) limits.instancesMax() + limits.tombstonesMax());
+            store.keepCheckpoint(loaded, file, ageMax);
+        } else {
+            file.remove();
+        }
+        if (loaded.isEmpty() && resources.directory().lastUse().isPresent()) {
+            store.restartedWithoutCheckpoint();
         }
     }
 

@@ -27,6 +27,7 @@ public sealed interface Change {
      * @param origin hash of the replacing write that the record descends from. Copies of one generation are united if
      *     their origins are equal; otherwise one of them wins.
      * @param verdict the sender's health verdict of the instance
+     * @param restored whether the record comes from a checkpoint, and the sender has seen no heartbeat since
      */
     record RecordCopy(
             Instance instance,
@@ -36,7 +37,8 @@ public sealed interface Change {
             long leftMillis,
             StatusOverride override,
             long origin,
-            HealthVerdict verdict)
+            HealthVerdict verdict,
+            boolean restored)
             implements Change {
 
         /**
@@ -51,6 +53,19 @@ public sealed interface Change {
                 throw new IllegalArgumentException("leaseMillis must be at least 1, got " + leaseMillis);
             }
             entries = List.copyOf(entries);
+        }
+
+        /** Creates a copy that does not come from a checkpoint. */
+        public RecordCopy(
+                Instance instance,
+                List<String> entries,
+                long generation,
+                int leaseMillis,
+                long leftMillis,
+                StatusOverride override,
+                long origin,
+                HealthVerdict verdict) {
+            this(instance, entries, generation, leaseMillis, leftMillis, override, origin, verdict, false);
         }
 
         /** Creates a copy without a health verdict. */
@@ -81,19 +96,35 @@ public sealed interface Change {
             }
             List<String> plain = entries.stream().map(StoreKeys::plain).toList();
             return new RecordCopy(
-                    StoreKeys.plain(instance), plain, generation, leaseMillis, leftMillis, override, origin, verdict);
+                    StoreKeys.plain(instance),
+                    plain,
+                    generation,
+                    leaseMillis,
+                    leftMillis,
+                    override,
+                    origin,
+                    verdict,
+                    restored);
         }
 
         public RecordCopy withInstance(Instance newInstance) {
-            return new RecordCopy(newInstance, entries, generation, leaseMillis, leftMillis, override, origin, verdict);
+            return new RecordCopy(
+                    newInstance, entries, generation, leaseMillis, leftMillis, override, origin, verdict, restored);
         }
 
         public RecordCopy withVerdict(HealthVerdict newVerdict) {
-            return new RecordCopy(instance, entries, generation, leaseMillis, leftMillis, override, origin, newVerdict);
+            return new RecordCopy(
+                    instance, entries, generation, leaseMillis, leftMillis, override, origin, newVerdict, restored);
         }
 
         public RecordCopy withOverride(StatusOverride newOverride) {
-            return new RecordCopy(instance, entries, generation, leaseMillis, leftMillis, newOverride, origin, verdict);
+            return new RecordCopy(
+                    instance, entries, generation, leaseMillis, leftMillis, newOverride, origin, verdict, restored);
+        }
+
+        public RecordCopy withRestored(boolean isRestored) {
+            return new RecordCopy(
+                    instance, entries, generation, leaseMillis, leftMillis, override, origin, verdict, isRestored);
         }
 
         /** Returns the copy for an owner of these entries. */
@@ -111,7 +142,8 @@ public sealed interface Change {
                     Math.max(0, leftMillis - millis),
                     override,
                     origin,
-                    verdict);
+                    verdict,
+                    restored);
         }
     }
 

@@ -13,24 +13,38 @@ import java.util.OptionalLong;
  *     namespace if the call has none
  * @param completeRings hashes of the rings for which it has complete data, which may include previous ones
  * @param layout hash of its pending and its current ring; nodes of earlier releases do not send it
+ * @param recovery its recovery from checkpoints
  */
 public record ReplicaStatus(
-        long ring, boolean bootstrapped, boolean selfPreserving, List<Long> completeRings, OptionalLong layout) {
+        long ring,
+        boolean bootstrapped,
+        boolean selfPreserving,
+        List<Long> completeRings,
+        OptionalLong layout,
+        RecoveryStatus recovery) {
 
     public ReplicaStatus {
         completeRings = List.copyOf(completeRings);
     }
 
     public ReplicaStatus(long ring, boolean bootstrapped, boolean selfPreserving, List<Long> completeRings) {
-        this(ring, bootstrapped, selfPreserving, completeRings, OptionalLong.empty());
+        this(ring, bootstrapped, selfPreserving, completeRings, OptionalLong.empty(), RecoveryStatus.NONE);
     }
 
     public ReplicaStatus withSelfPreserving(boolean paused) {
-        return new ReplicaStatus(ring, bootstrapped, paused, completeRings, layout);
+        return new ReplicaStatus(ring, bootstrapped, paused, completeRings, layout, recovery);
+    }
+
+    public ReplicaStatus withCompleteRings(List<Long> rings) {
+        return new ReplicaStatus(ring, bootstrapped, selfPreserving, rings, layout, recovery);
+    }
+
+    public ReplicaStatus withRecovery(RecoveryStatus newRecovery) {
+        return new ReplicaStatus(ring, bootstrapped, selfPreserving, completeRings, layout, newRecovery);
     }
 
     /** Returns true if the node copied all it could and is still incomplete, because too many nodes were lost. */
     public boolean hasLostData() {
-        return bootstrapped && completeRings.isEmpty();
+        return bootstrapped && completeRings.isEmpty() && !recovery.isRecovering();
     }
 }

@@ -77,7 +77,8 @@ public final class ExpectedCopies {
                 stored.leftMillis(),
                 stored.statusOverride(),
                 stored.origin(),
-                stored.verdict());
+                stored.verdict(),
+                stored.restored());
     }
 
     private List<String> ownedBy(String node, List<String> entries) {

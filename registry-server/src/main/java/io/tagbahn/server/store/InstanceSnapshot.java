@@ -17,6 +17,7 @@ import java.util.List;
  * @param leaseMillis the lease duration; 0 unless {@code home}
  * @param leftMillis the remaining lease time; 0 if the lease has expired or the store is not a home
  * @param origin hash of the full registration that this state derives from
+ * @param restored whether the record comes from a checkpoint, and no heartbeat has confirmed it
  */
 public record InstanceSnapshot(
         Instance instance,
@@ -29,7 +30,8 @@ public record InstanceSnapshot(
         StatusOverride statusOverride,
         long origin,
         HealthVerdict verdict,
-        RecordFingerprint fingerprint) {
+        RecordFingerprint fingerprint,
+        boolean restored) {
 
     public InstanceId id() {
         return instance.id();

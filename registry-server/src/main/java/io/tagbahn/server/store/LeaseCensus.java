@@ -50,10 +50,11 @@ record LeaseCensus(int total, int silent, int arrived, long typicalNanos) {
 
     /**
      * Returns true for an importer's copy. All copies of a source fall silent together, which says nothing about this
-     * cluster's network, and their lease already is the time for which they may be stale.
+     * cluster's network, and their lease already is the time for which they may be stale. A restored lease is exempt until its
+     * first heartbeat, because its instance may have been deregistered.
      */
     static boolean isExempt(StoredInstance lease) {
-        return ImportMetadata.isCopy(lease.instance());
+        return lease.isRestored() || ImportMetadata.isCopy(lease.instance());
     }
 
     static boolean isSilent(StoredInstance lease, long nowNanos) {

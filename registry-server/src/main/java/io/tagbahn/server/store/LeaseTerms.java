@@ -13,6 +13,7 @@ import java.util.Optional;
  * @param tombstone how long the generation of a removed instance is remembered
  * @param operatorStatus how long a status override is retained after its instance was last seen
  * @param selfPreservation when lapsed leases are retained
+ * @param checkpoint whether the node keeps a checkpoint of its leases
  */
 public record LeaseTerms(
         Duration leaseDefault,
@@ -20,7 +21,8 @@ public record LeaseTerms(
         Duration leaseMax,
         Duration tombstone,
         Duration operatorStatus,
-        SelfPreservationConfig selfPreservation) {
+        SelfPreservationConfig selfPreservation,
+        boolean checkpoint) {
 
     /** The longest possible lease; leases are stored as an {@code int} of milliseconds. */
     public static final Duration LEASE_LIMIT = Duration.ofDays(24);
@@ -35,6 +37,17 @@ public record LeaseTerms(
                     + LEASE_LIMIT + ", got leaseMin " + leaseMin + ", leaseDefault " + leaseDefault + ", leaseMax "
                     + leaseMax);
         }
+    }
+
+    /** Creates terms with a checkpoint. */
+    public LeaseTerms(
+            Duration leaseDefault,
+            Duration leaseMin,
+            Duration leaseMax,
+            Duration tombstone,
+            Duration operatorStatus,
+            SelfPreservationConfig selfPreservation) {
+        this(leaseDefault, leaseMin, leaseMax, tombstone, operatorStatus, selfPreservation, true);
     }
 
     /** Creates terms with the default self-preservation. */

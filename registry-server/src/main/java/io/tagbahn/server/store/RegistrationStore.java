@@ -186,6 +186,7 @@ public final class RegistrationStore {
     private RegisterResult grantLease(
             StoredInstance stored, long generation, int leaseMillis, List<String> removed, Now now) {
         stored.generation(generation);
+        state.checkpointed.restored(stored, false);
         state.lease(stored, leaseMillis, leaseMillis, now);
         return new RegisterResult(generation, Duration.ofMillis(leaseMillis), removed);
     }
@@ -198,9 +199,13 @@ public final class RegistrationStore {
             StoredInstance stored = state.find(lease.instanceId());
             if (stored != null && lease.generation() < stored.generation()) {
                 superseded.add(lease);
-            } else if (stored == null || !stored.isHome() || lease.generation() > stored.generation()) {
+            } else if (stored == null
+                    || !stored.isHome()
+                    || lease.generation() > stored.generation()
+                    || CheckpointedLeases.mayLackTags(stored)) {
                 unknown.add(lease);
             } else {
+                state.checkpointed.restored(stored, false);
                 state.lease(stored, stored.leaseMillis(), stored.leaseMillis(), now);
             }
         }
@@ -360,6 +365,10 @@ public final class RegistrationStore {
 
     public ImportedCopies imported() {
         return state.imported;
+    }
+
+    public CheckpointedLeases checkpointed() {
+        return state.checkpointed;
     }
 
     public PersistentRegistrations persistent() {

@@ -27,6 +27,7 @@ import org.jspecify.annotations.Nullable;
  *       of a healed partition could remove instances that stayed alive on the other side.
  *   <li>Up to its generation, an entry of the {@link PersistentTable} decides, and no expiry removes its record.
  *   <li>Status overrides are merged by their own version. So are health verdicts, as long as the check is the same.
+ *   <li>A record counts as restored only while no copy of its version has been confirmed by a heartbeat.
  * </ul>
  */
 final class ReplicaMerge {
@@ -84,6 +85,8 @@ final class ReplicaMerge {
         if (order == Order.SAME && wasHome) {
             left = Math.max(left, state.leftMillis(stored, now));
         }
+        boolean confirmedHere = order == Order.SAME && wasHome && !stored.isRestored();
+        state.checkpointed.restored(stored, copy.restored() && !confirmedHere);
         state.lease(stored, copy.leaseMillis(), Math.max(0, left), now);
         stored.generation(copy.generation());
         stored.origin(copy.origin());

@@ -16,6 +16,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.ObjLongConsumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -40,6 +41,7 @@ final class StoreState {
     final HybridClock clock = new HybridClock();
     final CheckedInstances checked = new CheckedInstances();
     final ImportedCopies imported = new ImportedCopies();
+    final CheckpointedLeases checkpointed = new CheckpointedLeases(this);
 
     private final InstanceTable instances = new InstanceTable();
     private final long[] changesByBucket = new long[Buckets.COUNT];
@@ -65,6 +67,7 @@ final class StoreState {
         this.persistent = new PersistentTable(limits.instancesMax());
         this.tombstones =
                 new Tombstones(limits.tombstonesMax(), leaseLimits.tombstone().toNanos());
+        tombstones.onDeregistration(checkpointed::changed);
         this.overrides = new StatusOverrides(limits.operatorStatusesMax(), id -> find(id) != null, this::overridden);
     }
 
@@ -91,6 +94,9 @@ final class StoreState {
     private void changed(StoredInstance stored) {
         stored.changedAt(++changesByBucket[Buckets.of(stored.id())]);
         postings.listener().recordChanged(stored.id());
+        if (stored.hasLease()) {
+            checkpointed.changed(stored.id());
+        }
     }
 
     /** See {@link RegistrationStore#forEachVersion}. */
@@ -135,6 +141,10 @@ final class StoreState {
 
     List<StoredInstance> sorted(int bucket) {
         return instances.sorted(Optional.empty(), bucket);
+    }
+
+    void forEach(int bucket, Consumer<StoredInstance> visitor) {
+        instances.forEach(bucket, visitor);
     }
 
     BucketScan scan(Optional<Namespace> namespace) {
@@ -343,6 +353,7 @@ final class StoreState {
             leases.of(stored).renew(stored, expiresNanos, now.nanos());
         } else {
             leases.of(stored).add(stored, expiresNanos, now.nanos());
+            checkpointed.changed(stored.id());
         }
         if (!stored.isHome()) {
             stored.home(true);
@@ -371,6 +382,7 @@ final class StoreState {
         }
         if (stored.isHome()) {
             stored.home(false);
+            checkpointed.restored(stored, false);
             checked.update(stored);
             stored.clearEnding();
             stored.leaseMillis(0);
@@ -437,6 +449,7 @@ final class StoreState {
                 overrides.newest(stored.id()),
                 stored.origin(),
                 stored.verdict(),
-                stored.fingerprint());
+                stored.fingerprint(),
+                stored.isRestored());
     }
 }

@@ -41,6 +41,9 @@ final class StoredInstance implements Posting {
     /** Whether the lease has lapsed here, and the other homes have yet to confirm that. */
     private boolean ending;
 
+    /** Whether the record comes from a checkpoint, and no heartbeat has confirmed it. */
+    private boolean restored;
+
     private long endingSinceNanos;
 
     private long generation;
@@ -164,6 +167,14 @@ final class StoredInstance implements Posting {
 
     void home(boolean newHome) {
         home = newHome;
+    }
+
+    boolean isRestored() {
+        return restored;
+    }
+
+    void restored(boolean newRestored) {
+        restored = newRestored;
     }
 
     boolean isEnding() {

@@ -13,6 +13,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /**
  * The tombstones of removed instances, which keep a delayed message from restoring them.
@@ -58,6 +59,7 @@ final class Tombstones {
 
     private final Map<Namespace, Integer> counts = new HashMap<>();
 
+    private Consumer<InstanceId> deregistrations = id -> {};
     private int oldest;
     private int count;
 
@@ -74,6 +76,11 @@ final class Tombstones {
         bucketNext = new int[countMax];
         Arrays.fill(bucketFirst, NONE);
         Arrays.fill(bucketLast, NONE);
+    }
+
+    /** Sets the listener for the tombstones that are not from a lease expiry. */
+    void onDeregistration(Consumer<InstanceId> listener) {
+        deregistrations = listener;
     }
 
     int count() {
@@ -151,6 +158,9 @@ final class Tombstones {
         int replaced = table[slotOf(hash(id))] - 1;
         long keptBefore = before == 0 || replaced < 0 ? 0 : expiresAtNanos[replaced] - nowNanos;
         append(id, text, newest, nowNanos + Math.max(kept, keptBefore), byLease);
+        if (!byLease) {
+            deregistrations.accept(id);
+        }
     }
 
     /** A spared tombstone moves to the end of the ring. Fewer than half of all are spared, so eviction stays cheap. */

@@ -157,6 +157,7 @@ public final class SimulatedCluster {
     final Map<String, Map<InstanceId, PersistentCopy>> logs = new HashMap<>();
 
     final Map<String, List<LeaseEvent>> leaseEvents = new HashMap<>();
+    final SimulatedCheckpoints checkpoints = new SimulatedCheckpoints();
     final Map<String, OntologyFiles> ontologyFiles = new HashMap<>();
     final Map<String, InMemoryVoterStore> voterStores = new HashMap<>();
     private final Map<String, SimulatedTokenStore> tokenStores = new HashMap<>();
@@ -244,6 +245,7 @@ public final class SimulatedCluster {
                     disks.getOrDefault(id, List.of()),
                     this::save);
             replica.leaseEvents().restore(leaseEvents.getOrDefault(id, List.of()), this::saveLeaseEvents, nowNanos());
+            checkpoints.attach(SimulatedCluster.this, this, replica, leases.tombstone());
             LongSupplier ticker = SimulatedCluster.this::nowNanos;
             InferenceEngine meaning = new InferenceEngine(
                     NodeConfig.defaults().ontologies(),

@@ -241,7 +241,7 @@ class ClusterFaultsTest {
     /** All nodes stop together and restart empty while the services keep running. */
     @Test
     void heartbeatsRestoreEverythingAfterAllNodesRestartEmpty() {
-        start(2, Map.of(), "a", "b", "c");
+        start(2, Map.of("lease.checkpoint", "false"), "a", "b", "c");
         Map<String, LeaseGrant> grants = registerAll();
         List.of("a", "b", "c").forEach(cluster::kill);
         cluster.start("a", "b", "c");

@@ -375,8 +375,31 @@ class ClusterTest {
     }
 
     @Test
-    void emptyNodesLearnEverythingAgainFromHeartbeats() {
+    void leasesSurviveAShutdownAndACrashOfAllNodes() {
         start(2, "a", "b", "c");
+        Map<String, LeaseGrant> grants = registerAll();
+        // The last node takes over everything, and saves it as it stops.
+        List.of("a", "b", "c").forEach(cluster::leave);
+        cluster.start("c", "a", "b");
+        for (String node : cluster.ids()) {
+            eventually(() ->
+                    folder.resolve(node).resolve("lease-checkpoint").toFile().length() > 50L * INSTANCES);
+        }
+        List.of("a", "b", "c").forEach(cluster::kill);
+
+        cluster.start("a", "b", "c");
+
+        for (int i = 0; i < INSTANCES; i++) {
+            LeaseRef lease = new LeaseRef("i" + i, generation(grants, "i" + i));
+            assertThat(cluster.at(cluster.ids().get(i % 3)).heartbeat(lease).getUnknown())
+                    .isEmpty();
+        }
+    }
+
+    @Test
+    void emptyNodesLearnEverythingAgainFromHeartbeats() {
+        cluster = new TestingCluster(folder, 2, Map.of("lease.checkpoint", "false"));
+        cluster.start("a", "b", "c");
         Map<String, LeaseGrant> grants = registerAll();
         List.of("a", "b", "c").forEach(cluster::kill);
         cluster.start("a", "b", "c");

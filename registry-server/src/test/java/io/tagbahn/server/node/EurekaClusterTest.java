@@ -4,6 +4,8 @@ package io.tagbahn.server.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -14,9 +16,11 @@ import org.junit.jupiter.api.io.TempDir;
 /** Eureka's clients move between nodes, and meet nodes that have just restarted. */
 final class EurekaClusterTest {
 
+    private final Path folder;
     private final TestingCluster cluster;
 
     EurekaClusterTest(@TempDir Path folder) {
+        this.folder = folder;
         cluster = new TestingCluster(
                 folder, 2, Map.of("compat.eureka", "true", "compat.eureka-warm-up", "1h", "admission.mode", "observe"));
     }
@@ -55,12 +59,25 @@ final class EurekaClusterTest {
     }
 
     @Test
-    void aRegistryThatLostItsLeasesAcceptsWritesAndWithholdsListings() {
+    void aRegistryThatKeptItsLeasesListsThemAtOnce() {
+        cluster.start("a");
+        at("a").register("WEB", "1", "");
+        cluster.leave("a");
+        cluster.start("a");
+
+        assertThat(at("a").status("PUT", "apps/WEB/1")).isEqualTo(200);
+        TestingCluster.eventually(() -> at("a").status("GET", "apps") == 200);
+        assertThat(at("a").values("apps", "instanceId")).containsExactly("1");
+    }
+
+    @Test
+    void aRegistryThatLostItsLeasesAcceptsWritesAndWithholdsListings() throws IOException {
         cluster.start("a");
         at("a").register("WEB", "1", "");
         assertThat(at("a").status("PUT", "apps/WEB/1/status?value=OUT_OF_SERVICE"))
                 .isEqualTo(200);
         cluster.leave("a");
+        Files.delete(folder.resolve("a/lease-checkpoint"));
         cluster.start("a");
 
         assertThat(at("a").status("PUT", "apps/WEB/1")).isEqualTo(404);

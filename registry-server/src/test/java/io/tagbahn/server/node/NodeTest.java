@@ -295,7 +295,7 @@ class NodeTest {
 
         caller.setStatus("i", InstanceStatus.UP, null);
         assertThat(caller.discover("s")).hasSize(1);
-        restart(Map.of());
+        restart(Map.of("lease.checkpoint", "false"));
         assertThatThrownBy(() -> caller.setStatus("i", InstanceStatus.DRAINING, null))
                 .isInstanceOf(NotFound.class);
     }

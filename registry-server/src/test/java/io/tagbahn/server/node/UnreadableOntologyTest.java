@@ -46,25 +46,25 @@ final class UnreadableOntologyTest {
 
     @Test
     void damagedDocumentIsRefusedThroughRestartsUntilItIsUploadedAgain() throws IOException {
-        cluster.kill("n1");
+        cluster.leave("n1");
         Files.writeString(file(), Files.readString(file()).replace(":wallet", ":mallet"));
         cluster.start("n1");
         assertRefused(SHOP);
-        cluster.kill("n1");
+        cluster.leave("n1");
         cluster.start("n1");
         assertRefused(SHOP);
 
         cluster.at("n1").putOntology(SHOP, TAXONOMY);
 
         assertThat(ids("/v1/query?all=payment")).containsExactly("i1");
-        cluster.kill("n1");
+        cluster.leave("n1");
         cluster.start("n1");
         assertThat(ids(EXCLUDING)).isEmpty();
     }
 
     @Test
     void documentWithoutAHeaderCanBeRemoved() throws IOException {
-        cluster.kill("n1");
+        cluster.leave("n1");
         Files.writeString(file(), "");
         cluster.start("n1");
         assertRefused(file().getFileName() + ".damaged");
@@ -76,7 +76,7 @@ final class UnreadableOntologyTest {
 
     @Test
     void documentThatTheNodeNoLongerAcceptsCanBeRemoved() {
-        cluster.kill("n1");
+        cluster.leave("n1");
         cluster.begin("n1", Map.of("ontology.document-triples", "1"));
         cluster.awaitReady();
         assertRefused(SHOP);
@@ -89,7 +89,7 @@ final class UnreadableOntologyTest {
     @Test
     void damagedDocumentIsCopiedFromAnotherNode() throws IOException {
         cluster.start("n2");
-        cluster.kill("n1");
+        cluster.leave("n1");
         Files.writeString(file(), "");
 
         cluster.start("n1");

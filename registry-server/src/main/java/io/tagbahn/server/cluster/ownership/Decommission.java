@@ -3,6 +3,7 @@ package io.tagbahn.server.cluster.ownership;
 
 import io.tagbahn.concurrent.Futures;
 import io.tagbahn.server.cluster.ClusterConfig;
+import io.tagbahn.server.cluster.replica.LeaseCheckpoint;
 import io.tagbahn.server.cluster.replica.Replica;
 import io.tagbahn.server.cluster.view.ClusterView;
 import io.tagbahn.server.cluster.view.Membership;
@@ -54,6 +55,9 @@ public final class Decommission {
 
     /** Tells the other nodes that this one has left. It may still get requests while that news spreads. */
     public void depart() {
+        LeaseCheckpoint.Stop stop =
+                context.ownership().hasEverything() ? LeaseCheckpoint.Stop.COMPLETE : LeaseCheckpoint.Stop.PARTIAL;
+        context.local().checkpoint().ifPresent(checkpoint -> checkpoint.stopAs(stop));
         if (!context.view().isAlone()) {
             context.ownership().depart();
         }

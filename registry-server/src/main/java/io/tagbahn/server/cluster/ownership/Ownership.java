@@ -3,6 +3,7 @@ package io.tagbahn.server.cluster.ownership;
 
 import io.tagbahn.concurrent.Futures;
 import io.tagbahn.concurrent.Scheduler;
+import io.tagbahn.model.DegradedReason;
 import io.tagbahn.model.Namespace;
 import io.tagbahn.model.NotReady;
 import io.tagbahn.server.cluster.ClusterConfig;
@@ -13,6 +14,7 @@ import io.tagbahn.server.cluster.view.Membership;
 import io.tagbahn.server.cluster.view.NodeStage;
 import io.tagbahn.server.cluster.view.Quorum;
 import io.tagbahn.server.cluster.view.ReplicaPlan;
+import io.tagbahn.server.protocol.RecoveryStatus;
 import io.tagbahn.server.protocol.ReplicaStatus;
 import io.tagbahn.server.ring.Placement;
 import io.tagbahn.server.ring.RingMember;
@@ -61,6 +63,7 @@ public final class Ownership {
     private final Coverage nothing;
     private final Voters voters;
     private final CatchUpTracker freshness;
+    private final LeaseRecovery recovery;
     private final DroppedCopies droppedCopies = new DroppedCopies(ClusterView.HOMES);
     private final CompletableFuture<Void> started = new CompletableFuture<>();
     private Runnable partitionHealedListener = () -> {};
@@ -88,6 +91,7 @@ public final class Ownership {
         this.timer = timer;
         this.ticker = ticker;
         this.nothing = Coverage.nothing(self);
+        this.recovery = new LeaseRecovery(local, ticker);
         this.state = newMachine().state();
         this.voters = new Voters(state.view(), config, voterStore, timer, ticker);
         this.freshness = new CatchUpTracker(this, config.peerTimeout(), timer, ticker);
@@ -120,8 +124,11 @@ public final class Ownership {
      * Starts following the membership. The node stays JOINING until it is bootstrapped and the readiness condition
      * holds.
      */
-    public void start(Replicas peers, StateTransfer transfers, BooleanSupplier readiness) {
-        Driver driver = new Driver(newMachine(), peers, transfers, readiness);
+    public void start(ClusterContext context, StateTransfer transfers, BooleanSupplier readiness) {
+        Replicas peers = context.peers();
+        recovery.start(context, readiness);
+        Driver driver =
+                new Driver(newMachine(), peers, transfers, () -> readiness.getAsBoolean() && !recovery.isStarting());
         freshness.tick(ticker.getAsLong()); // the time before the start is no pause of the machine
         running = driver;
         voters.start(peers);
@@ -191,7 +198,9 @@ public final class Ownership {
     }
 
     private Coverage coverage(OwnershipState now) {
-        return now.dataLost() || droppedCopies.isLacking() || isStale() ? nothing : now.coverage();
+        return now.dataLost() || recovery.isIncomplete() || droppedCopies.isLacking() || isStale()
+                ? nothing
+                : now.coverage();
     }
 
     /** After a pause, requests that waited in sockets may be served before the machine's next step notices it. */
@@ -206,6 +215,12 @@ public final class Ownership {
         return status(now, coverage(now));
     }
 
+    /** Returns the status for the response to {@code hello}. */
+    public ReplicaStatus fullStatus() {
+        ReplicaStatus status = status();
+        return status.withRecovery(new RecoveryStatus(status.recovery().leftMillis(), local.restoredIn()));
+    }
+
     /** Returns the status for the response to a read of one namespace. */
     public ReplicaStatus status(Namespace namespace) {
         return narrowed(status(), namespace);
@@ -218,10 +233,11 @@ public final class Ownership {
     private ReplicaStatus status(OwnershipState now, Coverage coverage) {
         return new ReplicaStatus(
                 now.view().hash(),
-                now.bootstrapped() && !droppedCopies.isLacking() && !isStale(),
+                now.bootstrapped() && !recovery.isStarting() && !droppedCopies.isLacking() && !isStale(),
                 local.isExpiryPaused(),
                 coverage.hashes(),
-                OptionalLong.of(now.view().layout()));
+                OptionalLong.of(now.view().layout()),
+                recovery.status());
     }
 
     /** Returns true if this node is on the current ring, so that other nodes read from it. */
@@ -237,7 +253,35 @@ public final class Ownership {
 
     /** Returns true if data may be missing from the whole cluster, not only from this node. */
     public boolean isDegraded() {
-        return state.dataLost();
+        return state.dataLost() || recovery.isIncomplete();
+    }
+
+    /**
+     * Like {@link #isDegraded}, and also true for one default lease after a restart that had no checkpoint to begin with. Lookups are
+     * not marked in that case, but nothing that relies on the absence of instances is safe.
+     */
+    public boolean mayLackLeases() {
+        return isDegraded() || recovery.hasForgottenLeases();
+    }
+
+    /** Returns true until this node has restored or discarded the checkpoint of its last run. */
+    public boolean isRestoring() {
+        return recovery.isStarting();
+    }
+
+    /** Returns how results in any namespace may be wrong, because they come from checkpoints that lack the latest writes. */
+    public DegradedReason checkpointMark() {
+        if (recovery.isIncomplete()) {
+            return DegradedReason.INCOMPLETE;
+        }
+        return local.hasRestoredLeases() ? DegradedReason.EXPIRY_PAUSED : DegradedReason.NONE;
+    }
+
+    /** Returns true if this is the only node of its cluster, and it has every registration. */
+    boolean hasEverything() {
+        return view().reachable().size() == 1
+                && quorum().isOnly(self)
+                && status().completeRings().contains(view().hash());
     }
 
     /**
@@ -357,7 +401,7 @@ public final class Ownership {
             if (view() != before) {
                 viewChanged(before, view());
             }
-            if (isBootstrapped() || !view().isAlone()) {
+            if ((isBootstrapped() && !recovery.isStarting()) || !view().isAlone()) {
                 started.complete(null);
             }
             effects.forEach(this::carryOut);
@@ -374,6 +418,7 @@ public final class Ownership {
         }
 
         private void viewChanged(ClusterView before, ClusterView view) {
+            recovery.viewChanged(before, view);
             peers.keepOnly(view.reachable());
             voters.viewChanged(view);
             viewListener.accept(before, view);
@@ -394,7 +439,7 @@ public final class Ownership {
             } else if (effect instanceof OwnershipEffect.MissedWrites missed) {
                 log.warn("{}; restarting state transfer", missed.reason());
             } else if (effect instanceof OwnershipEffect.StartTransfer start) {
-                transfer = transfers.start(start, this::post);
+                transfer = transfers.start(start, this::post, recovery::heard);
             } else if (effect instanceof OwnershipEffect.CancelTransfer && transfer != null) {
                 transfer.cancel();
             } else if (effect instanceof OwnershipEffect.Announce announce) {

@@ -12,6 +12,7 @@ import io.tagbahn.server.cluster.replica.Replicas;
 import io.tagbahn.server.cluster.view.ClusterView;
 import io.tagbahn.server.cluster.view.Membership;
 import io.tagbahn.server.protocol.CopyPage;
+import io.tagbahn.server.protocol.RecoveryStatus;
 import io.tagbahn.server.protocol.ReplicaStatus;
 import io.tagbahn.server.protocol.ScanCursor;
 import io.tagbahn.server.ring.Placement;
@@ -110,9 +111,16 @@ public final class StateTransfer {
         this.random = random;
     }
 
-    /** Starts a transfer that reports its progress to the listener, on any thread. */
-    Run start(OwnershipEffect.StartTransfer order, Consumer<OwnershipEvent> listener) {
-        Run run = new Run(order.view(), order.held());
+    /**
+     * Starts a transfer that reports its progress to the listener, on any thread.
+     *
+     * @param recoveries gets the status of each other node, before the transfer finishes
+     */
+    Run start(
+            OwnershipEffect.StartTransfer order,
+            Consumer<OwnershipEvent> listener,
+            BiConsumer<String, RecoveryStatus> recoveries) {
+        Run run = new Run(order.view(), order.held(), recoveries);
         List<String> others = order.view().reachable().keySet().stream()
                 .filter(node -> !node.equals(order.view().self()))
                 .toList();
@@ -177,6 +185,7 @@ public final class StateTransfer {
         /** The hash of a ring whose data the sources may omit. */
         private final OptionalLong held;
 
+        private final BiConsumer<String, RecoveryStatus> recoveries;
         private final UnconfirmedCopies unconfirmed;
         /** The nodes that responded and see the same rings. */
         private final Set<String> responsive = ConcurrentHashMap.newKeySet();
@@ -189,7 +198,8 @@ public final class StateTransfer {
         private volatile boolean sourceLostData;
         private volatile boolean cancelled;
 
-        private Run(ClusterView view, Optional<Placement> held) {
+        private Run(ClusterView view, Optional<Placement> held, BiConsumer<String, RecoveryStatus> recoveries) {
+            this.recoveries = recoveries;
             this.view = view;
             this.held = held.stream().mapToLong(ClusterView::hashOf).findFirst();
             this.unconfirmed = new UnconfirmedCopies(local, view);
@@ -223,6 +233,7 @@ public final class StateTransfer {
                         long nowNanos = ticker.getAsLong();
                         if (error == null && hasSameRings(node)) {
                             responsive.add(other);
+                            recoveries.accept(other, node.recovery());
                             // Gossip may lag behind the other node's stage, so trust its own report too.
                             // While no member is ready, the joining ones form the current ring and hold its writes.
                             if (node.bootstrapped()

@@ -81,7 +81,9 @@ final class MirrorRefresh {
 
     MirrorLag staleness(long arrivalNanos) {
         long ageNanos = arrivalNanos - confirmedNanos;
-        return new MirrorLag(Duration.ofNanos(ageNanos <= RECENT_NANOS ? 0 : ageNanos), hadMajority);
+        return new MirrorLag(
+                Duration.ofNanos(ageNanos <= RECENT_NANOS ? 0 : ageNanos),
+                hadMajority && !context.ownership().checkpointMark().isDegraded());
     }
 
     private CompletionStage<Void> start() {

@@ -368,10 +368,11 @@ public final class RecordMirror implements AutoCloseable {
         }
     }
 
-    /** Compares everything but the remaining lease time. */
+    /** Compares everything but the state of the lease. */
     private boolean differs(Change.RecordCopy record) {
         Change.RecordCopy known = records.get(record.id());
-        return known == null || !known.after(Long.MAX_VALUE).equals(record.after(Long.MAX_VALUE));
+        return known == null
+                || !known.after(Long.MAX_VALUE).withRestored(record.restored()).equals(record.after(Long.MAX_VALUE));
     }
 
     // ------------------------------------------------------------ listing
@@ -389,7 +390,7 @@ public final class RecordMirror implements AutoCloseable {
         long deadlineNanos = context.deadlineAfter(CATCH_UP_MAX);
         run(
                 new RecordReader(context.ownership(), context.peers())
-                        .page(cursor, RecordPage.RECORDS_MAX, deadlineNanos),
+                        .pageAsRestored(cursor, RecordPage.RECORDS_MAX, deadlineNanos),
                 page -> {
                     if (page == null || page.mayBeIncomplete()) {
                         listing = new Listing.Due(context.deadlineAfter(RETRY));

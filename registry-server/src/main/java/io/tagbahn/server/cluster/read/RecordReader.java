@@ -14,6 +14,7 @@ import io.tagbahn.server.cluster.replica.Replicas;
 import io.tagbahn.server.cluster.view.ClusterView;
 import io.tagbahn.server.protocol.Change;
 import io.tagbahn.server.protocol.CopyPage;
+import io.tagbahn.server.protocol.ReplicaStatus;
 import io.tagbahn.server.protocol.ScanCursor;
 import io.tagbahn.server.replication.BatchLimits;
 import io.tagbahn.server.store.Buckets;
@@ -54,6 +55,21 @@ public final class RecordReader {
         return new FirstHomes(ownership, peers)
                 .ask((replica, among) -> replica.registrations(from, among, limit, deadlineNanos))
                 .thenApply(responses -> merged(responses, InstanceSelector.ALL, limit));
+    }
+
+    /** Like {@link #page}, but takes what the nodes have restored from their checkpoints for complete. */
+    CompletionStage<RecordList> pageAsRestored(ScanCursor from, int limit, long deadlineNanos) {
+        return new FirstHomes(ownership, peers)
+                .ask((replica, among) ->
+                        replica.registrations(from, among, limit, deadlineNanos).thenApply(RecordReader::asRestored))
+                .thenApply(responses -> merged(responses, InstanceSelector.ALL, limit));
+    }
+
+    private static CopyPage asRestored(CopyPage page) {
+        ReplicaStatus node = page.node();
+        return node.recovery().isRecovering()
+                ? new CopyPage(node.withCompleteRings(List.of(node.ring())), page.changes(), page.next())
+                : page;
     }
 
     /** Reads a page of a namespace's selected records. It scans on until the page is full, within {@link #SCANS_MAX}. */

@@ -10,6 +10,7 @@ import io.tagbahn.model.Namespace;
 import io.tagbahn.model.StoreKeys;
 import io.tagbahn.server.protocol.ApplyOutcome;
 import io.tagbahn.server.protocol.Change;
+import io.tagbahn.server.protocol.Checkpoint;
 import io.tagbahn.server.protocol.OverrideCopy;
 import io.tagbahn.server.protocol.PersistentCopy;
 import io.tagbahn.server.protocol.RegisterCommand;
@@ -38,6 +39,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.LongAdder;
@@ -76,6 +78,9 @@ public final class LocalStore implements AutoCloseable {
     private final Progress progress = Progress.ofLoop("registry-writer");
     private final LeaseEventLog leaseEvents = new LeaseEventLog();
     private volatile PersistentStore persistentStore = PersistentStore.NONE;
+    private volatile Optional<LeaseCheckpoint> checkpoint = Optional.empty();
+    private volatile boolean forgotLeases;
+    private volatile Set<Namespace> restoredElsewhere = Set.of();
     private volatile Consumer<Expiry> expiryListener = expiry -> {};
     private volatile Runnable rejectionListener = () -> {};
 
@@ -133,6 +138,30 @@ public final class LocalStore implements AutoCloseable {
         persisted.forEach(copy -> store.persistent().merge(copy, ticked));
         store.persistent().onChange(disk::append);
         persistentStore = disk;
+    }
+
+    /**
+     * Keeps a checkpoint of the leases on a disk. Call before {@link #start}.
+     *
+     * @param loaded the checkpoint of the last run; the cluster decides whether to restore it
+     * @param ageMax the age at which a starting node discards a checkpoint
+     */
+    public void keepCheckpoint(Optional<Checkpoint> loaded, CheckpointStore disk, Duration ageMax) {
+        checkpoint = Optional.of(new LeaseCheckpoint(this, store.checkpointed(), loaded, disk, ageMax, ticked));
+    }
+
+    /** Notes that this node has run before, and has no checkpoint of that run. Call before {@link #start}. */
+    public void restartedWithoutCheckpoint() {
+        forgotLeases = true;
+    }
+
+    public boolean hasRestartedWithoutCheckpoint() {
+        return forgotLeases;
+    }
+
+    /** Returns empty if the node keeps no checkpoint. */
+    public Optional<LeaseCheckpoint> checkpoint() {
+        return checkpoint;
     }
 
     public void start() {
@@ -339,6 +368,7 @@ public final class LocalStore implements AutoCloseable {
         ticked = now;
         saver.tick(now);
         persistentStore.compactIfDue(store.persistent()::all);
+        checkpoint.ifPresent(kept -> kept.tick(now));
         return expiry.more();
     }
 
@@ -435,14 +465,34 @@ public final class LocalStore implements AutoCloseable {
         return !store.expiryPauses().isEmpty();
     }
 
-    /** Returns true while lapsed leases are kept in any namespace, by self-preservation or because a home is silent. */
+    /** Returns a live view of the namespaces in which this node has restored leases that no heartbeat has confirmed. */
+    public Set<Namespace> restoredIn() {
+        return store.checkpointed().restoredIn();
+    }
+
+    /** Returns true while any node has such leases. */
+    public boolean hasRestoredLeases() {
+        return !restoredIn().isEmpty() || !restoredElsewhere.isEmpty();
+    }
+
+    /** Sets the namespaces in which other nodes have such leases. This node may have their postings. */
+    public void restoredElsewhere(Set<Namespace> namespaces) {
+        restoredElsewhere = Set.copyOf(namespaces);
+    }
+
+    /**
+     * Returns true while any namespace may have dead instances. Their leases are kept by self-preservation, wait for a silent home,
+     * or come from a checkpoint.
+     */
     public boolean isExpiryPaused() {
-        return isSelfPreserving() || !store.overdueNamespaces().isEmpty();
+        return isSelfPreserving() || !store.overdueNamespaces().isEmpty() || hasRestoredLeases();
     }
 
     public boolean isExpiryPaused(Namespace namespace) {
         return store.expiryPauses().containsKey(namespace)
-                || store.overdueNamespaces().contains(namespace);
+                || store.overdueNamespaces().contains(namespace)
+                || restoredIn().contains(namespace)
+                || restoredElsewhere.contains(namespace);
     }
 
     /** Returns the number of leases on this node, as of the last tick. */
@@ -468,11 +518,12 @@ public final class LocalStore implements AutoCloseable {
         return store.instanceCount();
     }
 
-    /** Executes the queued writes, persists the status overrides and lease events, and stops. */
+    /** Executes the queued writes, persists the status overrides, the lease events and the checkpoint, and stops. */
     @Override
     public void close() {
         writes.close();
         saver.flush(ticked);
         leaseEvents.flush();
+        checkpoint.ifPresent(kept -> kept.flush(ticked));
     }
 }

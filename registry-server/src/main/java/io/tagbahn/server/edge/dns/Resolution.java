@@ -27,7 +27,12 @@ record Resolution(DnsResponseCode code, List<RecordData> answers, long ttlSecond
      * records proves nothing.
      */
     Resolution incomplete() {
-        return answers.isEmpty() ? FAILED : new Resolution(code, answers, 0);
+        return answers.isEmpty() ? FAILED : uncached();
+    }
+
+    /** Returns this result with records that must not be cached. */
+    Resolution uncached() {
+        return answers.isEmpty() ? this : new Resolution(code, answers, 0);
     }
 
     /** Returns the name that the queried one is an alias of, if it is one. */

@@ -5,6 +5,7 @@ import io.netty.handler.codec.dns.DnsRecordType;
 import io.netty.handler.codec.dns.DnsResponseCode;
 import io.tagbahn.concurrent.Futures;
 import io.tagbahn.model.CallContext;
+import io.tagbahn.model.DegradedReason;
 import io.tagbahn.model.Host;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceId;
@@ -107,7 +108,9 @@ final class Resolver {
         DnsRecordType type = question.type();
         Target target = zone.locate(question.domainName());
         if (target instanceof Target.Instances instances) {
-            return instances(instances, question, bytesMax / RECORD_BYTES_MIN + 1);
+            boolean mayBeDeregistered = discovery.checkpointMark().isDegraded();
+            CompletionStage<Resolution> found = instances(instances, question, bytesMax / RECORD_BYTES_MIN + 1);
+            return mayBeDeregistered ? found.thenApply(Resolution::uncached) : found;
         }
         if (target instanceof Target.NamespaceRoot root) {
             // Any read tells whether a namespace that DNS may answer for exists.
@@ -210,7 +213,10 @@ final class Resolver {
         Target.Source source = target.source();
         CallContext context = defaults.withNamespace(target.namespace());
         if (source instanceof Target.Listed listed) {
-            return listed.lookup().apply(type, target.namespace()).thenApply(instances -> new Found(instances, false));
+            boolean mayBeIncomplete = discovery.checkpointMark() == DegradedReason.INCOMPLETE;
+            return listed.lookup()
+                    .apply(type, target.namespace())
+                    .thenApply(instances -> new Found(instances, mayBeIncomplete));
         }
         if (source instanceof Target.ShortName name) {
             return ofShortName(name.folded(), context);

@@ -14,14 +14,41 @@ import io.tagbahn.thrift.peer.PostedCopy;
 import io.tagbahn.thrift.peer.RecordCopy;
 import io.tagbahn.thrift.peer.Removal;
 import io.tagbahn.wire.WireInstance;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import org.apache.thrift.TDeserializer;
+import org.apache.thrift.TException;
+import org.apache.thrift.TSerializer;
+import org.apache.thrift.protocol.TCompactProtocol;
 import org.jspecify.annotations.Nullable;
 
 /** Maps replicated {@link Change}s to and from their Thrift types. */
 public final class WireChange {
 
     private WireChange() {}
+
+    /** Encodes a change for the data directory. */
+    public static byte[] encode(Change change) throws IOException {
+        try {
+            return new TSerializer(new TCompactProtocol.Factory()).serialize(toWire(change));
+        } catch (TException e) {
+            throw new IOException("cannot encode the registration of " + change.id() + ": " + e.getMessage(), e);
+        }
+    }
+
+    /** @throws IOException if the bytes from this offset on are not a result of {@link #encode} */
+    public static Change decode(byte[] bytes, int offset) throws IOException {
+        try {
+            var wire = new io.tagbahn.thrift.peer.Change();
+            // No list or string can be longer than the input.
+            new TDeserializer(new TCompactProtocol.Factory(bytes.length, bytes.length))
+                    .deserialize(wire, bytes, offset, bytes.length - offset);
+            return fromWire(wire);
+        } catch (TException | RuntimeException | StackOverflowError e) {
+            throw new IOException("a registration is invalid", e);
+        }
+    }
 
     public static List<io.tagbahn.thrift.peer.Change> toWire(List<Change> changes) {
         List<io.tagbahn.thrift.peer.Change> wire = new ArrayList<>(changes.size());
@@ -98,6 +125,9 @@ public final class WireChange {
                 copy.generation(),
                 copy.leaseMillis(),
                 copy.leftMillis());
+        if (copy.restored()) {
+            wire.setRestored(true);
+        }
         return wire.setWord(override(copy.override())).setOrigin(copy.origin()).setVerdict(verdict(copy.verdict()));
     }
 
@@ -110,7 +140,8 @@ public final class WireChange {
                 wire.getLeftMillis(),
                 override(wire.getWord()),
                 wire.getOrigin(),
-                verdict(wire.getVerdict()));
+                verdict(wire.getVerdict()),
+                wire.isRestored());
     }
 
     static long positive(String field, long value) {

@@ -4,6 +4,7 @@ package io.tagbahn.server.edge.peer;
 import io.tagbahn.model.HeartbeatResult;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InvalidArgument;
+import io.tagbahn.model.Namespace;
 import io.tagbahn.model.RegisterMode;
 import io.tagbahn.server.protocol.ApplyOutcome;
 import io.tagbahn.server.protocol.ApplyResponse;
@@ -15,6 +16,7 @@ import io.tagbahn.server.protocol.EntryList;
 import io.tagbahn.server.protocol.InstanceDigest;
 import io.tagbahn.server.protocol.LeaseTtlResponse;
 import io.tagbahn.server.protocol.LookupResponse;
+import io.tagbahn.server.protocol.RecoveryStatus;
 import io.tagbahn.server.protocol.RenewResponse;
 import io.tagbahn.server.protocol.ReplicaStatus;
 import io.tagbahn.server.protocol.ScanCursor;
@@ -34,6 +36,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
+import java.util.stream.Collectors;
 
 /** Maps requests and responses between nodes to and from their Thrift types. See {@link WireChange} for changes. */
 public final class WirePeer {
@@ -44,6 +47,10 @@ public final class WirePeer {
         io.tagbahn.thrift.peer.NodeView wire = new io.tagbahn.thrift.peer.NodeView(
                 node.ring(), node.bootstrapped(), node.selfPreserving(), node.completeRings());
         node.layout().ifPresent(wire::setLayout);
+        if (node.recovery().isRecovering()) {
+            wire.setRecoveryMillis(node.recovery().leftMillis());
+        }
+        node.recovery().restoredIn().forEach(namespace -> wire.addToRestoredIn(namespace.name()));
         return wire;
     }
 
@@ -53,7 +60,17 @@ public final class WirePeer {
                 wire.isFilled(),
                 wire.isHolding(),
                 wire.getWhole(),
-                wire.isSetLayout() ? OptionalLong.of(wire.getLayout()) : OptionalLong.empty());
+                wire.isSetLayout() ? OptionalLong.of(wire.getLayout()) : OptionalLong.empty(),
+                recovery(wire));
+    }
+
+    private static RecoveryStatus recovery(io.tagbahn.thrift.peer.NodeView wire) {
+        if (!wire.isSetRecoveryMillis() && !wire.isSetRestoredIn()) {
+            return RecoveryStatus.NONE;
+        }
+        List<String> names = wire.isSetRestoredIn() ? wire.getRestoredIn() : List.of();
+        return new RecoveryStatus(
+                wire.getRecoveryMillis(), names.stream().map(Namespace::new).collect(Collectors.toSet()));
     }
 
     // ------------------------------------------------------------ primary writes

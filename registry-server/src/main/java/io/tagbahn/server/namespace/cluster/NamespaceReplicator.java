@@ -93,6 +93,12 @@ public final class NamespaceReplicator {
 
     private synchronized void publish() {
         forgetPredecessors();
+        cluster.context()
+                .local()
+                .checkpoint()
+                .ifPresent(checkpoint -> checkpoint.epochs(table.local().values().stream()
+                        .filter(row -> !row.isDoomed())
+                        .collect(Collectors.toMap(NamespaceRow::name, NamespaceRow::epoch))));
         if (!table.local().isEmpty()) {
             namespaces.copiedFrom(table.freshness());
         }

@@ -35,7 +35,12 @@ public final class LeaseSettings {
             "10m",
             Duration.ofSeconds(1),
             Duration.ofDays(1),
-            "Time a removed instance is remembered, so that late messages cannot revive it.");
+            "Time a removed instance is remembered, so that late messages cannot revive it. An older checkpoint is not used.");
+
+    public static final Setting<Boolean> CHECKPOINT = Setting.flag(
+            "lease.checkpoint",
+            true,
+            "Keep a checkpoint of the leased registrations on disk, and serve it after a restart of all nodes.");
 
     public static final Setting<Duration> OPERATOR_STATUS = Setting.duration(
             "lease.operator-status",
@@ -75,6 +80,7 @@ public final class LeaseSettings {
             MIN,
             MAX,
             TOMBSTONE,
+            CHECKPOINT,
             OPERATOR_STATUS,
             SELF_PRESERVATION,
             SELF_PRESERVATION_PERCENT,
@@ -95,7 +101,13 @@ public final class LeaseSettings {
                     DEFAULT, "must be between " + settings.describe(MIN) + " and " + settings.describe(MAX));
         }
         return new LeaseTerms(
-                lease, min, max, settings.get(TOMBSTONE), settings.get(OPERATOR_STATUS), selfPreservation(settings));
+                lease,
+                min,
+                max,
+                settings.get(TOMBSTONE),
+                settings.get(OPERATOR_STATUS),
+                selfPreservation(settings),
+                settings.get(CHECKPOINT));
     }
 
     private static SelfPreservationConfig selfPreservation(Settings settings) {

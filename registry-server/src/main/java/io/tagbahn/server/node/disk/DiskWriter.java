@@ -36,6 +36,7 @@ public final class DiskWriter implements AutoCloseable {
         AUDIT,
         MEMBERS,
         REGISTRATIONS,
+        CHECKPOINT,
         TABLES,
         MANIFEST
     }

@@ -32,6 +32,8 @@ import java.util.zip.CRC32C;
  * <p>A commit is written only after everything before it has been synced. If a commit follows an invalid frame, data
  * that was once durable has been damaged. If none does, the frame may be a write that a crash has torn, or the log may
  * have lost its end. The {@link Manifest} tells these two apart.
+ *
+ * <p>{@link CheckpointFormat} uses the same frames.
  */
 final class LogFormat {
 
@@ -44,7 +46,7 @@ final class LogFormat {
     /** Far above the largest valid record. It bounds the memory that a damaged length can claim. */
     private static final int PAYLOAD_BYTES_MAX = 16 << 20;
 
-    private static final int BUFFER_BYTES = 64 << 10;
+    static final int BUFFER_BYTES = 64 << 10;
 
     /**
      * The valid part of a log.
@@ -76,20 +78,24 @@ final class LogFormat {
     private static long writeRecords(DataOutputStream out, Collection<PersistentCopy> copies) throws IOException {
         long bytes = 0;
         for (PersistentCopy copy : copies) {
-            byte[] payload = WirePersistent.encode(copy);
-            out.writeInt(payload.length);
-            out.writeInt(checksum(payload));
-            out.write(payload);
-            bytes += RECORD_HEADER_BYTES + payload.length;
+            bytes += writeRecord(out, WirePersistent.encode(copy));
         }
         return bytes;
+    }
+
+    /** Returns the number of bytes written. */
+    static int writeRecord(DataOutputStream out, byte[] payload) throws IOException {
+        out.writeInt(payload.length);
+        out.writeInt(checksum(payload));
+        out.write(payload);
+        return RECORD_HEADER_BYTES + payload.length;
     }
 
     static byte[] commit(long offset) {
         return ByteBuffer.allocate(COMMIT_BYTES).putInt(COMMIT).putLong(offset).array();
     }
 
-    private static DataInputStream input(FileChannel channel, long offset) throws IOException {
+    static DataInputStream input(FileChannel channel, long offset) throws IOException {
         return new DataInputStream(
                 new BufferedInputStream(Channels.newInputStream(channel.position(offset)), BUFFER_BYTES));
     }
@@ -102,19 +108,38 @@ final class LogFormat {
 
     /** @throws IOException if the log is damaged or has another version */
     static Contents read(FileChannel channel) throws IOException {
-        long size = channel.size();
-        DataInputStream in = input(channel, 0);
-        checkHeader(in.readNBytes(HEADER.length));
+        checkHeader(input(channel, 0).readNBytes(HEADER.length));
         Map<InstanceId, PersistentCopy> copies = new HashMap<>();
-        long records = 0;
-        long offset = HEADER.length;
+        long[] records = new long[1];
+        long offset = readFrames(channel, HEADER.length, PAYLOAD_BYTES_MAX, (payload, at) -> {
+            PersistentCopy copy = decode(payload, at);
+            copies.put(copy.id(), copy);
+            records[0]++;
+        });
+        if (hasCommitAfter(channel, offset)) {
+            throw new IOException(damaged(offset));
+        }
+        return new Contents(copies.values(), records[0], offset);
+    }
+
+    /** Receives the payload of a record, and the record's offset in the file. */
+    interface RecordConsumer {
+        void accept(byte[] payload, long offset) throws IOException;
+    }
+
+    /** Reads frames from an offset up to the first invalid one, and returns the offset of that. */
+    static long readFrames(FileChannel channel, long from, int payloadBytesMax, RecordConsumer records)
+            throws IOException {
+        long size = channel.size();
+        DataInputStream in = input(channel, from);
+        long offset = from;
         while (size - offset >= RECORD_HEADER_BYTES) {
             int length = in.readInt();
             if (length == COMMIT && size - offset >= COMMIT_BYTES && in.readLong() == offset) {
                 offset += COMMIT_BYTES;
                 continue;
             }
-            if (length < 1 || length > Math.min(PAYLOAD_BYTES_MAX, size - offset - RECORD_HEADER_BYTES)) {
+            if (length < 1 || length > Math.min(payloadBytesMax, size - offset - RECORD_HEADER_BYTES)) {
                 break;
             }
             int checksum = in.readInt();
@@ -122,15 +147,10 @@ final class LogFormat {
             if (checksum != checksum(payload)) {
                 break;
             }
-            PersistentCopy copy = decode(payload, offset);
-            copies.put(copy.id(), copy);
-            records++;
+            records.accept(payload, offset);
             offset += RECORD_HEADER_BYTES + length;
         }
-        if (hasCommitAfter(channel, offset)) {
-            throw new IOException(damaged(offset));
-        }
-        return new Contents(copies.values(), records, offset);
+        return offset;
     }
 
     private static void checkHeader(byte[] header) throws IOException {
@@ -152,7 +172,7 @@ final class LogFormat {
     }
 
     /** Slides a window over the rest of the file, because the boundaries of the frames are lost. */
-    private static boolean hasCommitAfter(FileChannel channel, long offset) throws IOException {
+    static boolean hasCommitAfter(FileChannel channel, long offset) throws IOException {
         DataInputStream in = input(channel, offset);
         int first = 0;
         long second = 0;

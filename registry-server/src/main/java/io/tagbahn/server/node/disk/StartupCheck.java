@@ -48,6 +48,7 @@ final class StartupCheck {
 
     private void run() {
         Map<String, Manifest.Entry> entries = manifest.entries();
+        entries.remove(CheckpointFile.NAME); // It checks itself, and a node can start without it.
         entries.forEach(this::compare);
         boolean outdated = isOutdated();
         List<String> fatal = problems.keySet().stream()
@@ -55,6 +56,9 @@ final class StartupCheck {
                 .toList();
         if (!fatal.isEmpty()) {
             throw refusal(fatal, entries);
+        }
+        if (outdated) {
+            manifest.put(CheckpointFile.NAME, Fingerprint.ABSENT, Fingerprint.ABSENT);
         }
         problems.forEach((name, problem) -> {
             if (outdated) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.service.gateway;
 
+import io.tagbahn.model.DegradedReason;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Member;
 import io.tagbahn.server.cache.ReadCache;
@@ -99,6 +100,11 @@ public final class NodeData {
     /** Returns the version of this node's set of ontologies, whether or not it is current. */
     public String ontologyVersion() {
         return ontologies().repository().active().closure().version();
+    }
+
+    /** See {@link io.tagbahn.server.cluster.ownership.Ownership#checkpointMark}. */
+    public DegradedReason checkpointMark() {
+        return cluster().ownership().checkpointMark();
     }
 
     /** Returns the members that this node knows of. */

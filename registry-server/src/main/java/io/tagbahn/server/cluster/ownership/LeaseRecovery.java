@@ -1,0 +1,387 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.server.cluster.ownership;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.tagbahn.concurrent.Futures;
+import io.tagbahn.model.Namespace;
+import io.tagbahn.model.StoreKeys;
+import io.tagbahn.server.cluster.replica.LeaseCheckpoint;
+import io.tagbahn.server.cluster.replica.LocalStore;
+import io.tagbahn.server.cluster.view.ClusterView;
+import io.tagbahn.server.protocol.Change;
+import io.tagbahn.server.protocol.Checkpoint;
+import io.tagbahn.server.protocol.PersistentCopy;
+import io.tagbahn.server.protocol.RecoveryStatus;
+import io.tagbahn.text.Plural;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.OptionalLong;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Decides whether a starting node restores its checkpoint, and how long results are marked afterwards. Thread-safe.
+ *
+ * <p>After its state transfer, the node asks the members that already serve:
+ *
+ * <ul>
+ *   <li>If one of them is not recovering, the cluster has kept running, and the node discards its checkpoint.
+ *   <li>If there are none, the node restores it and is <em>recovering</em> for one default lease. Its results are incomplete
+ *       meanwhile, because only heartbeats can reveal the registrations that no checkpoint has.
+ *   <li>If all are recovering, the node adds its checkpoint to theirs, and its recovery ends with theirs.
+ * </ul>
+ *
+ * <p>A restored lease may belong to a deregistered instance, so its namespace stays marked until the lease is renewed or expires.
+ * A complete checkpoint on a single node needs neither mark.
+ *
+ * <p>The node may only have been cut off from a running cluster. If serving members appear that it has never seen, it takes the
+ * restored leases out of its store before they can spread, and decides again.
+ */
+final class LeaseRecovery {
+
+    private static final Duration RETRY = Duration.ofMillis(20);
+    private static final Duration POLL_INTERVAL_MAX = Duration.ofSeconds(1);
+    private static final int POLLS_PER_RECOVERY_MIN = 10;
+
+    /** A serving member that is silent for this long is taken to have kept running. */
+    private static final Duration SILENCE_MAX = Duration.ofSeconds(30);
+
+    private static final Duration REPLAY_MAX = Duration.ofMinutes(2);
+
+    private static final Logger log = LoggerFactory.getLogger(LeaseRecovery.class);
+
+    private final LocalStore local;
+    private final LongSupplier ticker;
+    private final long leaseNanos;
+
+    /** What each other member last reported as {@link RecoveryStatus#restoredIn}, unless that was nothing. */
+    @GuardedBy("this")
+    private final Map<String, Set<Namespace>> restoredByMember = new HashMap<>();
+
+    /** What awaits the decision, if anything. */
+    @GuardedBy("this")
+    private @Nullable Checkpoint held;
+
+    @GuardedBy("this")
+    private boolean decided;
+
+    @GuardedBy("this")
+    private boolean polling;
+
+    private volatile @Nullable Started started;
+
+    /** The number of the current decision. The steps of earlier ones stop. */
+    private final AtomicInteger decision = new AtomicInteger();
+
+    private volatile boolean starting;
+    private volatile boolean recovering;
+    private volatile long recoveredNanos;
+    private volatile boolean forgetful;
+
+    /** @param features whether the node has its ontologies and the tables of the reachable members */
+    private record Started(ClusterContext context, BooleanSupplier features) {}
+
+    LeaseRecovery(LocalStore local, LongSupplier ticker) {
+        this.local = local;
+        this.ticker = ticker;
+        this.leaseNanos = local.leaseDefault().toNanos();
+        this.held = local.checkpoint().flatMap(LeaseCheckpoint::takeLoaded).orElse(null);
+        this.starting = held != null;
+    }
+
+    void start(ClusterContext context, BooleanSupplier features) {
+        started = new Started(context, features);
+        if (starting) {
+            decideSoon(decision.get(), ticker.getAsLong());
+        } else if (local.hasRestartedWithoutCheckpoint()
+                && serving(context.view()).isEmpty()) {
+            forgetful = true;
+            context.timer().after(local.leaseDefault(), () -> forgetful = false);
+        }
+    }
+
+    private ClusterContext context() {
+        return Objects.requireNonNull(started).context();
+    }
+
+    /** Returns true until the node has restored or discarded its checkpoint. It must not serve before that. */
+    boolean isStarting() {
+        return starting;
+    }
+
+    /** Returns true while registrations may be missing. */
+    boolean isIncomplete() {
+        return starting || recovering;
+    }
+
+    /** Returns true for one default lease after this node has restarted with neither a checkpoint nor a running cluster. */
+    boolean hasForgottenLeases() {
+        return forgetful;
+    }
+
+    RecoveryStatus status() {
+        if (!isIncomplete()) {
+            return RecoveryStatus.NONE;
+        }
+        long leftNanos = starting ? leaseNanos : recoveredNanos - ticker.getAsLong();
+        return new RecoveryStatus((int) Math.max(1, TimeUnit.NANOSECONDS.toMillis(leftNanos)), Set.of());
+    }
+
+    /** Takes note of a response to {@code hello}. A node without a checkpoint learns from it that its cluster may be recovering. */
+    synchronized void heard(String member, RecoveryStatus status) {
+        ClusterView view = context().view();
+        if (status.isRecovering() && !decided && !starting && view.isJoining(view.self())) {
+            held = Checkpoint.LOST;
+            starting = true;
+            decideSoon(decision.incrementAndGet(), ticker.getAsLong());
+        }
+        if (status.restoredIn().isEmpty()) {
+            restoredByMember.remove(member);
+        } else {
+            restoredByMember.put(member, status.restoredIn());
+            startPolling();
+        }
+        publishRestored(view);
+    }
+
+    @GuardedBy("this")
+    private void publishRestored(ClusterView view) {
+        restoredByMember.keySet().retainAll(view.reachable().keySet());
+        local.restoredElsewhere(
+                restoredByMember.values().stream().flatMap(Set::stream).collect(Collectors.toSet()));
+    }
+
+    /** The withdrawal is queued at once, so that it precedes the new members' requests for copies. */
+    void viewChanged(ClusterView before, ClusterView view) {
+        if ((isIncomplete() || !local.restoredIn().isEmpty())
+                && serving(view).stream().anyMatch(member -> !before.knows(member))) {
+            withdraw(decision.incrementAndGet());
+        }
+    }
+
+    private void withdraw(int number) {
+        local.write(
+                        context().deadlineAfter(SILENCE_MAX),
+                        (store, now) -> store.checkpointed().withdraw(now))
+                .whenComplete((withdrawn, error) -> {
+                    if (error == null) {
+                        context().timer().execute(() -> hold(withdrawn, number));
+                    } else if (!context().isClosed()) {
+                        context().timer().after(RETRY, () -> withdraw(number));
+                    }
+                });
+    }
+
+    private synchronized void hold(List<Change> withdrawn, int number) {
+        Checkpoint before = held;
+        if (before == null) {
+            held = new Checkpoint(withdrawn, epochs(), false);
+        } else {
+            List<Change> all = new ArrayList<>(before.changes());
+            all.addAll(withdrawn);
+            held = new Checkpoint(all, before.epochs(), false);
+        }
+        decideSoon(number, ticker.getAsLong());
+    }
+
+    private Map<Namespace, Long> epochs() {
+        return local.checkpoint().map(LeaseCheckpoint::epochs).orElse(Map.of());
+    }
+
+    private static List<String> serving(ClusterView view) {
+        return view.reachable().keySet().stream()
+                .filter(member -> !member.equals(view.self()) && !view.isJoining(member))
+                .toList();
+    }
+
+    // ------------------------------------------------------------ the decision
+
+    private boolean isCurrent(int number) {
+        return decision.get() == number && !context().isClosed();
+    }
+
+    private void decideSoon(int number, long sinceNanos) {
+        context().timer().after(RETRY, () -> {
+            if (!isCurrent(number)) {
+                return;
+            }
+            if (!context().ownership().isBootstrapped()) {
+                decideSoon(number, ticker.getAsLong());
+                return;
+            }
+            List<String> members = serving(context().view());
+            ask(members)
+                    .thenAcceptAsync(
+                            statuses -> decide(number, sinceNanos, members, statuses),
+                            context().timer());
+        });
+    }
+
+    /** Returns the statuses of the members that respond. */
+    private CompletionStage<Collection<RecoveryStatus>> ask(Collection<String> members) {
+        Queue<RecoveryStatus> statuses = new ConcurrentLinkedQueue<>();
+        List<CompletionStage<?>> calls = new ArrayList<>();
+        for (String member : members) {
+            calls.add(context()
+                    .peers()
+                    .call(member, context().view(), peer -> peer.hello(context().callDeadline()))
+                    .thenAcceptAsync(
+                            status -> {
+                                statuses.add(status.recovery());
+                                heard(member, status.recovery());
+                            },
+                            context().timer()));
+        }
+        return Futures.all(calls).thenApply(done -> statuses);
+    }
+
+    private synchronized void decide(
+            int number, long sinceNanos, List<String> members, Collection<RecoveryStatus> statuses) {
+        Checkpoint checkpoint = held;
+        if (!isCurrent(number) || checkpoint == null) {
+            return;
+        }
+        long nowNanos = ticker.getAsLong();
+        boolean silent = statuses.size() < members.size();
+        if (!statuses.stream().allMatch(RecoveryStatus::isRecovering)
+                || (silent && nowNanos - sinceNanos > SILENCE_MAX.toNanos())) {
+            if (!checkpoint.changes().isEmpty()) {
+                log.info("discarding the checkpoint of leases, because the cluster has kept running");
+            }
+            recovering = false;
+            finish();
+        } else if (silent
+                || !members.equals(serving(context().view()))
+                || !Objects.requireNonNull(started).features().getAsBoolean()) {
+            decideSoon(number, sinceNanos);
+        } else {
+            OptionalLong endNanos = statuses.stream()
+                    .mapToLong(status -> nowNanos + TimeUnit.MILLISECONDS.toNanos(status.leftMillis()))
+                    .max();
+            restore(number, checkpoint, endNanos);
+        }
+    }
+
+    /** @param endNanos when the recovery of the serving members ends, if there are any */
+    private void restore(int number, Checkpoint checkpoint, OptionalLong endNanos) {
+        boolean complete = checkpoint.complete() && context().view().isAlone();
+        List<Change> changes = applicable(checkpoint, complete);
+        long beganNanos = ticker.getAsLong();
+        // The other nodes must learn of the restored leases before they stop marking their results.
+        long stopNanos = starting && endNanos.isPresent()
+                ? endNanos.getAsLong() - leaseNanos / 3
+                : beganNanos + REPLAY_MAX.toNanos();
+        new CheckpointReplay(context(), () -> isCurrent(number) && stopNanos - ticker.getAsLong() > 0)
+                .run(changes)
+                .thenAccept(whole -> {
+                    if (!isCurrent(number)) {
+                        return;
+                    }
+                    long count = changes.stream()
+                            .filter(Change.RecordCopy.class::isInstance)
+                            .count();
+                    if (count > 0) {
+                        log.info(
+                                "restored {}{} from the checkpoint in {} ms",
+                                whole ? "" : "only some of ",
+                                Plural.of(count, "lease"),
+                                TimeUnit.NANOSECONDS.toMillis(ticker.getAsLong() - beganNanos));
+                    }
+                    if (isIncomplete() && !(complete && whole)) {
+                        recoverUntil(endNanos.orElse(ticker.getAsLong() + leaseNanos));
+                    }
+                    finish();
+                });
+    }
+
+    /** Omits what belongs to an earlier namespace of the same name, and what could delete a persistent registration. */
+    private List<Change> applicable(Checkpoint checkpoint, boolean complete) {
+        Map<Namespace, Long> epochs = epochs();
+        List<Change> changes = new ArrayList<>(checkpoint.changes().size());
+        for (Change change : checkpoint.changes()) {
+            Namespace namespace = StoreKeys.namespace(change.id());
+            Long epoch = epochs.get(namespace);
+            if ((namespace.isDefault()
+                            || (epoch != null
+                                    && epoch.equals(checkpoint.epochs().get(namespace))))
+                    && local.findPersistent(change.id())
+                            .filter(PersistentCopy::isLive)
+                            .isEmpty()) {
+                changes.add(change instanceof Change.RecordCopy record ? record.withRestored(!complete) : change);
+            }
+        }
+        return changes;
+    }
+
+    private synchronized void finish() {
+        held = null;
+        decided = true;
+        starting = false;
+        local.checkpoint().ifPresent(LeaseCheckpoint::resume);
+    }
+
+    // ------------------------------------------------------------ the marks
+
+    private synchronized void recoverUntil(long endNanos) {
+        if (!recovering) {
+            log.warn(
+                    "the latest registrations before the restart may be missing; results are marked degraded for {} s",
+                    Math.max(0, TimeUnit.NANOSECONDS.toSeconds(endNanos - ticker.getAsLong() + 500_000_000)));
+        }
+        recoveredNanos = recovering ? Math.max(recoveredNanos, endNanos) : endNanos;
+        recovering = true;
+        startPolling();
+    }
+
+    @GuardedBy("this")
+    private void startPolling() {
+        if (!polling) {
+            polling = true;
+            context().timer().execute(this::poll);
+        }
+    }
+
+    /** Follows the restored leases of the other members, whose postings this node may have. Also ends the recovery. */
+    private void poll() {
+        ClusterView view = context().view();
+        boolean last = ticker.getAsLong() - recoveredNanos >= 0;
+        List<String> others = view.reachable().keySet().stream()
+                .filter(member -> !member.equals(view.self()))
+                .toList();
+        ask(others).thenRunAsync(() -> polled(last), context().timer());
+    }
+
+    /** @param last whether the round began after the end of the recovery, so that it has seen all restored leases */
+    private synchronized void polled(boolean last) {
+        long leftNanos = recoveredNanos - ticker.getAsLong();
+        publishRestored(context().view());
+        if (recovering && last && leftNanos <= 0 && held == null) {
+            recovering = false;
+            log.info("the recovery has ended: every instance has had the time to register again");
+        }
+        polling = !context().isClosed()
+                && (recovering
+                        || !restoredByMember.isEmpty()
+                        || !local.restoredIn().isEmpty());
+        if (polling) {
+            long intervalNanos = Math.min(POLL_INTERVAL_MAX.toNanos(), leaseNanos / POLLS_PER_RECOVERY_MIN);
+            long delayNanos = recovering && leftNanos > 0 ? Math.min(intervalNanos, leftNanos) : intervalNanos;
+            context().timer().after(Duration.ofNanos(delayNanos), this::poll);
+        }
+    }
+}

@@ -1,0 +1,251 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.server.node.disk;
+
+import io.tagbahn.model.Namespace;
+import io.tagbahn.server.cluster.replica.CheckpointStore;
+import io.tagbahn.server.protocol.Change;
+import io.tagbahn.server.protocol.Checkpoint;
+import io.tagbahn.server.replication.BatchLimits;
+import io.tagbahn.text.Causes;
+import io.tagbahn.text.DurableFiles;
+import io.tagbahn.text.FileState;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.FileTime;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps the checkpoint of leases in an append-only file, which is replaced atomically once it has doubled in size. See {@link
+ * CheckpointFormat} for its content. Thread-safe.
+ *
+ * <p>After a crash, the file's modification time tells when the checkpoint was last current.
+ *
+ * <p>The {@link Manifest} has the fingerprint of the header alone. A release without checkpoints finds that the file does not match,
+ * and removes the entry. A file without an entry has therefore missed a whole run of the node, and is not used.
+ */
+public final class CheckpointFile implements CheckpointStore, AutoCloseable {
+
+    static final String NAME = "lease-checkpoint";
+
+    /** A small file is not worth compacting. */
+    static final long COMPACTION_SLACK_BYTES = 8 << 20;
+
+    /** The free space that the checkpoint leaves to the files that hold acknowledged changes. */
+    private static final long RESERVE_BYTES = 1 << 20;
+
+    private static final Logger log = LoggerFactory.getLogger(CheckpointFile.class);
+
+    private final DataDirectory directory;
+    private final Path file;
+    private final InstantSource clock;
+    private final BatchedWriter writer;
+
+    /** The first one stays in the queue until it has succeeded. */
+    private final Queue<DiskWriter.Write> writes = new ConcurrentLinkedQueue<>();
+
+    private volatile boolean altered;
+
+    // Changed by one write at a time.
+    private volatile long validBytes;
+    private volatile long compactAtBytes = Long.MAX_VALUE;
+    /** The file as the last write left it. */
+    private volatile FileState state = FileState.MISSING;
+
+    public CheckpointFile(DataDirectory directory, InstantSource clock) {
+        this.directory = directory;
+        this.file = directory.file(NAME);
+        this.clock = clock;
+        this.writer = new BatchedWriter(directory.writer(), DiskWriter.Content.CHECKPOINT, file, this::writeQueued);
+    }
+
+    /** Removes the checkpoint of a node that no longer keeps one, because it is about to become outdated. */
+    public void remove() {
+        directory.manifest().put(NAME, Fingerprint.ABSENT, Fingerprint.ABSENT);
+        directory.writer().writeOrRetry(DiskWriter.Content.CHECKPOINT, file, () -> DurableFiles.delete(file));
+    }
+
+    /**
+     * Reads the checkpoint of the last run. Call once, before the first write. From then on, the file shows that the node has not
+     * stopped gracefully.
+     *
+     * @param changesMax the most records and tombstones that the store can hold
+     * @return {@link Checkpoint#LOST} if registrations may have been lost, and empty if there is nothing to recover from
+     */
+    public Optional<Checkpoint> load(Duration ageMax, long changesMax) {
+        Optional<Checkpoint> loaded = Optional.empty();
+        boolean listed = directory.manifest().entries().containsKey(NAME);
+        if (listed || Files.exists(file)) {
+            try {
+                loaded = read(listed, ageMax, changesMax);
+            } catch (IOException e) {
+                log.warn(
+                        "starting without {}: {}",
+                        file,
+                        e instanceof NoSuchFileException ? "it is missing" : Causes.reason(e));
+                loaded = Optional.of(Checkpoint.LOST);
+                if (Files.exists(file)) {
+                    // The next start must not use it either, even if it can then be read.
+                    directory.manifest().put(NAME, Fingerprint.ABSENT, Fingerprint.ABSENT);
+                }
+            }
+        } else if (directory.lastUse().isPresent()) {
+            log.info("starting without {}: the last run kept no checkpoint", file);
+        }
+        if (loaded.isEmpty()) {
+            writes.add(() -> writeBase(List.of(), Map.of()));
+            directory.writer().writeOrRetry(DiskWriter.Content.CHECKPOINT, file, this::writeQueued);
+        }
+        directory.watch(depth -> noticeAlteration());
+        return loaded;
+    }
+
+    private Optional<Checkpoint> read(boolean listed, Duration ageMax, long changesMax) throws IOException {
+        if (!listed) {
+            throw new IOException("the manifest does not list it, as after a run of an earlier release");
+        }
+        try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
+            if (channel.size() > Runtime.getRuntime().maxMemory() / 2) {
+                throw new IOException("it is larger than half of the heap");
+            }
+            CheckpointFormat.Contents contents = CheckpointFormat.read(channel, changesMax, clock.millis());
+            boolean complete = contents.checkpoint().complete();
+            FileTime current =
+                    complete ? FileTime.fromMillis(contents.writtenMillis()) : Files.getLastModifiedTime(file);
+            // Unlike a write, this also succeeds on a full disk.
+            channel.truncate(contents.openBytes()).force(true);
+            Files.setLastModifiedTime(file, current);
+            Duration age = Duration.between(current.toInstant(), clock.instant());
+            if (age.abs().compareTo(ageMax) > 0) {
+                log.info(
+                        "starting without {}: it was last current at {}, which is not within lease.tombstone",
+                        file,
+                        current.toInstant());
+                return complete ? Optional.empty() : Optional.of(Checkpoint.LOST);
+            }
+            return Optional.of(contents.checkpoint());
+        }
+    }
+
+    @Override
+    public void replace(List<Change> changes, Map<Namespace, Long> epochs) {
+        request(() -> writeBase(changes, epochs));
+    }
+
+    @Override
+    public void append(List<Change> changes) {
+        request(() -> writeMore(changes, false));
+    }
+
+    @Override
+    public void markComplete() {
+        request(() -> writeMore(List.of(), true));
+    }
+
+    @Override
+    public void touch() {
+        request(() -> {
+            if (isIntact()) {
+                stamp(FileTime.from(clock.instant()));
+            }
+        });
+    }
+
+    @Override
+    public boolean isBusy() {
+        return !writes.isEmpty();
+    }
+
+    @Override
+    public boolean needsReplacing() {
+        return altered || validBytes >= compactAtBytes;
+    }
+
+    private void request(DiskWriter.Write write) {
+        writes.add(write);
+        writer.request();
+    }
+
+    private void writeQueued() throws IOException {
+        for (DiskWriter.Write write = writes.peek(); write != null; write = writes.peek()) {
+            directory.prepareFor(NAME);
+            write.run();
+            writes.remove();
+        }
+    }
+
+    private void writeBase(List<Change> changes, Map<Namespace, Long> epochs) throws IOException {
+        checkSpace(changes);
+        Instant now = clock.instant();
+        DurableFiles.replace(file, channel -> CheckpointFormat.writeBase(channel, changes, epochs, now.toEpochMilli()));
+        stamp(FileTime.from(now));
+        directory.manifest().confirm(NAME, Fingerprint.of(CheckpointFormat.HEADER));
+        validBytes = state.bytes();
+        compactAtBytes = 2 * state.bytes() + COMPACTION_SLACK_BYTES;
+        altered = false;
+    }
+
+    /** Writes nothing to a file that has been altered. Its replacement will have the changes. */
+    private void writeMore(List<Change> changes, boolean complete) throws IOException {
+        if (!isIntact()) {
+            return;
+        }
+        checkSpace(changes);
+        FileTime current = state.modified();
+        try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
+            Instant now = clock.instant();
+            channel.truncate(validBytes).position(validBytes);
+            CheckpointFormat.append(channel, changes, complete, now.toEpochMilli());
+            validBytes = channel.position();
+            current = FileTime.from(now);
+        } finally {
+            stamp(current); // A failed write must not make the checkpoint look younger.
+        }
+    }
+
+    private void checkSpace(List<Change> changes) throws IOException {
+        long bytes = changes.stream().mapToLong(BatchLimits::bytesOf).sum();
+        long free = directory.file(".").toFile().getUsableSpace();
+        // Some file systems cannot tell, and report neither size.
+        if (free < bytes + RESERVE_BYTES && directory.file(".").toFile().getTotalSpace() > 0) {
+            throw new IOException("the disk has only " + free + " free bytes, which are left to the other files");
+        }
+    }
+
+    private void stamp(FileTime current) throws IOException {
+        Files.setLastModifiedTime(file, current);
+        state = FileState.of(file);
+    }
+
+    private boolean isIntact() {
+        if (!altered && !FileState.of(file).equals(state)) {
+            altered = true;
+            log.warn("{} was removed or changed while the node was running; writing it again", file);
+        }
+        return !altered;
+    }
+
+    private void noticeAlteration() {
+        if (validBytes > 0 && !isBusy() && !FileState.of(file).equals(state)) {
+            request(this::isIntact); // A write may have begun meanwhile, so its thread must confirm this.
+        }
+    }
+
+    /** Waits for the queued writes. */
+    @Override
+    public void close() {
+        writer.close();
+    }
+}

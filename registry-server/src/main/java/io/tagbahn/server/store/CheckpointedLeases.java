@@ -1,0 +1,118 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.server.store;
+
+import io.tagbahn.model.InstanceId;
+import io.tagbahn.model.Namespace;
+import io.tagbahn.model.StoreKeys;
+import io.tagbahn.server.protocol.Change;
+import io.tagbahn.server.protocol.StatusOverride;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+
+/**
+ * The store as a checkpoint sees it: what to save, and which leases have been restored and still await a heartbeat. Confined to
+ * the store's writer, unless a method says otherwise.
+ */
+public final class CheckpointedLeases {
+
+    /** By default, clients send a registration with more tags in several parts, which all have the same generation. */
+    static final int TAGS_IN_ONE_PART = 10_000;
+
+    private final StoreState state;
+
+    /** The number of restored leases in each namespace that has any. */
+    private final Map<Namespace, Integer> restored = new ConcurrentHashMap<>();
+
+    private Consumer<InstanceId> changeListener = id -> {};
+
+    CheckpointedLeases(StoreState state) {
+        this.state = state;
+    }
+
+    /** Sets the listener for the instances whose {@link #latest} state may have changed. A heartbeat is not a change. */
+    public void onChange(Consumer<InstanceId> listener) {
+        changeListener = listener;
+    }
+
+    void changed(InstanceId id) {
+        changeListener.accept(id);
+    }
+
+    /** Returns an instance's leased record or its deregistration. If it has neither, returns the end of a lease. */
+    public Change latest(InstanceId id, Now now) {
+        StoredInstance stored = state.find(id);
+        if (stored != null && stored.hasLease()) {
+            return record(stored, stored.leaseMillis());
+        }
+        return state.tombstones
+                .get(id, now.nanos())
+                .filter(tombstone -> stored == null)
+                .map(Tombstone::removal)
+                .orElseGet(() -> new Change.Removal(id, 1, true));
+    }
+
+    /** Visits the leased records and the deregistrations of a bucket. */
+    public void forEach(int bucket, Now now, Consumer<Change> visitor) {
+        state.forEach(bucket, stored -> {
+            if (stored.hasLease()) {
+                visitor.accept(record(stored, stored.leaseMillis()));
+            }
+        });
+        for (Tombstone tombstone : state.tombstones.sorted(bucket, now.nanos())) {
+            if (!tombstone.ended() && state.find(tombstone.id()) == null) {
+                visitor.accept(tombstone.removal());
+            }
+        }
+    }
+
+    /** Omits the status override, which has a file of its own. */
+    private static Change.RecordCopy record(StoredInstance stored, long leftMillis) {
+        return new Change.RecordCopy(
+                stored.instance(),
+                List.of(stored.entries()),
+                stored.generation(),
+                stored.leaseMillis(),
+                leftMillis,
+                StatusOverride.NONE,
+                stored.origin(),
+                stored.verdict());
+    }
+
+    /** Returns true if the checkpoint may have only the first parts of a registration. A heartbeat cannot confirm such a record. */
+    static boolean mayLackTags(StoredInstance stored) {
+        return stored.isRestored() && stored.entries().length > TAGS_IN_ONE_PART;
+    }
+
+    void restored(StoredInstance stored, boolean isRestored) {
+        if (stored.isRestored() != isRestored) {
+            stored.restored(isRestored);
+            restored.merge(
+                    StoreKeys.namespace(stored.id()),
+                    isRestored ? 1 : -1,
+                    (count, change) -> count + change == 0 ? null : count + change);
+        }
+    }
+
+    /** Returns a live view of the namespaces that have restored leases. Thread-safe. */
+    public Set<Namespace> restoredIn() {
+        return restored.keySet();
+    }
+
+    /** Removes the restored leases without leaving tombstones, and returns their records. */
+    public List<Change> withdraw(Now now) {
+        List<Change> withdrawn = new ArrayList<>();
+        for (int bucket = 0; bucket < Buckets.COUNT && !restored.isEmpty(); bucket++) {
+            for (StoredInstance stored : state.sorted(bucket)) {
+                if (stored.isRestored()) {
+                    withdrawn.add(record(stored, state.leftMillis(stored, now)));
+                    state.forget(stored, now);
+                }
+            }
+        }
+        return withdrawn;
+    }
+}

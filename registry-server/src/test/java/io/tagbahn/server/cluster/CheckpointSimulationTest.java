@@ -1,0 +1,251 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.server.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tagbahn.model.DegradedReason;
+import io.tagbahn.model.HostPort;
+import io.tagbahn.model.Instance;
+import io.tagbahn.model.InstanceId;
+import io.tagbahn.model.LeaseRef;
+import io.tagbahn.model.RegisterMode;
+import io.tagbahn.model.RegisterRequest;
+import io.tagbahn.model.ServiceName;
+import io.tagbahn.model.Tag;
+import io.tagbahn.server.cluster.SimulatedCluster.SimulatedNode;
+import io.tagbahn.server.cluster.read.LookupResult;
+import io.tagbahn.server.protocol.RegisterCommand;
+import io.tagbahn.server.sim.Seeds;
+import io.tagbahn.server.sim.SwimCluster;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** When the nodes of a cluster restore their checkpoints, and what they mark. The default lease is 30 s. */
+class CheckpointSimulationTest {
+
+    private static final Duration HOUR = Duration.ofHours(1);
+    private static final Duration RECOVERY = Duration.ofSeconds(32);
+    private static final Duration SAVED = Duration.ofSeconds(2);
+    private static final String SERVICE = "cards";
+
+    private SimulatedCluster cluster = new SimulatedCluster(1, 3);
+
+    private void start(long seed, int nodes, int replicas) {
+        cluster = new SimulatedCluster(seed, replicas);
+        cluster.repairInterval = Duration.ofSeconds(30);
+        cluster.checkpoints.enable();
+        cluster.startAll(nodes);
+    }
+
+    private <T> T await(Function<Cluster, CompletionStage<T>> request, SimulatedNode node) {
+        CompletableFuture<T> response = request.apply(node.cluster).toCompletableFuture();
+        assertThat(cluster.runUntil(response::isDone, Duration.ofSeconds(3))).isTrue();
+        return response.join();
+    }
+
+    private <T> T await(Function<Cluster, CompletionStage<T>> request) {
+        return await(request, cluster.running().get(0));
+    }
+
+    private LeaseRef register(String id, Duration lease, String... tags) {
+        Instance instance = Instance.of(new ServiceName(SERVICE), HostPort.parse("10.0.0.1:80"))
+                .withId(new InstanceId(id));
+        RegisterCommand command = RegisterCommand.of(new RegisterRequest(
+                instance,
+                Stream.of(tags).map(Tag::parse).toList(),
+                Optional.of(lease),
+                RegisterMode.REPLACE,
+                OptionalLong.empty()));
+        return new LeaseRef(
+                instance.id(),
+                await(node -> node.coordinator().register(command, cluster.deadline()))
+                        .generation());
+    }
+
+    private void deregister(LeaseRef lease) {
+        await(node -> node.coordinator().deregister(lease, cluster.deadline()));
+    }
+
+    private void renew(List<LeaseRef> leases) {
+        assertThat(await(node -> node.coordinator().heartbeat(leases, cluster.deadline()))
+                        .unknown())
+                .isEmpty();
+    }
+
+    private void assertEverywhere(String entry, DegradedReason mark, List<LeaseRef> expected) {
+        for (SimulatedNode via : cluster.running()) {
+            LookupResult found = await(node -> node.find(List.of(entry), cluster.deadline()), via);
+            assertThat(found.peers().get(0))
+                    .as("%s via %s", entry, via.id)
+                    .extracting(peer -> peer.instance().id())
+                    .containsExactlyInAnyOrderElementsOf(leases(expected));
+            assertThat(found.degradedReason()).as("%s via %s", entry, via.id).isEqualTo(mark);
+        }
+    }
+
+    private static List<InstanceId> leases(List<LeaseRef> leases) {
+        return leases.stream().map(LeaseRef::instanceId).toList();
+    }
+
+    private void killAll() {
+        cluster.running().forEach(node -> cluster.kill(node.id));
+    }
+
+    private void awaitReady(int nodes) {
+        assertThat(cluster.runUntil(
+                        () -> cluster.running().size() == nodes && cluster.allReady(), Duration.ofSeconds(60)))
+                .isTrue();
+    }
+
+    @Test
+    void nodeThatRejoinsARunningClusterRevivesNothing() {
+        start(1, 3, 3);
+        LeaseRef live = register("live", HOUR);
+        register("expired", Duration.ofSeconds(10));
+        LeaseRef gone = register("deregistered", HOUR);
+        cluster.run(SAVED);
+        cluster.kill("n2");
+        deregister(gone);
+        cluster.run(Duration.ofSeconds(15));
+
+        cluster.start(2);
+        awaitReady(3);
+
+        assertEverywhere(SERVICE, DegradedReason.NONE, List.of(live));
+    }
+
+    @Seeds(count = 4)
+    void checkpointsOfDifferentAgesAreUnitedInAnyOrder(long seed) {
+        start(seed, 5, 2);
+        List<LeaseRef> live = new ArrayList<>();
+        for (int i = 0; i < 40; i++) {
+            live.add(register("i" + i, HOUR, "old-" + i));
+        }
+        cluster.run(SAVED);
+        List<Integer> order = new ArrayList<>(List.of(0, 1, 2, 3, 4));
+        Random random = new Random(seed);
+        Collections.shuffle(order, random);
+        order.subList(0, 2).forEach(node -> cluster.checkpoints.freeze("n" + node));
+        for (int i = 0; i < 20; i++) {
+            live.set(i, register("i" + i, HOUR, "new-" + i));
+            deregister(live.remove(20));
+        }
+        cluster.run(SAVED);
+        killAll();
+
+        Collections.shuffle(order, random);
+        for (int node : order) {
+            cluster.start(node);
+            cluster.run(Duration.ofMillis(random.nextInt(3_000)));
+        }
+        awaitReady(5);
+
+        assertEverywhere(SERVICE, DegradedReason.INCOMPLETE, live);
+        for (int i = 0; i < 20; i++) {
+            assertEverywhere("new-" + i, DegradedReason.INCOMPLETE, List.of(live.get(i)));
+        }
+        renew(live);
+        // Former homes get no heartbeats, so the mark lasts until they have handed over their records.
+        cluster.run(RECOVERY.multipliedBy(2));
+        assertEverywhere(SERVICE, DegradedReason.NONE, live);
+        for (int i = 0; i < 20; i++) {
+            assertEverywhere("old-" + i, DegradedReason.NONE, List.of());
+            assertEverywhere("old-" + (20 + i), DegradedReason.NONE, List.of());
+        }
+    }
+
+    @Test
+    void everyOwnerMarksALongLeaseUntilItsHeartbeat() {
+        start(1, 5, 1);
+        String[] tags = IntStream.range(0, 20).mapToObj(i -> "tag-" + i).toArray(String[]::new);
+        List<LeaseRef> lease = List.of(register("slow", HOUR, tags));
+        cluster.run(SAVED);
+        killAll();
+        cluster.startAll(5);
+        cluster.run(RECOVERY);
+        cluster.start(5);
+        awaitReady(6);
+
+        Stream.of(tags).forEach(tag -> assertEverywhere(tag, DegradedReason.EXPIRY_PAUSED, lease));
+
+        deregister(lease.get(0));
+        cluster.run(SAVED);
+        Stream.of(tags).forEach(tag -> assertEverywhere(tag, DegradedReason.NONE, List.of()));
+    }
+
+    @Test
+    void newNodeSharesTheMarkOfARecoveringClusterAndDoesNotProlongIt() {
+        start(1, 2, 1);
+        killAll();
+        cluster.startAll(2);
+        cluster.run(Duration.ofSeconds(15));
+        cluster.start(2);
+        awaitReady(3);
+
+        assertThat(cluster.running()).allMatch(node -> node.cluster.ownership().isDegraded());
+        cluster.run(Duration.ofSeconds(15));
+        assertThat(cluster.running()).noneMatch(node -> node.cluster.ownership().isDegraded());
+    }
+
+    @Seeds(count = 3)
+    void nodeThatWasOnlyCutOffTakesItsCheckpointBack(long seed) {
+        start(seed, 3, 3);
+        LeaseRef live = register("live", HOUR);
+        register("expired", Duration.ofSeconds(40));
+        cluster.run(SAVED);
+        cluster.kill("n2");
+        cluster.run(Duration.ofSeconds(15));
+        cluster.members.network().side(SwimCluster.address(2), 1);
+        cluster.start(2);
+        assertThat(cluster.runUntil(
+                        () -> cluster.running().size() == 3
+                                && cluster.node("n2").cluster.isReady(),
+                        RECOVERY))
+                .isTrue();
+        assertThat(cluster.node("n2").store.instanceCount()).isEqualTo(2);
+
+        cluster.members.network().heal();
+
+        InstanceId expired = new InstanceId("expired");
+        assertThat(cluster.runUntil(
+                        () -> cluster.node("n0").store.contains(expired)
+                                || cluster.node("n1").store.contains(expired),
+                        Duration.ofSeconds(25)))
+                .as("revived")
+                .isFalse();
+        awaitReady(3);
+        assertEverywhere(SERVICE, DegradedReason.NONE, List.of(live));
+    }
+
+    @Test
+    void nodesThatRestartWithoutANetworkUniteTheirCheckpointsOnceItIsBack() {
+        start(1, 3, 3);
+        List<LeaseRef> live = List.of(register("a", HOUR), register("b", HOUR));
+        cluster.run(SAVED);
+        killAll();
+        for (int node = 0; node < 3; node++) {
+            cluster.members.network().side(SwimCluster.address(node), node);
+            cluster.start(node);
+        }
+        cluster.run(RECOVERY);
+
+        cluster.members.network().heal();
+        awaitReady(3);
+        cluster.run(SAVED);
+
+        renew(live);
+        cluster.run(RECOVERY);
+        assertEverywhere(SERVICE, DegradedReason.NONE, live);
+    }
+}

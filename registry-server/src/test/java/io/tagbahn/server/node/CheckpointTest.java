@@ -1,0 +1,384 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.server.node;
+
+import static io.tagbahn.server.node.TestingCaller.instance;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.tagbahn.server.access.Token;
+import io.tagbahn.server.node.disk.TokenInbox;
+import io.tagbahn.thrift.LeaseRef;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What a single node serves after a restart, with a real disk. */
+class CheckpointTest {
+
+    private static final Map<String, String> BRIEF_RECOVERY = Map.of("lease.default", "1s");
+
+    @TempDir
+    private Path folder;
+
+    private Node node;
+    private TestingWeb web;
+
+    /** How far the node's wall clock is ahead. */
+    private volatile Duration skew = Duration.ZERO;
+
+    private void start(Map<String, String> more) {
+        Map<String, String> settings = new HashMap<>(TestingConsul.SETTINGS);
+        settings.putAll(Map.of("node.listen", "127.0.0.1:0", "node.drain", "0s", "node.data-dir", folder.toString()));
+        settings.putAll(more);
+        node = Node.start(
+                NodeConfig.parse(settings),
+                new Node.Sources(System::nanoTime, () -> Instant.now().plus(skew), new SecureRandom()));
+        web = new TestingWeb(node.httpAddress().orElseThrow());
+    }
+
+    @BeforeEach
+    void start() {
+        start(Map.of());
+    }
+
+    @AfterEach
+    void stop() {
+        node.kill();
+    }
+
+    private static void eventually(Callable<Boolean> condition) {
+        await().pollInterval(Duration.ofMillis(20)).until(condition);
+    }
+
+    private Path file() {
+        return folder.resolve("lease-checkpoint");
+    }
+
+    private long register(String id) {
+        return register(id, "", 3_600_000);
+    }
+
+    private long register(String id, String query, int leaseMillis) {
+        TestingWeb.Answer answer = web.put(
+                "/v1/instances/" + id + query,
+                "{'service': 'cards', 'host': '10.0.0.1', 'port': 80, 'leaseMillis': " + leaseMillis + "}");
+        assertThat(answer.status()).as(answer.response().body()).isEqualTo(200);
+        return answer.json().path("generation").asLong();
+    }
+
+    private boolean renews(String id, long generation) {
+        try (TestingCaller caller = new TestingCaller(node.address())) {
+            return caller.heartbeat(new LeaseRef(id, generation)).getUnknown().isEmpty();
+        }
+    }
+
+    private List<String> ids(String query) {
+        return web.get("/v1/instances" + query).json().path("instances").findValuesAsText("id");
+    }
+
+    private String mark() {
+        return web.get("/v1/instances").json().path("degradedReason").asText("NONE");
+    }
+
+    private void awaitSaved(String id) {
+        eventually(() -> Files.readString(file(), StandardCharsets.ISO_8859_1).contains(id));
+    }
+
+    @Test
+    void gracefulRestartKeepsLeasesOverridesAndDeregistrationsWithoutAMark() {
+        assertThat(mark()).isEqualTo("NONE");
+        assertThat(node.cluster().ownership().mayLackLeases()).isFalse();
+        long kept = register("kept");
+        register("drained");
+        web.put("/v1/instances/drained/status", "{'status': 'draining'}");
+        long gone = register("gone");
+        web.delete("/v1/instances/gone");
+
+        for (int restarts = 0; restarts < 2; restarts++) {
+            node.close();
+            start();
+
+            assertThat(mark()).isEqualTo("NONE");
+            assertThat(ids("")).containsExactlyInAnyOrder("kept", "drained");
+            assertThat(web.get("/v1/instances/drained").json().path("status").asText())
+                    .isEqualTo("DRAINING");
+        }
+        assertThat(renews("kept", kept)).isTrue();
+        assertThat(web.put(
+                                "/v1/instances/gone",
+                                "{'service': 'cards', 'host': '10.0.0.1', 'port': 80, 'generation': " + gone + "}")
+                        .status())
+                .as("a late copy of the registration")
+                .isEqualTo(409);
+    }
+
+    @Test
+    void failedCheckStillHidesItsInstance() throws IOException {
+        int closedPort;
+        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            closedPort = socket.getLocalPort();
+        }
+        web.put(
+                "/v1/instances/down",
+                "{'service': 'db', 'host': '127.0.0.1', 'port': " + closedPort
+                        + ", 'check': {'kind': 'TCP', 'intervalMillis': 500, 'down': 2}}");
+        eventually(() ->
+                web.get("/v1/instances/down").json().path("status").asText().equals("OUT_OF_SERVICE"));
+        node.close();
+
+        start();
+
+        assertThat(web.get("/v1/instances/down").json().path("status").asText()).isEqualTo("OUT_OF_SERVICE");
+    }
+
+    @Test
+    void afterACrashResultsAreMarkedUntilEveryRestoredLeaseIsRenewedOrHasExpired() {
+        node.close();
+        start(BRIEF_RECOVERY);
+        register("silent", "", 4_000);
+        long renewed = register("renewed");
+        long late = register("late-heartbeat");
+        awaitSaved("late-heartbeat");
+        node.kill();
+
+        start(BRIEF_RECOVERY);
+
+        assertThat(renews("renewed", renewed)).isTrue();
+        eventually(() -> mark().equals("EXPIRY_PAUSED") && !ids("").contains("silent"));
+        assertThat(ids("")).containsExactlyInAnyOrder("renewed", "late-heartbeat");
+        assertThat(renews("late-heartbeat", late)).isTrue();
+        assertThat(mark()).isEqualTo("NONE");
+    }
+
+    @Test
+    void consulServesACheckpointAfterACrashButKnowsNoLeader() {
+        register("cards-1");
+        awaitSaved("cards-1");
+        node.kill();
+
+        start();
+
+        TestingConsul consul = TestingConsul.of(node);
+        eventually(() -> consul.get("health/service/cards").status() == 200);
+        assertThat(consul.ids("cards")).containsExactly("cards-1");
+        assertThat(consul.get("health/service/cards").header("x-consul-knownleader"))
+                .isEqualTo("false");
+        assertThat(mark()).isEqualTo("INCOMPLETE");
+    }
+
+    @Test
+    void gracefulRestartDoesNotEndTheMarkOfACrash() {
+        node.kill();
+        start();
+        register("cards-1");
+        node.close();
+
+        start();
+
+        assertThat(ids("")).containsExactly("cards-1");
+        assertThat(mark()).isEqualTo("INCOMPLETE");
+    }
+
+    @Test
+    void crashAfterAGracefulRestartIsMarkedEvenIfNothingCouldBeWritten() throws IOException {
+        register("cards-1");
+        node.close();
+        Path obstacle = Files.createDirectory(folder.resolve("lease-checkpoint.new"));
+        start();
+        assertThat(web.delete("/v1/instances/cards-1").status()).isEqualTo(204);
+        eventually(() ->
+                web.get("/metrics").response().body().contains("tagbahn_disk_unsaved_files{content=\"checkpoint\"} 1"));
+        assertThat(web.put("/v1/instances/db", "{'service': 'db', 'host': '10.0.0.2', 'port': 1, 'persistent': true}")
+                        .status())
+                .isEqualTo(200);
+        node.close();
+        Files.delete(obstacle);
+
+        start();
+
+        assertThat(ids("")).containsExactlyInAnyOrder("cards-1", "db");
+        assertThat(mark()).isEqualTo("INCOMPLETE");
+    }
+
+    @Test
+    void heartbeatsWriteNothingButKeepTheCheckpointCurrent() throws IOException {
+        Map<String, String> settings = Map.of("lease.tombstone", "6s");
+        node.close();
+        start(settings);
+        long generation = register("cards-1");
+        awaitSaved("cards-1");
+
+        skew = Duration.ofHours(1);
+        long touchedAfter = System.currentTimeMillis() + Duration.ofMinutes(59).toMillis();
+        eventually(() -> Files.getLastModifiedTime(file()).toMillis() > touchedAfter);
+        byte[] saved = Files.readAllBytes(file());
+        FileTime touched = Files.getLastModifiedTime(file());
+        eventually(() -> renews("cards-1", generation)
+                && !Files.getLastModifiedTime(file()).equals(touched));
+        assertThat(file()).hasBinaryContent(saved);
+        node.kill();
+        start();
+
+        assertThat(ids("")).containsExactly("cards-1");
+    }
+
+    @Test
+    void checkpointOlderThanTheTombstonesIsNotUsed() {
+        register("cards-1");
+        node.close();
+        skew = Duration.ofMinutes(11);
+        start();
+        assertThat(ids("")).isEmpty();
+        assertThat(mark()).isEqualTo("NONE");
+
+        register("cards-2");
+        awaitSaved("cards-2");
+        node.kill();
+        skew = Duration.ofMinutes(22);
+        start();
+
+        assertThat(ids("")).isEmpty();
+        assertThat(mark()).isEqualTo("INCOMPLETE");
+    }
+
+    @Test
+    void runWithoutACheckpointInvalidatesTheOldOne() {
+        register("cards-1");
+        node.close();
+        start(Map.of("lease.checkpoint", "false"));
+        assertThat(ids("")).isEmpty();
+        assertThat(node.cluster().ownership().mayLackLeases()).isTrue();
+        register("cards-2");
+        node.close();
+        assertThat(file()).doesNotExist();
+
+        start();
+
+        assertThat(ids("")).isEmpty();
+    }
+
+    @Test
+    void removedCheckpointIsWrittenAgain() throws IOException {
+        register("cards-1");
+        awaitSaved("cards-1");
+
+        Files.delete(file());
+
+        eventually(() -> Files.exists(file()));
+        node.close();
+        start();
+        assertThat(ids("")).containsExactly("cards-1");
+        assertThat(mark()).isEqualTo("NONE");
+    }
+
+    @Test
+    void outdatedCheckpointBringsNothingIntoALaterNamespaceOfTheSameName() throws IOException {
+        for (String namespace : List.of("kept", "deleted", "recreated")) {
+            web.put("/v1/namespaces/" + namespace, "{}");
+            register("cards-1", "?ns=" + namespace, 3_600_000);
+        }
+        node.close();
+        start();
+        byte[] outdated = Files.readAllBytes(file());
+        assertThat(web.delete("/v1/namespaces/deleted?force=true").status()).isEqualTo(204);
+        assertThat(web.delete("/v1/namespaces/recreated?force=true").status()).isEqualTo(204);
+        web.put("/v1/namespaces/recreated", "{}");
+        node.kill();
+        Files.write(file(), outdated);
+
+        start();
+
+        assertThat(ids("?ns=kept")).containsExactly("cards-1");
+        assertThat(ids("?ns=recreated")).isEmpty();
+        assertThat(node.cluster().context().local().instanceCount()).isEqualTo(1);
+    }
+
+    @Test
+    void checkpointThatExceedsALoweredLimitIsMarked() {
+        List.of("a", "b", "c").forEach(this::register);
+        node.close();
+
+        start(Map.of("limits.instances", "2"));
+
+        assertThat(ids("")).hasSize(2);
+        assertThat(mark()).isEqualTo("INCOMPLETE");
+    }
+
+    @Test
+    void registrationThatMayLackItsLastPartsMustBeSentAgain() {
+        long generation;
+        try (TestingCaller caller = new TestingCaller(node.address())) {
+            String[] tags = IntStream.range(0, 10_000).mapToObj(i -> "tag-" + i).toArray(String[]::new);
+            generation = caller.register(instance("many-tags", "cards", "10.0.0.1", 80), tags)
+                    .getGeneration();
+        }
+        awaitSaved("tag-9999");
+        node.kill();
+
+        start();
+
+        assertThat(ids("")).containsExactly("many-tags");
+        assertThat(renews("many-tags", generation)).isFalse();
+    }
+
+    @Test
+    void revokedTokenCannotRenewARestoredLease() throws IOException {
+        node.close();
+        Token.Created admin = Token.bootstrap(Optional.empty(), Instant.now(), new SecureRandom());
+        TokenInbox.of(folder).put(admin.token());
+        String root = admin.text().reveal();
+        Map<String, String> settings = Map.of("access.mode", "tokens");
+        start(settings);
+        eventually(() -> send("GET", "/v1/tokens", "", root).status() == 200);
+        JsonNode created =
+                send("POST", "/v1/tokens", "{'scopes': ['register']}", root).json();
+        String token = created.path("token").asText();
+        long generation = send(
+                        "PUT",
+                        "/v1/instances/cards-1",
+                        "{'service': 'cards', 'host': '10.0.0.1', 'port': 80, 'leaseMillis': 4000}",
+                        token)
+                .json()
+                .path("generation")
+                .asLong();
+        assertThat(send("DELETE", "/v1/tokens/" + created.findValue("id").asText(), "", root)
+                        .status())
+                .isLessThan(300);
+        node.close();
+
+        start(settings);
+
+        assertThat(send("GET", "/v1/instances/cards-1", "", root).status()).isEqualTo(200);
+        eventually(() -> {
+            String heartbeat = "{'leases': [{'instanceId': 'cards-1', 'generation': " + generation + "}]}";
+            assertThat(send("POST", "/v1/heartbeats", heartbeat, token).status())
+                    .isEqualTo(403);
+            return send("GET", "/v1/instances/cards-1", "", root).status() == 404;
+        });
+    }
+
+    private TestingWeb.Answer send(String method, String path, String body, String token) {
+        return web.send(web.request(path)
+                .header("tagbahn-token", token)
+                .header("content-type", "application/json")
+                .method(method, TestingWeb.body(body)));
+    }
+}
