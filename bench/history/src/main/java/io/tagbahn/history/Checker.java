@@ -17,6 +17,7 @@ final class Checker {
     private static final List<Taxonomy> NO_INFERENCE = List.of(Taxonomy.EMPTY);
 
     private final Model model;
+    private final List<Interval> restorations;
     private final Findings findings;
     private final long firstTaxonomyNanos;
 
@@ -27,7 +28,8 @@ final class Checker {
     private long mustHold;
     private long mustLack;
 
-    Checker(Model model, List<Violation.Event> events) {
+    Checker(Model model, List<Interval> restorations, List<Violation.Event> events) {
+        this.restorations = restorations;
         this.model = model;
         this.findings = new Findings(events);
         this.firstTaxonomyNanos = model.firstTaxonomyNanos();
@@ -95,9 +97,13 @@ final class Checker {
     }
 
     private void checkNamespace(Result result, Query query, Observation observation, Answer answer) {
+        boolean mayBeOutdated = answer.mark() == Answer.Mark.EXPIRY_PAUSED && isRestoring(result);
         for (String id : new TreeSet<>(answer.instances())) {
             InstanceHistory instance = model.instance(id);
-            verify(result, query, instance, instance.expected(observation), true);
+            Expected expected = instance.expected(observation);
+            if (!(mayBeOutdated && (expected == Expected.UNREGISTERED || expected == Expected.EXCLUDED))) {
+                verify(result, query, instance, expected, true);
+            }
         }
         int cutOff = answer.total() - answer.instances().size();
         int required = 0;
@@ -115,12 +121,16 @@ final class Checker {
                 }
             }
         }
-        if (cutOff != 0 && (cutOff < required || cutOff > possible)) {
+        if (cutOff != 0 && (cutOff < required || (cutOff > possible && !mayBeOutdated))) {
             String claim = "has the total " + answer.total() + ", but "
                     + (answer.instances().size() + required) + " to "
                     + (answer.instances().size() + possible) + " instances match";
             report(Violation.Kind.WRONG_TOTAL, result, query, query.toString(), List.of(), claim);
         }
+    }
+
+    private boolean isRestoring(Result result) {
+        return restorations.stream().anyMatch(result.interval()::overlaps);
     }
 
     /** An incomplete result may be of any age, but it must not hold an instance that was always excluded. */
@@ -177,7 +187,8 @@ final class Checker {
             }
             possible |= expected != Expected.UNREGISTERED;
         }
-        if (!possible) {
+        // A listing does not record whether it is marked as possibly holding dead instances.
+        if (!possible && !isRestoring(result)) {
             verify(result, query, candidates.get(0), Expected.UNREGISTERED, listed);
         }
     }

@@ -35,6 +35,7 @@ public final class History {
     private final List<Partition> partitions = new ArrayList<>();
     private final List<Interval> stalls = new ArrayList<>();
     private final List<Interval> losses = new ArrayList<>();
+    private final List<Restoration> restorations = new ArrayList<>();
     private final List<Violation.Event> events = new ArrayList<>();
     private int size;
 
@@ -178,6 +179,17 @@ public final class History {
         losses.add(new Interval(nowNanos, nowNanos + during.toNanos()));
     }
 
+    /**
+     * Begins a restart of all nodes from their checkpoints. Meanwhile, a result that is marked as possibly holding dead instances
+     * may also hold deregistered ones. Unmarked results are checked as always. Call it just before the fault.
+     */
+    public synchronized Restoration restoration() {
+        event("all nodes restart from their checkpoints");
+        Restoration restoration = new Restoration(this);
+        restorations.add(restoration);
+        return restoration;
+    }
+
     /** Notes a fault, so that reports can show what preceded a violation. It does not affect the checks. */
     public synchronized void event(String description) {
         grow(1);
@@ -195,7 +207,10 @@ public final class History {
     public synchronized Report check() {
         List<Interval> partitioned =
                 partitions.stream().map(Partition::interval).toList();
-        return new Checker(new Model(writes, uploads, partitioned, stalls, losses), events)
+        return new Checker(
+                        new Model(writes, uploads, partitioned, stalls, losses),
+                        restorations.stream().map(Restoration::interval).toList(),
+                        events)
                 .check(writes, results, divergences);
     }
 }

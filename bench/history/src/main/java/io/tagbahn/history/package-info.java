@@ -18,6 +18,8 @@
  *   <li>A lost service stays listed until it is retired or registers again. A live or retired service is not lost.
  *   <li>Persistent registrations, their deletions and the results of their checks survive any restart. A lookup holds no
  *       instance whose last check failed, and an export holds every persistent registration.
+ *   <li>After a {@linkplain io.tagbahn.history.History#restoration restart from checkpoints}, a result that is marked as possibly
+ *       holding dead instances may hold an outdated registration. No unmarked result may.
  *   <li>A token is accepted from its creation until its revocation, and rejected afterwards.
  * </ol>
  *

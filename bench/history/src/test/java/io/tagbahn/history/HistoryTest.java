@@ -80,6 +80,31 @@ class HistoryTest {
     }
 
     @Test
+    void restoredInstanceThatWasDeregisteredNeedsAMark() {
+        registered("pay");
+        history.deregister("n0", "a").acknowledged();
+        Map<Query, Answer> marked = Map.of(Query.of("pay"), Answer.of(List.of("a"), Answer.Mark.EXPIRY_PAUSED));
+        history.restoration().ended(LEASE);
+        history.read("n1").answered(marked);
+        assertThat(violations()).isEmpty();
+
+        read("a");
+        assertThat(violations()).containsExactly(Kind.RESURRECTED);
+    }
+
+    @Test
+    void markExcusesADeregisteredInstanceOnlyDuringARestoration() {
+        registered("pay");
+        history.deregister("n0", "a").acknowledged();
+        history.restoration().ended(LEASE);
+        pass(11);
+
+        history.read("n1").answered(Map.of(Query.of("pay"), Answer.of(List.of("a"), Answer.Mark.EXPIRY_PAUSED)));
+
+        assertThat(violations()).containsExactly(Kind.RESURRECTED);
+    }
+
+    @Test
     void persistentRegistrationOutlastsEveryLeaseAndARestart() {
         history.registerPersistent("n0", "a", Set.of("pay")).acknowledged();
         history.registrationsLost(LEASE);

@@ -4,6 +4,7 @@ package io.tagbahn.server.cluster;
 import io.tagbahn.history.History;
 import io.tagbahn.history.Partition;
 import io.tagbahn.history.Report;
+import io.tagbahn.history.Restoration;
 import io.tagbahn.server.cluster.SimulatedCluster.SimulatedNode;
 import io.tagbahn.server.cluster.view.ClusterView;
 import io.tagbahn.server.cluster.view.ReplicaPlan;
@@ -74,6 +75,7 @@ final class HistoryScenario {
         cluster.writerDelayNanosMax = SimulatedCluster.MILLI;
         cluster.members.weight(4);
         cluster.withServices = true;
+        cluster.checkpoints.enable();
         cluster.loadNanosMax = 1_500 * SimulatedCluster.MILLI;
         cluster.selfPreservation = SELF_PRESERVATION;
         cluster.echoes = 0.02;
@@ -128,7 +130,7 @@ final class HistoryScenario {
         }
         switch (random.nextInt(20)) {
             case 0, 1 -> partition();
-            case 2 -> restartAll();
+            case 2, 7 -> restartAll();
             case 3 -> silenceServices();
             case 4, 5, 6 -> stutterAfterJoin();
             default -> mixedFaults();
@@ -234,7 +236,8 @@ final class HistoryScenario {
                     ClusterView view = node.cluster.view();
                     return view.reachable().size() == expected
                             && view.currentRing().size() == expected
-                            && node.cluster.ownership().isBootstrapped();
+                            && node.cluster.ownership().isBootstrapped()
+                            && !node.cluster.ownership().isRestoring();
                 });
     }
 
@@ -295,6 +298,7 @@ final class HistoryScenario {
                 cluster.voterStores.remove(node.id);
                 cluster.ontologyFiles.remove(node.id);
                 cluster.leaseEvents.remove(node.id);
+                cluster.checkpoints.erase(node.id);
                 cluster.members.disk(node.number).wipe();
             }
             restart(node);
@@ -365,16 +369,44 @@ final class HistoryScenario {
         cluster.run(CONVERGENCE);
     }
 
-    private void restartAll() {
-        history.registrationsLost(CONVERGENCE);
-        List<SimulatedNode> all = cluster.running();
-        // Until they have met, restarted nodes may form several clusters.
-        Partition starting = history.partition("all nodes restart");
-        all.forEach(this::kill);
-        all.forEach(node -> after(upTo(2_000), () -> restart(node)));
+    /**
+     * Cuts the power of all nodes, whose checkpoints have different ages, and starts them in any order. The checker is told of
+     * no loss: whatever the checkpoints lack or wrongly hold must be marked.
+     */
+    void restartAll() {
+        for (SimulatedNode node : cluster.running()) {
+            if (random.nextBoolean()) {
+                after(upTo(12_000), () -> {
+                    history.event("the checkpoint of " + node.id + " stops advancing");
+                    cluster.checkpoints.freeze(node.id);
+                });
+            }
+        }
         awaitRecovery();
-        starting.healed(CONVERGENCE);
+        cluster.run(upTo(2_000));
+        Restoration restoration = history.restoration();
+        powerCut();
+        if (random.nextInt(4) == 0) {
+            cluster.run(upTo(8_000));
+            powerCut();
+        }
+        // A message that is delivered again starts the lease anew.
+        restoration.ended(HistoryWorkload.LEASE.plus(cluster.echoAfterMax).plusSeconds(2));
         cluster.run(CONVERGENCE);
+    }
+
+    private void powerCut() {
+        List<SimulatedNode> all = cluster.running();
+        all.forEach(this::kill);
+        int spreadMillis = List.of(1, 2_000, 2_000, 15_000).get(random.nextInt(4));
+        for (SimulatedNode node : all) {
+            if (random.nextInt(8) == 0) {
+                history.event("damage the checkpoint of " + node.id);
+                cluster.checkpoints.damage(node.id);
+            }
+            after(upTo(spreadMillis), () -> restart(node));
+        }
+        awaitRecovery();
     }
 
     private void skewClock() {

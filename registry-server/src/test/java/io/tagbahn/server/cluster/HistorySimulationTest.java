@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tagbahn.history.Report;
 import io.tagbahn.server.cluster.SimulatedCluster.SimulatedNode;
 import io.tagbahn.server.ring.Placement;
+import io.tagbahn.server.sim.Seeds;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -121,6 +122,19 @@ class HistorySimulationTest {
         Report report = scenario.finish();
         assertThat(report.violations()).isEmpty();
         assertThat(report.mustHold()).isGreaterThan(1_000);
+    }
+
+    @Seeds(count = 3)
+    void restartsFromCheckpointsOfDifferentAgesCauseNoViolation(long seed) {
+        HistoryScenario scenario = new HistoryScenario(seed, Math.min(3, 1 + (int) (seed % 4)));
+        scenario.start();
+
+        scenario.restartAll();
+
+        Report report = scenario.finish();
+        assertThat(report.violations()).isEmpty();
+        assertThat(report.mustHold()).isGreaterThan(1_000);
+        assertThat(report.mustLack()).isGreaterThan(1_000);
     }
 
     /** A former home keeps a record for which it no longer gets heartbeats. */
