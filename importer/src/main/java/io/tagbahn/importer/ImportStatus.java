@@ -23,6 +23,7 @@ public final class ImportStatus {
     private final LongSupplier nanos;
     private final Duration staleAfter;
     private final Watchdog watchdog;
+    private final Counter failures;
     private volatile long currentNanos;
     private volatile boolean copied;
     private volatile int copies;
@@ -43,7 +44,9 @@ public final class ImportStatus {
                 () -> state().equals("ready") && watchdog.stalledCount() == 0 ? 1 : 0);
         gauge("copies", "Instances that are copied", () -> copies);
         gauge("skipped", "Entries of the source that could not be copied", () -> skipped);
-        meters.counter("tagbahn.import.failures");
+        this.failures = Counter.builder("tagbahn.import.failures")
+                .description("Failed attempts to read the source or to write the copies")
+                .register(meters);
         Gauge.builder("tagbahn.threads.stalled", watchdog, Watchdog::stalledCount)
                 .description(Watchdog.STALLED_HELP)
                 .register(meters);
@@ -58,7 +61,10 @@ public final class ImportStatus {
     }
 
     private Counter writes(Change change) {
-        return meters.counter("tagbahn.import.writes", "change", change.name().toLowerCase(Locale.ROOT));
+        return Counter.builder("tagbahn.import.writes")
+                .description("Writes to the registry, by the kind of change")
+                .tag("change", change.name().toLowerCase(Locale.ROOT))
+                .register(meters);
     }
 
     /** Notes that the copies matched the source as it was at this time. */
@@ -88,7 +94,7 @@ public final class ImportStatus {
 
     /** Counts a failure of the source or of the registry. */
     public void failed() {
-        meters.counter("tagbahn.import.failures").increment();
+        failures.increment();
     }
 
     private Duration age() {
