@@ -48,6 +48,14 @@ final class ApiServer implements AutoCloseable {
 
     private static final int ERROR_BYTES_MAX = 4 << 10;
 
+    /** As in kubectl, a request that the server asks to be repeated is repeated this often. */
+    private static final int RETRIES_MAX = 10;
+
+    private static final Duration RETRY_AFTER_DEFAULT = Duration.ofSeconds(1);
+
+    /** The waits of one request add up to at most this, which is shorter than the watchdog's limits. */
+    private static final Duration RETRY_WAITS_MAX = Duration.ofMinutes(1);
+
     /** Reads a successful response. */
     interface Reader<T> {
         T read(HttpResponse response, HttpGet request) throws IOException;
@@ -59,9 +67,15 @@ final class ApiServer implements AutoCloseable {
 
         final int status;
 
-        Refusal(int status, String explanation) {
+        /** Present if the server asks for the request to be repeated. */
+        private final transient Optional<Duration> retryAfter;
+
+        Refusal(int status, String explanation, Optional<Duration> retryAfter) {
             super("status " + status + (explanation.isEmpty() ? "" : " (" + explanation + ")"));
             this.status = status;
+            this.retryAfter = status == 429
+                    ? Optional.of(retryAfter.orElse(RETRY_AFTER_DEFAULT))
+                    : retryAfter.filter(wait -> status >= 500);
         }
     }
 
@@ -103,6 +117,22 @@ final class ApiServer implements AutoCloseable {
      * @throws RegistryException if there is no response, or the credentials are rejected
      */
     <T> T get(String kind, String target, Reader<T> reader) throws Refusal, InterruptedException {
+        Duration left = RETRY_WAITS_MAX;
+        for (int retries = 0; ; retries++) {
+            try {
+                return getOnce(kind, target, reader);
+            } catch (Refusal refusal) {
+                Duration wait = refusal.retryAfter.orElseThrow(() -> refusal);
+                left = left.minus(wait);
+                if (retries == RETRIES_MAX || left.isNegative()) {
+                    throw refusal;
+                }
+                Thread.sleep(wait.toMillis());
+            }
+        }
+    }
+
+    private <T> T getOnce(String kind, String target, Reader<T> reader) throws Refusal, InterruptedException {
         Access used = access;
         ApiServerConfig config = used.config();
         int factor = patienceFactors.getOrDefault(kind, 1);
@@ -126,7 +156,7 @@ final class ApiServer implements AutoCloseable {
                     return read(reader, response, request);
                 }
                 if (response.status() != 401) {
-                    throw new Refusal(response.status(), explanation(response));
+                    throw new Refusal(response.status(), explanation(response), response.retryAfter());
                 }
                 if (!config.credentials().rejected(credentials) || isRetry) {
                     throw new InvalidArgument(
@@ -214,7 +244,7 @@ final class ApiServer implements AutoCloseable {
         ApiServerConfig config = access.config();
         return config.base()
                 + config.proxy()
-                        .map(proxy -> " through the proxy " + HttpGet.authority(proxy))
+                        .map(proxy -> " through the proxy " + Urls.authority(proxy))
                         .orElse("");
     }
 

@@ -79,7 +79,7 @@ record ApiServerConfig(
 
     /** Returns the server's URL, without credentials or a slash at its end. */
     String base() {
-        return server.getScheme() + "://" + HttpGet.authority(server)
+        return server.getScheme() + "://" + Urls.authority(server)
                 + server.getRawPath().replaceFirst("/+$", "");
     }
 

@@ -16,7 +16,6 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.SSLSocketFactory;
 
@@ -44,11 +43,11 @@ final class HttpGet implements AutoCloseable {
         connect(proxy.orElse(server));
         Socket channel = socket;
         List<Map.Entry<String, String>> all = new ArrayList<>(headers);
-        all.addAll(List.of(Map.entry("Host", authority(server)), Map.entry("Connection", "close")));
+        all.addAll(List.of(Map.entry("Host", Urls.authority(server)), Map.entry("Connection", "close")));
         String uri = URI.create(config.base()).getRawPath() + target;
         if (proxy.isPresent()) {
             if (proxy.get().getScheme().equals("https")) {
-                channel = handshake(channel, host(proxy.get()), tls);
+                channel = handshake(channel, Urls.host(proxy.get()), tls);
             }
             if (secure) {
                 tunnel(channel, proxy.get());
@@ -58,7 +57,7 @@ final class HttpGet implements AutoCloseable {
             }
         }
         if (secure) {
-            channel = handshake(channel, config.serverName().orElse(host(server)), tls);
+            channel = handshake(channel, config.serverName().orElse(Urls.host(server)), tls);
         }
         write(channel, "GET " + uri, all);
         return new HttpResponse(channel.getInputStream());
@@ -70,15 +69,16 @@ final class HttpGet implements AutoCloseable {
         Optional<URI> socks = config.proxy().filter(url -> url.getScheme().equals("socks5"));
         if (socks.isPresent()) {
             socket = new Socket(
-                    new Proxy(Proxy.Type.SOCKS, new InetSocketAddress(host(socks.get()), port(socks.get()))));
-            socket.connect(InetSocketAddress.createUnresolved(host(peer), port(peer)), millis);
+                    new Proxy(Proxy.Type.SOCKS, new InetSocketAddress(Urls.host(socks.get()), Urls.port(socks.get()))));
+            socket.connect(InetSocketAddress.createUnresolved(Urls.host(peer), Urls.port(peer)), millis);
         } else {
-            InetAddress[] addresses = InetAddress.getAllByName(host(peer));
+            InetAddress[] addresses = InetAddress.getAllByName(Urls.host(peer));
             for (int i = 0; !socket.isConnected(); i++) {
                 try {
                     socket = new Socket(Proxy.NO_PROXY);
                     socket.connect(
-                            new InetSocketAddress(addresses[i], port(peer)), Math.max(1, millis / addresses.length));
+                            new InetSocketAddress(addresses[i], Urls.port(peer)),
+                            Math.max(1, millis / addresses.length));
                 } catch (IOException e) {
                     socket.close();
                     if (i == addresses.length - 1) {
@@ -92,7 +92,7 @@ final class HttpGet implements AutoCloseable {
     }
 
     private void tunnel(Socket channel, URI proxy) throws IOException {
-        String address = config.server().getHost() + ":" + port(config.server());
+        String address = Urls.address(config.server());
         List<Map.Entry<String, String>> headers = new ArrayList<>(List.of(Map.entry("Host", address)));
         proxyAuthorization(proxy).ifPresent(headers::add);
         write(channel, "CONNECT " + address, headers);
@@ -103,7 +103,7 @@ final class HttpGet implements AutoCloseable {
     }
 
     static Optional<Map.Entry<String, String>> proxyAuthorization(URI proxy) {
-        return Optional.ofNullable(proxy.getUserInfo())
+        return Urls.userInfo(proxy)
                 .map(user -> (user.contains(":") ? user : user + ":").getBytes(StandardCharsets.UTF_8))
                 .map(secret -> Map.entry(
                         "Proxy-Authorization", "Basic " + Base64.getEncoder().encodeToString(secret)));
@@ -111,12 +111,7 @@ final class HttpGet implements AutoCloseable {
 
     private Socket handshake(Socket plain, String name, SSLSocketFactory tls) throws IOException {
         SSLSocket secure = (SSLSocket) tls.createSocket(plain, name, plain.getPort(), true);
-        if (!config.insecure()) {
-            SSLParameters parameters = secure.getSSLParameters();
-            parameters.setEndpointIdentificationAlgorithm("HTTPS");
-            secure.setSSLParameters(parameters);
-        }
-        secure.startHandshake();
+        ServerNames.handshake(secure, name, !config.insecure());
         return secure;
     }
 
@@ -137,22 +132,6 @@ final class HttpGet implements AutoCloseable {
     /** Sets how long each read may wait. */
     void allowSilence(Duration silence) throws SocketException {
         socket.setSoTimeout((int) silence.toMillis());
-    }
-
-    /** Returns the host without the brackets of an IPv6 address. */
-    static String host(URI url) {
-        return url.getHost().replaceAll("[\\[\\]]", "");
-    }
-
-    static int port(URI url) {
-        return url.getPort() >= 0
-                ? url.getPort()
-                : Map.of("https", 443, "socks5", 1080).getOrDefault(url.getScheme(), 80);
-    }
-
-    /** Returns the host and port as the URL has them, without credentials. */
-    static String authority(URI url) {
-        return url.getHost() + (url.getPort() < 0 ? "" : ":" + url.getPort());
     }
 
     /** Also ends a read on another thread. */

@@ -16,6 +16,7 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.ProtocolException;
+import java.time.Duration;
 import java.util.Optional;
 
 /** An HTTP/1.1 response, as a stream of its body. A body that is cut short fails, so it never passes for a complete one. */
@@ -29,6 +30,7 @@ final class HttpResponse extends InputStream {
     private final EmbeddedChannel decoder =
             new EmbeddedChannel(new HttpResponseDecoder(new HttpDecoderConfig().setMaxHeaderSize(HEADER_BYTES_MAX)));
     private final int status;
+    private final Optional<Duration> retryAfter;
     private ByteBuf content = Unpooled.EMPTY_BUFFER;
     private boolean isLastContent;
 
@@ -37,11 +39,20 @@ final class HttpResponse extends InputStream {
         this.in = in;
         // Untracked heap buffers need no release, so a response can be abandoned at any point.
         decoder.config().setAllocator(new UnpooledByteBufAllocator(false, true));
-        status = ((io.netty.handler.codec.http.HttpResponse) next()).status().code();
+        var head = (io.netty.handler.codec.http.HttpResponse) next();
+        status = head.status().code();
+        retryAfter = Optional.ofNullable(head.headers().get("Retry-After"))
+                .filter(seconds -> seconds.matches("\\d{1,9}"))
+                .map(seconds -> Duration.ofSeconds(Long.parseLong(seconds)));
     }
 
     int status() {
         return status;
+    }
+
+    /** Returns the header {@code Retry-After}, if it is a number of seconds. */
+    Optional<Duration> retryAfter() {
+        return retryAfter;
     }
 
     /** Blocks until the next part of the response has been decoded. */

@@ -25,6 +25,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -33,6 +34,8 @@ import org.jspecify.annotations.Nullable;
  * never compressed, so {@code disable-compression} has nothing to turn off.
  */
 final class Kubeconfig {
+
+    private static final Pattern POSITION = Pattern.compile("(?m)^ in .*, (line \\d+, column \\d+):$");
 
     private final Path file;
     private final Map<String, String> variables;
@@ -140,8 +143,22 @@ final class Kubeconfig {
             throw new InvalidArgument(e.location(), e.reason());
         } catch (RuntimeException e) {
             // The parser's message may quote a secret.
-            throw refusal(file.toString(), "is not a valid kubeconfig; check it with 'kubectl config view'");
+            throw refusal(
+                    file.toString(),
+                    "is not a valid kubeconfig" + position(e) + "; check it with 'kubectl config view'");
         }
+    }
+
+    /** Returns where the parser found a syntax error. Its message first gives the start of the enclosing construct. */
+    private static String position(RuntimeException error) {
+        return Stream.<Throwable>iterate(error, Objects::nonNull, Throwable::getCause)
+                .map(cause -> POSITION.matcher(String.valueOf(cause.getMessage()))
+                        .results()
+                        .toList())
+                .filter(marks -> !marks.isEmpty())
+                .findFirst()
+                .map(marks -> " at " + marks.get(marks.size() - 1).group(1))
+                .orElse("");
     }
 
     private InvalidArgument noContext() {
@@ -156,9 +173,7 @@ final class Kubeconfig {
     private static URI server(String text, String defaultScheme) {
         try {
             URI url = new URI(text.contains("://") ? text.strip() : defaultScheme + "://" + text.strip());
-            if (url.getHost() != null
-                    && url.getPort() <= 65_535
-                    && Set.of("http", "https").contains(String.valueOf(url.getScheme()))) {
+            if (Urls.hasAddress(url) && Set.of("http", "https").contains(String.valueOf(url.getScheme()))) {
                 return url;
             }
         } catch (URISyntaxException e) {

@@ -103,7 +103,7 @@ final class OidcTokens implements Credentials.Source {
                 throw Kubeconfig.refusal(
                         "idp-issuer-url", "needs an http:// proxy; use one, or add the issuer to NO_PROXY");
             }
-            client.proxyAddress(InetSocketAddress.createUnresolved(HttpGet.host(proxy), HttpGet.port(proxy)));
+            client.proxyAddress(InetSocketAddress.createUnresolved(Urls.host(proxy), Urls.port(proxy)));
             HttpGet.proxyAuthorization(proxy).ifPresent(header -> client.proxyAuthorization(header.getValue()));
         });
         return client;

@@ -22,9 +22,9 @@ final class Proxies {
     }
 
     private static boolean isListed(URI server, String entries) {
-        String host = HttpGet.host(server).toLowerCase(Locale.ROOT);
+        String host = Urls.host(server).toLowerCase(Locale.ROOT);
         return Stream.of(entries.toLowerCase(Locale.ROOT).split(","))
-                .anyMatch(entry -> matches(entry.strip(), host, HttpGet.port(server)));
+                .anyMatch(entry -> matches(entry.strip(), host, Urls.port(server)));
     }
 
     static Optional<URI> of(URI server, Map<String, String> variables) {
@@ -44,12 +44,10 @@ final class Proxies {
         } catch (URISyntaxException e) {
             throw new InvalidArgument(field, "must be a URL, such as http://HOST:3128");
         }
-        if (proxy.getHost() == null
-                || proxy.getPort() > 65_535
-                || !Set.of("http", "https", "socks5").contains(String.valueOf(proxy.getScheme()))) {
+        if (!Urls.hasAddress(proxy) || !Set.of("http", "https", "socks5").contains(String.valueOf(proxy.getScheme()))) {
             throw new InvalidArgument(field, "must be a URL with a host and the scheme http, https or socks5");
         }
-        if (proxy.getScheme().equals("socks5") && proxy.getUserInfo() != null) {
+        if (proxy.getScheme().equals("socks5") && Urls.userInfo(proxy).isPresent()) {
             throw new InvalidArgument(field, "a SOCKS proxy with a password is not supported; use an HTTP proxy");
         }
         return proxy;

@@ -73,10 +73,10 @@ final class KubernetesSourceTest {
     @BeforeAll
     static void createCertificate(@TempDir Path shared) throws Exception {
         folder = shared;
-        tls = certificate("", "dns:api.shop.example");
+        tls = certificate(folder, "", "dns:api.shop.example");
     }
 
-    private static SSLContext certificate(String prefix, String name) throws Exception {
+    static SSLContext certificate(Path folder, String prefix, String name) throws Exception {
         List<String> command = new ArrayList<>(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "keytool").toString()));
         command.addAll(List.of("-genkeypair -keyalg EC -dname CN=api -ext san=%s -keystore %sstore -storepass changeit"
@@ -90,16 +90,17 @@ final class KubernetesSourceTest {
         KeyStore store = KeyStore.getInstance(folder.resolve(prefix + "store").toFile(), "changeit".toCharArray());
         PrivateKey key = (PrivateKey) store.getKey("mykey", "changeit".toCharArray());
         List<X509Certificate> chain = List.of((X509Certificate) store.getCertificate("mykey"));
-        writePem(prefix + "key.pem", "PRIVATE KEY", key.getEncoded());
-        writePem(prefix + "cert.pem", "CERTIFICATE", chain.get(0).getEncoded());
+        writePem(folder.resolve(prefix + "key.pem"), "PRIVATE KEY", key.getEncoded());
+        writePem(
+                folder.resolve(prefix + "cert.pem"), "CERTIFICATE", chain.get(0).getEncoded());
         SSLContext context = SSLContext.getInstance("TLS");
         context.init(Pem.keyManagers(key, chain), Pem.trustManagers(chain), null);
         return context;
     }
 
-    private static void writePem(String file, String label, byte[] der) throws IOException {
+    private static void writePem(Path file, String label, byte[] der) throws IOException {
         Files.writeString(
-                folder.resolve(file),
+                file,
                 "-----BEGIN %s-----\n%s\n-----END %s-----\n"
                         .formatted(label, Base64.getMimeEncoder().encodeToString(der), label));
     }
@@ -501,8 +502,8 @@ final class KubernetesSourceTest {
         InetSocketAddress address = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
         HttpServer issuer = scheme.equals("http") ? HttpServer.create(address, 0) : HttpsServer.create(address, 0);
         if (issuer instanceof HttpsServer secure) {
-            secure.setHttpsConfigurator(
-                    new HttpsConfigurator(certificate(cluster.isEmpty() ? "idp-" : "cluster-", "ip:127.0.0.1")));
+            secure.setHttpsConfigurator(new HttpsConfigurator(
+                    certificate(folder, cluster.isEmpty() ? "idp-" : "cluster-", "ip:127.0.0.1")));
         }
         String url = scheme + "://127.0.0.1:" + issuer.getAddress().getPort();
         String rotation = refreshToken.isEmpty() ? "" : ", 'refresh_token': '" + refreshToken + "'";
@@ -574,7 +575,7 @@ final class KubernetesSourceTest {
             ""                                    | token: secret, username: me     | username cannot be used with a token
             ""                                    | as-groups: [ops]                | require the field 'as'
             ""                                    | client-certificate: cert.pem    | requires client-key
-            ""                                    | token: [secret                  | is not a valid kubeconfig
+            ""                                    | token: [secret                  | is not a valid kubeconfig at line 4,
             ""                                    | exec: {command: login}          | exec needs the apiVersion
             "" | exec: {apiVersion: client.authentication.k8s.io/v1, command: login, interactiveMode: Always} | interactiveMode must be
             """)

@@ -5,6 +5,7 @@ import com.sun.net.httpserver.Headers;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import com.sun.net.httpserver.HttpsConfigurator;
+import com.sun.net.httpserver.HttpsExchange;
 import com.sun.net.httpserver.HttpsParameters;
 import com.sun.net.httpserver.HttpsServer;
 import java.io.IOException;
@@ -19,6 +20,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.ToIntFunction;
+import javax.net.ssl.ExtendedSSLSession;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLParameters;
 
@@ -29,6 +31,7 @@ final class TestingApiServer implements AutoCloseable {
             "{'metadata': {'namespace': 'shop', 'name': 'cards'}, 'spec': {'ports': [{'name': 'http'}]}}";
 
     final List<Headers> requests = new CopyOnWriteArrayList<>();
+    final List<String> serverNames = new CopyOnWriteArrayList<>();
 
     /** The latest watch of each path. */
     final Map<String, HttpExchange> watches = new ConcurrentHashMap<>();
@@ -72,6 +75,10 @@ final class TestingApiServer implements AutoCloseable {
 
     private void respond(HttpExchange exchange) throws IOException {
         requests.add(exchange.getRequestHeaders());
+        if (exchange instanceof HttpsExchange secure && secure.getSSLSession() instanceof ExtendedSSLSession session) {
+            session.getRequestedServerNames()
+                    .forEach(name -> serverNames.add(new String(name.getEncoded(), StandardCharsets.US_ASCII)));
+        }
         String path = exchange.getRequestURI().getPath();
         int code = status.applyAsInt(exchange);
         exchange.sendResponseHeaders(code, 0);
