@@ -19,6 +19,7 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Locale;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -39,6 +40,8 @@ public final class Main {
     private Main() {}
 
     public static void main(String[] args) {
+        // Libraries change the case of text and format numbers in the default locale.
+        Locale.setDefault(Locale.US);
         configureLogging();
         NonBlockingOutput stderr = new NonBlockingOutput("stderr", new FileOutputStream(FileDescriptor.err));
         NonBlockingOutput stdout = new NonBlockingOutput("stdout", new FileOutputStream(FileDescriptor.out));

@@ -55,6 +55,22 @@ final class DistributionIT {
     }
 
     @Test
+    void accentedPathWorksInALocaleThatIsNotInstalled() {
+        // The shell writes the name, so that it does not depend on this JVM's own locale.
+        String script = "unset LC_ALL; \"$0\" token bootstrap --data-dir \"$(printf 'caf\\303\\251')\" && ls -d caf*";
+        try (TestingProcess shell = TestingProcess.start(
+                folder,
+                Path.of("sh"),
+                Map.of("LANG", "xx_XX.UTF-8"),
+                "-c",
+                script,
+                TestingProcess.script().toString())) {
+            assertThat(shell.exitCode()).as(shell.err()).isZero();
+            assertThat(shell.out()).endsWith("caf\u00e9\n");
+        }
+    }
+
+    @Test
     void demoTextOutputExplainsEachMatch() {
         try (TestingProcess demo = TestingProcess.start(folder, "demo")) {
             assertThat(demo.exitCode()).isZero();

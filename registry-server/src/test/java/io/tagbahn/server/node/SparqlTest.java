@@ -25,6 +25,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -157,6 +158,20 @@ class SparqlTest {
     private static boolean ask(String query) {
         try (QueryExecution execution = execution(query)) {
             return execution.execAsk();
+        }
+    }
+
+    @Test
+    void caseDoesNotDependOnTheLocale() {
+        Locale usual = Locale.getDefault();
+        Locale.setDefault(Locale.forLanguageTag("tr"));
+        try {
+            assertThat(
+                            ask(
+                                    "ASK { VALUES ?t { 'TITLE' } FILTER (LCASE(?t) = 'title' && UCASE('title'@en) = 'TITLE'@en) }"))
+                    .isTrue();
+        } finally {
+            Locale.setDefault(usual);
         }
     }
 

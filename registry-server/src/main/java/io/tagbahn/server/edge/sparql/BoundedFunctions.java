@@ -19,7 +19,9 @@ import org.apache.jena.sparql.expr.E_Multiply;
 import org.apache.jena.sparql.expr.E_Regex;
 import org.apache.jena.sparql.expr.E_StrConcat;
 import org.apache.jena.sparql.expr.E_StrEncodeForURI;
+import org.apache.jena.sparql.expr.E_StrLowerCase;
 import org.apache.jena.sparql.expr.E_StrReplace;
+import org.apache.jena.sparql.expr.E_StrUpperCase;
 import org.apache.jena.sparql.expr.Expr;
 import org.apache.jena.sparql.expr.ExprAggregator;
 import org.apache.jena.sparql.expr.ExprEvalException;
@@ -59,6 +61,9 @@ final class BoundedFunctions extends ExprTransformCopy {
 
     @Override
     public Expr transform(ExprFunction1 function, Expr argument) {
+        if (function instanceof E_StrLowerCase || function instanceof E_StrUpperCase) {
+            return new ChangeCase(argument, function instanceof E_StrUpperCase);
+        }
         return function instanceof E_StrEncodeForURI && !(function instanceof Encode)
                 ? new Encode(argument)
                 : super.transform(function, argument);
