@@ -5133,6 +5133,105 @@ const ListInstancesQuery = module.exports.ListInstancesQuery = class {
   }
 
 };
+const OverrideInfo = module.exports.OverrideInfo = class {
+  constructor(args) {
+    this.status = null;
+    this.reason = null;
+    this.changedBy = null;
+    this.changedAtMillis = null;
+    if (args) {
+      if (args.status !== undefined && args.status !== null) {
+        this.status = args.status;
+      } else {
+        throw new Thrift.TProtocolException(Thrift.TProtocolExceptionType.UNKNOWN, 'Required field status is unset!');
+      }
+      if (args.reason !== undefined && args.reason !== null) {
+        this.reason = args.reason;
+      }
+      if (args.changedBy !== undefined && args.changedBy !== null) {
+        this.changedBy = args.changedBy;
+      }
+      if (args.changedAtMillis !== undefined && args.changedAtMillis !== null) {
+        this.changedAtMillis = args.changedAtMillis;
+      }
+    }
+  }
+
+  [Symbol.for("read")] (input) {
+    input.readStructBegin();
+    while (true) {
+      const ret = input.readFieldBegin();
+      const ftype = ret.ftype;
+      const fid = ret.fid;
+      if (ftype == Thrift.Type.STOP) {
+        break;
+      }
+      switch (fid) {
+        case 1:
+        if (ftype == Thrift.Type.I32) {
+          this.status = input.readI32();
+        } else {
+          input.skip(ftype);
+        }
+        break;
+        case 2:
+        if (ftype == Thrift.Type.STRING) {
+          this.reason = input.readString();
+        } else {
+          input.skip(ftype);
+        }
+        break;
+        case 3:
+        if (ftype == Thrift.Type.STRING) {
+          this.changedBy = input.readString();
+        } else {
+          input.skip(ftype);
+        }
+        break;
+        case 4:
+        if (ftype == Thrift.Type.I64) {
+          this.changedAtMillis = input.readI64();
+        } else {
+          input.skip(ftype);
+        }
+        break;
+        default:
+          input.skip(ftype);
+      }
+      input.readFieldEnd();
+    }
+    input.readStructEnd();
+    return;
+  }
+
+  [Symbol.for("write")] (output) {
+    output.writeStructBegin('OverrideInfo');
+    if (this.status !== null && this.status !== undefined) {
+      output.writeFieldBegin('status', Thrift.Type.I32, 1);
+      output.writeI32(this.status);
+      output.writeFieldEnd();
+    }
+    if (this.reason !== null && this.reason !== undefined) {
+      output.writeFieldBegin('reason', Thrift.Type.STRING, 2);
+      output.writeString(this.reason);
+      output.writeFieldEnd();
+    }
+    if (this.changedBy !== null && this.changedBy !== undefined) {
+      output.writeFieldBegin('changedBy', Thrift.Type.STRING, 3);
+      output.writeString(this.changedBy);
+      output.writeFieldEnd();
+    }
+    if (this.changedAtMillis !== null && this.changedAtMillis !== undefined) {
+      output.writeFieldBegin('changedAtMillis', Thrift.Type.I64, 4);
+      output.writeI64(this.changedAtMillis);
+      output.writeFieldEnd();
+    }
+    output.writeFieldStop();
+    output.writeStructEnd();
+    return;
+  }
+
+};
 const InstanceInfo = module.exports.InstanceInfo = class {
   constructor(args) {
     this.instance = null;
@@ -5140,6 +5239,9 @@ const InstanceInfo = module.exports.InstanceInfo = class {
     this.failing = null;
     this.reason = null;
     this.generation = null;
+    this.statusOverride = null;
+    this.failingSinceMillis = null;
+    this.leaseMillis = null;
     if (args) {
       if (args.instance !== undefined && args.instance !== null) {
         this.instance = new ttypes.Instance(args.instance);
@@ -5161,6 +5263,15 @@ const InstanceInfo = module.exports.InstanceInfo = class {
       }
       if (args.generation !== undefined && args.generation !== null) {
         this.generation = args.generation;
+      }
+      if (args.statusOverride !== undefined && args.statusOverride !== null) {
+        this.statusOverride = new ttypes.OverrideInfo(args.statusOverride);
+      }
+      if (args.failingSinceMillis !== undefined && args.failingSinceMillis !== null) {
+        this.failingSinceMillis = args.failingSinceMillis;
+      }
+      if (args.leaseMillis !== undefined && args.leaseMillis !== null) {
+        this.leaseMillis = args.leaseMillis;
       }
     }
   }
@@ -5219,6 +5330,28 @@ const InstanceInfo = module.exports.InstanceInfo = class {
           input.skip(ftype);
         }
         break;
+        case 6:
+        if (ftype == Thrift.Type.STRUCT) {
+          this.statusOverride = new ttypes.OverrideInfo();
+          this.statusOverride[Symbol.for("read")](input);
+        } else {
+          input.skip(ftype);
+        }
+        break;
+        case 7:
+        if (ftype == Thrift.Type.I64) {
+          this.failingSinceMillis = input.readI64();
+        } else {
+          input.skip(ftype);
+        }
+        break;
+        case 8:
+        if (ftype == Thrift.Type.I64) {
+          this.leaseMillis = input.readI64();
+        } else {
+          input.skip(ftype);
+        }
+        break;
         default:
           input.skip(ftype);
       }
@@ -5260,6 +5393,21 @@ const InstanceInfo = module.exports.InstanceInfo = class {
     if (this.generation !== null && this.generation !== undefined) {
       output.writeFieldBegin('generation', Thrift.Type.I64, 5);
       output.writeI64(this.generation);
+      output.writeFieldEnd();
+    }
+    if (this.statusOverride !== null && this.statusOverride !== undefined) {
+      output.writeFieldBegin('statusOverride', Thrift.Type.STRUCT, 6);
+      this.statusOverride[Symbol.for("write")](output);
+      output.writeFieldEnd();
+    }
+    if (this.failingSinceMillis !== null && this.failingSinceMillis !== undefined) {
+      output.writeFieldBegin('failingSinceMillis', Thrift.Type.I64, 7);
+      output.writeI64(this.failingSinceMillis);
+      output.writeFieldEnd();
+    }
+    if (this.leaseMillis !== null && this.leaseMillis !== undefined) {
+      output.writeFieldBegin('leaseMillis', Thrift.Type.I64, 8);
+      output.writeI64(this.leaseMillis);
       output.writeFieldEnd();
     }
     output.writeFieldStop();
@@ -6841,6 +6989,7 @@ const OntologyInfo = module.exports.OntologyInfo = class {
     this.concepts = null;
     this.properties = null;
     this.storedBytes = null;
+    this.changedBy = null;
     if (args) {
       if (args.iri !== undefined && args.iri !== null) {
         this.iri = args.iri;
@@ -6874,6 +7023,9 @@ const OntologyInfo = module.exports.OntologyInfo = class {
       }
       if (args.storedBytes !== undefined && args.storedBytes !== null) {
         this.storedBytes = args.storedBytes;
+      }
+      if (args.changedBy !== undefined && args.changedBy !== null) {
+        this.changedBy = args.changedBy;
       }
     }
   }
@@ -6937,6 +7089,13 @@ const OntologyInfo = module.exports.OntologyInfo = class {
           input.skip(ftype);
         }
         break;
+        case 8:
+        if (ftype == Thrift.Type.STRING) {
+          this.changedBy = input.readString();
+        } else {
+          input.skip(ftype);
+        }
+        break;
         default:
           input.skip(ftype);
       }
@@ -6981,6 +7140,11 @@ const OntologyInfo = module.exports.OntologyInfo = class {
     if (this.storedBytes !== null && this.storedBytes !== undefined) {
       output.writeFieldBegin('storedBytes', Thrift.Type.I64, 7);
       output.writeI64(this.storedBytes);
+      output.writeFieldEnd();
+    }
+    if (this.changedBy !== null && this.changedBy !== undefined) {
+      output.writeFieldBegin('changedBy', Thrift.Type.STRING, 8);
+      output.writeString(this.changedBy);
       output.writeFieldEnd();
     }
     output.writeFieldStop();

@@ -5043,6 +5043,102 @@ class ListInstancesQuery(object):
         return not (self == other)
 
 
+class OverrideInfo(object):
+    """
+    An operator's override of an instance's status.
+
+    Attributes:
+     - status
+     - reason
+     - changedBy: Who set it, for people to read: the token's id and the caller's own name. Absent if it is unknown.
+     - changedAtMillis: When it was set, in milliseconds since 1970. Absent if it is unknown.
+
+    """
+    thrift_spec = None
+
+
+    def __init__(self, status = None, reason = None, changedBy = None, changedAtMillis = None,):
+        self.status = status
+        self.reason = reason
+        self.changedBy = changedBy
+        self.changedAtMillis = changedAtMillis
+
+    def read(self, iprot):
+        if iprot._fast_decode is not None and isinstance(iprot.trans, TTransport.CReadableTransport) and self.thrift_spec is not None:
+            iprot._fast_decode(self, iprot, [self.__class__, self.thrift_spec])
+            return
+        iprot.readStructBegin()
+        while True:
+            (fname, ftype, fid) = iprot.readFieldBegin()
+            if ftype == TType.STOP:
+                break
+            if fid == 1:
+                if ftype == TType.I32:
+                    self.status = iprot.readI32()
+                else:
+                    iprot.skip(ftype)
+            elif fid == 2:
+                if ftype == TType.STRING:
+                    self.reason = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                else:
+                    iprot.skip(ftype)
+            elif fid == 3:
+                if ftype == TType.STRING:
+                    self.changedBy = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                else:
+                    iprot.skip(ftype)
+            elif fid == 4:
+                if ftype == TType.I64:
+                    self.changedAtMillis = iprot.readI64()
+                else:
+                    iprot.skip(ftype)
+            else:
+                iprot.skip(ftype)
+            iprot.readFieldEnd()
+        iprot.readStructEnd()
+
+    def write(self, oprot):
+        self.validate()
+        if oprot._fast_encode is not None and self.thrift_spec is not None:
+            oprot.trans.write(oprot._fast_encode(self, [self.__class__, self.thrift_spec]))
+            return
+        oprot.writeStructBegin('OverrideInfo')
+        if self.status is not None:
+            oprot.writeFieldBegin('status', TType.I32, 1)
+            oprot.writeI32(self.status)
+            oprot.writeFieldEnd()
+        if self.reason is not None:
+            oprot.writeFieldBegin('reason', TType.STRING, 2)
+            oprot.writeString(self.reason.encode('utf-8') if sys.version_info[0] == 2 else self.reason)
+            oprot.writeFieldEnd()
+        if self.changedBy is not None:
+            oprot.writeFieldBegin('changedBy', TType.STRING, 3)
+            oprot.writeString(self.changedBy.encode('utf-8') if sys.version_info[0] == 2 else self.changedBy)
+            oprot.writeFieldEnd()
+        if self.changedAtMillis is not None:
+            oprot.writeFieldBegin('changedAtMillis', TType.I64, 4)
+            oprot.writeI64(self.changedAtMillis)
+            oprot.writeFieldEnd()
+        oprot.writeFieldStop()
+        oprot.writeStructEnd()
+
+    def validate(self):
+        if self.status is None:
+            raise TProtocolException(message='Required field status is unset!')
+        return
+
+    def __repr__(self):
+        L = ['%s=%r' % (key, value)
+             for key, value in self.__dict__.items()]
+        return '%s(%s)' % (self.__class__.__name__, ', '.join(L))
+
+    def __eq__(self, other):
+        return isinstance(other, self.__class__) and self.__dict__ == other.__dict__
+
+    def __ne__(self, other):
+        return not (self == other)
+
+
 class InstanceInfo(object):
     """
     Attributes:
@@ -5051,17 +5147,23 @@ class InstanceInfo(object):
      - failing: Whether a failing health check keeps the instance out of lookups.
      - reason: Why the health check does not pass, or else why the status is overridden.
      - generation: The registration's generation. Not set by a node of an earlier release.
+     - statusOverride: The status override, if there is one. A node of an earlier release sets neither this field nor the next two.
+     - failingSinceMillis: Since when the health check has kept the instance out of lookups, in milliseconds since 1970.
+     - leaseMillis: The length of the lease, or 0 for a persistent registration.
 
     """
     thrift_spec = None
 
 
-    def __init__(self, instance = None, tags = None, failing = None, reason = None, generation = None,):
+    def __init__(self, instance = None, tags = None, failing = None, reason = None, generation = None, statusOverride = None, failingSinceMillis = None, leaseMillis = None,):
         self.instance = instance
         self.tags = tags
         self.failing = failing
         self.reason = reason
         self.generation = generation
+        self.statusOverride = statusOverride
+        self.failingSinceMillis = failingSinceMillis
+        self.leaseMillis = leaseMillis
 
     def read(self, iprot):
         if iprot._fast_decode is not None and isinstance(iprot.trans, TTransport.CReadableTransport) and self.thrift_spec is not None:
@@ -5103,6 +5205,22 @@ class InstanceInfo(object):
                     self.generation = iprot.readI64()
                 else:
                     iprot.skip(ftype)
+            elif fid == 6:
+                if ftype == TType.STRUCT:
+                    self.statusOverride = OverrideInfo()
+                    self.statusOverride.read(iprot)
+                else:
+                    iprot.skip(ftype)
+            elif fid == 7:
+                if ftype == TType.I64:
+                    self.failingSinceMillis = iprot.readI64()
+                else:
+                    iprot.skip(ftype)
+            elif fid == 8:
+                if ftype == TType.I64:
+                    self.leaseMillis = iprot.readI64()
+                else:
+                    iprot.skip(ftype)
             else:
                 iprot.skip(ftype)
             iprot.readFieldEnd()
@@ -5136,6 +5254,18 @@ class InstanceInfo(object):
         if self.generation is not None:
             oprot.writeFieldBegin('generation', TType.I64, 5)
             oprot.writeI64(self.generation)
+            oprot.writeFieldEnd()
+        if self.statusOverride is not None:
+            oprot.writeFieldBegin('statusOverride', TType.STRUCT, 6)
+            self.statusOverride.write(oprot)
+            oprot.writeFieldEnd()
+        if self.failingSinceMillis is not None:
+            oprot.writeFieldBegin('failingSinceMillis', TType.I64, 7)
+            oprot.writeI64(self.failingSinceMillis)
+            oprot.writeFieldEnd()
+        if self.leaseMillis is not None:
+            oprot.writeFieldBegin('leaseMillis', TType.I64, 8)
+            oprot.writeI64(self.leaseMillis)
             oprot.writeFieldEnd()
         oprot.writeFieldStop()
         oprot.writeStructEnd()
@@ -6563,12 +6693,13 @@ class OntologyInfo(object):
      - concepts
      - properties
      - storedBytes: The uncompressed size of the stored document. Set by listOntologies and getOntology, except in older releases.
+     - changedBy: Who uploaded this version, as in OverrideInfo. The version is the time of the upload, in milliseconds since 1970.
 
     """
     thrift_spec = None
 
 
-    def __init__(self, iri = None, contentHash = None, version = None, triples = None, concepts = None, properties = None, storedBytes = None,):
+    def __init__(self, iri = None, contentHash = None, version = None, triples = None, concepts = None, properties = None, storedBytes = None, changedBy = None,):
         self.iri = iri
         self.contentHash = contentHash
         self.version = version
@@ -6576,6 +6707,7 @@ class OntologyInfo(object):
         self.concepts = concepts
         self.properties = properties
         self.storedBytes = storedBytes
+        self.changedBy = changedBy
 
     def read(self, iprot):
         if iprot._fast_decode is not None and isinstance(iprot.trans, TTransport.CReadableTransport) and self.thrift_spec is not None:
@@ -6621,6 +6753,11 @@ class OntologyInfo(object):
                     self.storedBytes = iprot.readI64()
                 else:
                     iprot.skip(ftype)
+            elif fid == 8:
+                if ftype == TType.STRING:
+                    self.changedBy = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                else:
+                    iprot.skip(ftype)
             else:
                 iprot.skip(ftype)
             iprot.readFieldEnd()
@@ -6659,6 +6796,10 @@ class OntologyInfo(object):
         if self.storedBytes is not None:
             oprot.writeFieldBegin('storedBytes', TType.I64, 7)
             oprot.writeI64(self.storedBytes)
+            oprot.writeFieldEnd()
+        if self.changedBy is not None:
+            oprot.writeFieldBegin('changedBy', TType.STRING, 8)
+            oprot.writeString(self.changedBy.encode('utf-8') if sys.version_info[0] == 2 else self.changedBy)
             oprot.writeFieldEnd()
         oprot.writeFieldStop()
         oprot.writeStructEnd()
@@ -10372,6 +10513,14 @@ ListInstancesQuery.thrift_spec = (
     None,  # 9
     (10, TType.STRUCT, 'context', [CallContext, None], None, ),  # 10
 )
+all_structs.append(OverrideInfo)
+OverrideInfo.thrift_spec = (
+    None,  # 0
+    (1, TType.I32, 'status', None, None, ),  # 1
+    (2, TType.STRING, 'reason', 'UTF8', None, ),  # 2
+    (3, TType.STRING, 'changedBy', 'UTF8', None, ),  # 3
+    (4, TType.I64, 'changedAtMillis', None, None, ),  # 4
+)
 all_structs.append(InstanceInfo)
 InstanceInfo.thrift_spec = (
     None,  # 0
@@ -10380,6 +10529,9 @@ InstanceInfo.thrift_spec = (
     (3, TType.BOOL, 'failing', None, None, ),  # 3
     (4, TType.STRING, 'reason', 'UTF8', None, ),  # 4
     (5, TType.I64, 'generation', None, None, ),  # 5
+    (6, TType.STRUCT, 'statusOverride', [OverrideInfo, None], None, ),  # 6
+    (7, TType.I64, 'failingSinceMillis', None, None, ),  # 7
+    (8, TType.I64, 'leaseMillis', None, None, ),  # 8
 )
 all_structs.append(ListInstancesResult)
 ListInstancesResult.thrift_spec = (
@@ -10518,6 +10670,7 @@ OntologyInfo.thrift_spec = (
     (5, TType.I32, 'concepts', None, None, ),  # 5
     (6, TType.I32, 'properties', None, None, ),  # 6
     (7, TType.I64, 'storedBytes', None, None, ),  # 7
+    (8, TType.STRING, 'changedBy', 'UTF8', None, ),  # 8
 )
 all_structs.append(PutOntologyQuery)
 PutOntologyQuery.thrift_spec = (

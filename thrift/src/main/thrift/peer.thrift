@@ -50,6 +50,8 @@ struct Word {
   1: required tagbahn.InstanceStatus status
   2: required string reason
   3: required i64 version
+  /** Who set it. Earlier releases drop this field, so it takes no part in comparisons and digests. */
+  4: optional string author
 }
 
 /** The result of one of an instance's named checks. */
@@ -341,6 +343,8 @@ struct OntologyHead {
   3: required string contentHash
   4: required string mediaType
   5: required i32 bytes
+  /** Who made the change, as in Word. */
+  6: optional string author
 }
 
 struct OntologyHeads {

@@ -594,6 +594,16 @@ struct ListInstancesQuery {
   10: optional CallContext context
 }
 
+/** An operator's override of an instance's status. */
+struct OverrideInfo {
+  1: required InstanceStatus status
+  2: optional string reason
+  /** Who set it, for people to read: the token's id and the caller's own name. Absent if it is unknown. */
+  3: optional string changedBy
+  /** When it was set, in milliseconds since 1970. Absent if it is unknown. */
+  4: optional i64 changedAtMillis
+}
+
 struct InstanceInfo {
   /** With its effective status. */
   1: required Instance instance
@@ -604,6 +614,12 @@ struct InstanceInfo {
   4: optional string reason
   /** The registration's generation. Not set by a node of an earlier release. */
   5: optional i64 generation
+  /** The status override, if there is one. A node of an earlier release sets neither this field nor the next two. */
+  6: optional OverrideInfo statusOverride
+  /** Since when the health check has kept the instance out of lookups, in milliseconds since 1970. */
+  7: optional i64 failingSinceMillis
+  /** The length of the lease, or 0 for a persistent registration. */
+  8: optional i64 leaseMillis
 }
 
 struct ListInstancesResult {
@@ -754,6 +770,8 @@ struct OntologyInfo {
   6: required i32 properties
   /** The uncompressed size of the stored document. Set by listOntologies and getOntology, except in older releases. */
   7: optional i64 storedBytes
+  /** Who uploaded this version, as in OverrideInfo. The version is the time of the upload, in milliseconds since 1970. */
+  8: optional string changedBy
 }
 
 struct PutOntologyQuery {
