@@ -10,7 +10,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Runs tasks that may block. It uses one thread while tasks are short, and adds threads while tasks wait behind slow ones.
+ * Runs tasks that may block. It uses one thread while tasks are short, and adds threads as the oldest waiting task ages.
  * A cached thread pool would instead start hundreds of threads for a burst of short tasks. Idle threads exit. Thread-safe.
  */
 public final class ElasticExecutor implements Executor {
@@ -23,6 +23,16 @@ public final class ElasticExecutor implements Executor {
 
     private static final long CHECK_MILLIS = 10;
     private static final long IDLE_SECONDS = 10;
+
+    /** The oldest task's wait justifies one thread for each such interval. A burst of short tasks ends before many start. */
+    private static final long WAIT_PER_THREAD_NANOS = TimeUnit.MILLISECONDS.toNanos(4);
+
+    private record Queued(Runnable task, long sinceNanos) implements Runnable {
+        @Override
+        public void run() {
+            task.run();
+        }
+    }
 
     /** Runs nothing but the checks, so no task can delay them. */
     private static final ScheduledThreadPoolExecutor MONITOR = monitor();
@@ -52,7 +62,7 @@ public final class ElasticExecutor implements Executor {
     /** @throws RejectedExecutionException if {@link #WAITING_MAX} tasks are waiting */
     @Override
     public void execute(Runnable task) {
-        pool.execute(task);
+        pool.execute(new Queued(task, System.nanoTime()));
         monitorQueue();
     }
 
@@ -64,12 +74,15 @@ public final class ElasticExecutor implements Executor {
         }
     }
 
-    /** Doubles the threads if tasks are still waiting and the average thread has finished fewer than two. */
+    /** Doubles the threads if the oldest task has waited too long for their number, or if they hardly finish any task. */
     private void check(long completedBefore) {
         try {
             int threads = pool.getPoolSize();
             int waiting = pool.getQueue().size();
-            if (waiting > 0 && pool.getCompletedTaskCount() - completedBefore < 2L * threads) {
+            boolean isOverdue = pool.getQueue().peek() instanceof Queued oldest
+                    && System.nanoTime() - oldest.sinceNanos() > 2L * threads * WAIT_PER_THREAD_NANOS;
+            boolean isBlocked = pool.getCompletedTaskCount() - completedBefore < 2L * threads;
+            if (waiting > 0 && (isOverdue || isBlocked)) {
                 // Raising the core size starts the threads. Lowering it again keeps new tasks from starting more.
                 pool.setCorePoolSize(Math.min(THREADS_MAX, threads + Math.min(threads, waiting)));
                 pool.setCorePoolSize(1);

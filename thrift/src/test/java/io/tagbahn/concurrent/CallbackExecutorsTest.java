@@ -4,6 +4,9 @@ package io.tagbahn.concurrent;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.util.concurrent.locks.LockSupport;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.Set;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -38,6 +41,24 @@ class CallbackExecutorsTest {
             executor.release();
         }
         assertThat(queued.await(60, TimeUnit.SECONDS)).isTrue();
+    }
+
+    /** On 16 threads the last task would wait for over half a second, so the result does not depend on the machine's speed. */
+    @Test
+    void elasticExecutorGrowsForABacklogOfTasksThatBlockBriefly() throws Exception {
+        ElasticExecutor executor = new ElasticExecutor("elastic");
+        Set<Thread> threads = ConcurrentHashMap.newKeySet();
+        CountDownLatch finished = new CountDownLatch(10_000);
+        for (int i = 0; i < 10_000; i++) {
+            executor.execute(() -> {
+                threads.add(Thread.currentThread());
+                LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(1));
+                finished.countDown();
+            });
+        }
+        assertThat(finished.await(60, TimeUnit.SECONDS)).isTrue();
+        executor.release();
+        assertThat(threads).hasSizeGreaterThan(16);
     }
 
     @Test
