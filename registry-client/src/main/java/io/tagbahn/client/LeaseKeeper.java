@@ -361,12 +361,17 @@ final class LeaseKeeper {
             send(lease);
         } else if (Failures.isInvalidRequest(error) || error instanceof InvalidServiceName) {
             invalid(lease, sent, error);
-        } else if (error instanceof Unauthorized && lease.accepted.isEmpty()) {
+        } else if (error instanceof Unauthorized denied && lease.accepted.isEmpty() && !awaitsToken(denied)) {
             refuse(lease, error);
         } else {
             lease.fail(sent.generation(), error);
             tryAgainLater(lease, sent, error);
         }
+    }
+
+    /** Returns whether the token is missing or invalid, and its source may yet supply another. */
+    private boolean awaitsToken(Unauthorized denied) {
+        return denied.reason() != Unauthorized.Reason.NOT_ALLOWED && !config.token().isFixed();
     }
 
     private void stale(LeaseState lease, LeaseData sent, StaleGeneration stale) {

@@ -11,7 +11,10 @@ public enum RegistrationState {
     LOST,
     /** Another process has registered the same instance later. Final. */
     SUPERSEDED,
-    /** The registry rejected the registration as invalid or unauthorized. Final. */
+    /**
+     * The registry rejected the registration as invalid or unauthorized. Final. If a token file or supplier has no valid
+     * token, the client keeps retrying instead.
+     */
     REFUSED,
     /** The application deregistered the instance. Final. */
     CLOSED,

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import java.nio.file.attribute.FileTime;
+import java.nio.file.Files;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.Iri;
 import io.tagbahn.model.Namespace;
@@ -135,6 +137,29 @@ class TokenNamespaceTest {
             await().atMost(TestNodes.PATIENCE)
                     .untilAsserted(() -> assertThatThrownBy(() -> copy.discover("urn:payment"))
                             .isInstanceOf(Unauthorized.class));
+        }
+    }
+
+    @Test
+    void firstRegistrationWaitsForARevokedTokenToBeReplacedUnlessItIsFixed(@TempDir Path folder) throws IOException {
+        TokenRule rule = new TokenRule(Set.of(Scope.REGISTER), List.of("default"), TokenLimits.NONE);
+        TokenRequest request = TokenRequest.of(rule, Optional.empty(), Optional.empty());
+        NewToken revoked = operator.tokens().create(request);
+        operator.tokens().revoke(revoked.info().id());
+        Path file = Files.writeString(folder.resolve("token"), revoked.token());
+        Files.setLastModifiedTime(file, FileTime.from(Instant.EPOCH));
+        Instance instance = SimulatedClient.instance("invoices", 5);
+        try (RegistryClient fixed = RegistryClient.connect(TestNodes.patient(node).withToken(revoked.token()));
+                RegistryClient rotating = RegistryClient.connect(TestNodes.patient(node).withToken(TokenSource.file(file)))) {
+            Registration refused = fixed.keepRegistered(instance, List.of(), RegistrationListener.NONE);
+            TestNodes.await().until(() -> refused.state() == RegistrationState.REFUSED);
+            assertThatThrownBy(() -> rotating.register("refunds", "10.0.0.1:6")).isInstanceOf(Unauthorized.class);
+
+            Registration waiting = rotating.keepRegistered(instance, List.of(), RegistrationListener.NONE);
+            assertThat(waiting.firstResponse()).failsWithin(TestNodes.PATIENCE);
+            Files.writeString(file, operator.tokens().create(request).token());
+
+            assertThat(waiting.registered()).succeedsWithin(TestNodes.PATIENCE);
         }
     }
 
