@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.semantics;
 
+import java.util.Optional;
 import io.tagbahn.annotation.Internal;
 import java.io.IOException;
 import java.net.Proxy;
@@ -22,23 +23,30 @@ import org.apache.jena.sys.JenaSystem;
 @SuppressWarnings("InvalidBlockTag") // Error Prone does not know the tag @hidden
 public final class Jena {
 
-    /** One class each of jena-core and jena-arq. */
-    private static final List<String> CLASSES = List.of("org.apache.jena.graph.Node", "org.apache.jena.riot.RIOT");
+    private static final String SUPPORTED = "Apache Jena 5.4 to 6.2 (Jena 6 on Java 21 or newer)";
 
-    private static final boolean PRESENT = CLASSES.stream().allMatch(Jena::isPresent);
+    /** Why Jena cannot be used, if that shows without initializing it. */
+    private static final Optional<Throwable> DEFECT = probe();
 
     private Jena() {}
 
     /**
-     * Checks that Jena is on the class path, without initializing it.
+     * Checks that a supported Jena is on the class path, without initializing it.
      *
-     * @throws IllegalStateException if it is not; the message names the dependency
+     * @throws IllegalStateException if there is none; the message names the dependency and the versions
      */
     public static void require() {
-        if (!PRESENT) {
-            throw new IllegalStateException("reading ontologies and inference in the client need Apache Jena: add the"
-                    + " dependency org.apache.jena:jena-arq, or remove its exclusion from the Tagbahn dependency");
+        if (DEFECT.isPresent()) {
+            throw unusable(DEFECT.get());
         }
+    }
+
+    /** Returns the error for a Jena that is missing, or lacks a class or member that this code needs. */
+    static IllegalStateException unusable(Throwable cause) {
+        String remedy = cause instanceof ClassNotFoundException
+                ? ": add the dependency org.apache.jena:jena-arq, or remove its exclusion from the Tagbahn dependency"
+                : ", but the one on the class path does not fit (" + cause + "); choose such a version of org.apache.jena:jena-arq";
+        return new IllegalStateException("reading ontologies and inference in the client need " + SUPPORTED + remedy, cause);
     }
 
     /**
@@ -60,12 +68,15 @@ public final class Jena {
         Offline.ensure();
     }
 
-    private static boolean isPresent(String className) {
+    /** Looks for a class of jena-arq and a method that jena-core 5.4 added, because version numbers do not survive repackaging. */
+    private static Optional<Throwable> probe() {
+        ClassLoader loader = Jena.class.getClassLoader();
         try {
-            Class.forName(className, false, Jena.class.getClassLoader());
-            return true;
-        } catch (ClassNotFoundException | NoClassDefFoundError e) {
-            return false;
+            Class.forName("org.apache.jena.riot.RIOT", false, loader);
+            Class.forName("org.apache.jena.graph.Node", false, loader).getMethod("isTripleTerm");
+            return Optional.empty();
+        } catch (ReflectiveOperationException | LinkageError e) {
+            return Optional.of(e);
         }
     }
 

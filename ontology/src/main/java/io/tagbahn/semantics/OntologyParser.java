@@ -64,6 +64,8 @@ public final class OntologyParser {
                             .toOntology(iri, document, warnings));
         } catch (BadDocument e) {
             throw e.asInvalidArgument();
+        } catch (LinkageError e) {
+            throw Jena.unusable(e);
         }
     }
 

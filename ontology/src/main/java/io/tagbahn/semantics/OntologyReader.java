@@ -18,7 +18,8 @@ import java.util.function.BiFunction;
  * Ontology shop = new OntologyReader().read(Path.of("shop.ttl")).ontology();
  * }</pre>
  *
- * <p>A taxonomy in YAML is compiled to Turtle. This needs SnakeYAML on the class path.
+ * <p>A taxonomy in YAML is compiled to Turtle. This needs {@code org.yaml:snakeyaml} 2 on the class path; without it,
+ * reading one throws {@link IllegalStateException}.
  *
  * <p>Named graphs are merged. A malformed term is an error in an axiom, and a warning in any other triple. Truncated
  * documents and documents without triples are rejected. Nothing that a document refers to is fetched or opened.
@@ -186,6 +187,8 @@ public final class OntologyReader {
             throw e.asInvalidArgument();
         } catch (BadTextFile e) {
             throw BadDocument.of(e).asInvalidArgument();
+        } catch (LinkageError e) {
+            throw Jena.unusable(e);
         }
     }
 
@@ -194,7 +197,11 @@ public final class OntologyReader {
     }
 
     private Taxonomy taxonomy(String text, MemoryBudget memory) throws BadTextFile {
-        return new Taxonomy(text, iri, limits.bytesMax(), memory);
+        try {
+            return new Taxonomy(text, iri, limits.bytesMax(), memory);
+        } catch (LinkageError e) {
+            throw new IllegalStateException("reading a taxonomy needs SnakeYAML 2: add the dependency org.yaml:snakeyaml, or upload the file with OntologyFile, so that the registry compiles it", e);
+        }
     }
 
     private StorableOntology compile(String text, String source, MemoryBudget memory) throws BadTextFile {

@@ -24,7 +24,6 @@ import org.apache.jena.riot.RDFParser;
 import org.apache.jena.riot.lang.LangJSONLD11;
 import org.apache.jena.riot.system.ErrorHandler;
 import org.apache.jena.riot.system.StreamRDFBase;
-import org.apache.jena.riot.system.stream.StreamManager;
 import org.apache.jena.sparql.core.Quad;
 import org.jspecify.annotations.Nullable;
 
@@ -169,7 +168,6 @@ final class RdfDocument {
                     .checking(true)
                     .factory(terms)
                     .errorHandler(new Errors(source))
-                    .streamManager(new StreamManager())
                     // The options cache loaded contexts, so each document gets new ones.
                     .set(LangJSONLD11.JSONLD_OPTIONS, jsonLdOptions())
                     .build()

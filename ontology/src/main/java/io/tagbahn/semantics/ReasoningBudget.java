@@ -81,6 +81,9 @@ final class ReasoningBudget {
         if (cause instanceof StackOverflowError) {
             return new InvalidArgument("reasoner", "recursion is too deep; check the ontologies for a cyclic RDF list");
         }
+        if (cause instanceof LinkageError) {
+            throw Jena.unusable(cause);
+        }
         if (cause instanceof Error error) {
             throw error;
         }
