@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client;
 
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.ExecutionException;
 import io.tagbahn.concurrent.Scheduler;
 import io.tagbahn.model.CallContext;
 import io.tagbahn.model.CallerKind;
@@ -279,13 +281,24 @@ final class ClientRuntime implements AutoCloseable {
     /** Ignores interrupts, because a service is often stopped by one and must still leave the registry. */
     private void deregisterAll() {
         Duration timeout = config.lease().closeTimeout();
-        try {
-            CompletableFuture.allOf(
-                            keepers.stream().map(each -> each.close(timeout)).toArray(CompletableFuture<?>[]::new))
-                    .orTimeout(timeout.plus(Failures.GRACE).toNanos(), TimeUnit.NANOSECONDS)
-                    .join();
-        } catch (CompletionException e) {
-            log.warn("cannot deregister all instances within {} ms; their leases will expire", timeout.toMillis());
+        CompletableFuture<Void> done = CompletableFuture.allOf(keepers.stream().map(each -> each.close(timeout)).toArray(CompletableFuture<?>[]::new));
+        // Not orTimeout: it starts a thread of the JDK that never ends, and that keeps the application's class loader alive.
+        long deadlineNanos = shared.nanos.getAsLong() + timeout.plus(Failures.GRACE).toNanos();
+        boolean interrupted = false;
+        boolean waiting = true;
+        while (waiting) {
+            try {
+                done.get(deadlineNanos - shared.nanos.getAsLong(), TimeUnit.NANOSECONDS);
+                waiting = false;
+            } catch (InterruptedException e) {
+                interrupted = true;
+            } catch (ExecutionException | TimeoutException e) {
+                log.warn("cannot deregister all instances within {} ms; their leases will expire", timeout.toMillis());
+                waiting = false;
+            }
+        }
+        if (interrupted) {
+            Thread.currentThread().interrupt();
         }
     }
 

@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.rpc;
 
+import io.tagbahn.concurrent.Threads;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletableFuture;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.IoHandlerFactory;
 import io.netty.util.concurrent.ThreadAwareExecutor;
@@ -12,14 +15,39 @@ import org.apache.thrift.protocol.TProtocol;
  */
 public final class Libraries {
 
+    private static volatile boolean checked;
+
     private Libraries() {}
 
     /**
-     * Checks the libraries on the class path.
+     * Checks the libraries on the class path, and initializes Netty so that it can be unloaded.
      *
      * @throws IllegalStateException if one is missing or too old; the message names it and the remedy
      */
     public static void require() {
+        if (!checked) {
+            disableFlightRecorderEvents();
+            // Netty leaves a thread-local behind, which would keep this class loader alive through an application's thread.
+            try {
+                CompletableFuture.runAsync(Libraries::check, task -> Threads.daemon("tagbahn-libraries", task).start()).join();
+            } catch (CompletionException e) {
+                throw e.getCause() instanceof RuntimeException cause ? cause : e;
+            }
+            checked = true;
+        }
+    }
+
+    /**
+     * Netty would add a listener to the JVM's Flight Recorder that is never removed, and so keep this class loader alive.
+     * Relocation also renames the property, so that it affects no other copy of Netty.
+     */
+    private static void disableFlightRecorderEvents() {
+        if (Libraries.class.getName().contains(".shaded.")) {
+            System.getProperties().putIfAbsent("io.netty.jfr.enabled", "false");
+        }
+    }
+
+    private static void check() {
         try {
             // This covers netty-transport, netty-common and netty-buffer, whose versions can differ.
             IoHandlerFactory.class.getMethod("newHandler", ThreadAwareExecutor.class);
