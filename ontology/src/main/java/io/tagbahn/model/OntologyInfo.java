@@ -9,5 +9,12 @@ package io.tagbahn.model;
  * @param version increases with each upload under this IRI
  * @param concepts number of classes and SKOS concepts that it defines
  * @param properties number of properties that it defines
+ * @param storedBytes the uncompressed size of the document; 0 if the node's release does not report it
  */
-public record OntologyInfo(Iri iri, String contentHash, long version, long triples, int concepts, int properties) {}
+public record OntologyInfo(Iri iri, String contentHash, long version, long triples, int concepts, int properties, long storedBytes) {
+
+    /** Creates metadata without a size. */
+    public OntologyInfo(Iri iri, String contentHash, long version, long triples, int concepts, int properties) {
+        this(iri, contentHash, version, triples, concepts, properties, 0);
+    }
+}

@@ -46,6 +46,7 @@ public final class Ontology {
 
     private final Iri iri;
     private final String contentHash;
+    private final int documentBytes;
     private final @Nullable Graph graph;
     private final boolean ownsAllTerms;
     private final int triples;
@@ -62,12 +63,14 @@ public final class Ontology {
     Ontology(
             Iri iri,
             String contentHash,
+            int documentBytes,
             Graph graph,
             Map<String, String> prefixes,
             List<String> parserWarnings,
             ParseMeter meter) {
         this.iri = iri;
         this.contentHash = contentHash;
+        this.documentBytes = documentBytes;
         this.graph = graph;
         this.ownsAllTerms = false;
         this.triples = graph.size();
@@ -136,6 +139,7 @@ public final class Ontology {
     private Ontology(Ontology of, @Nullable Graph graph, boolean ownsAllTerms) {
         this.iri = of.iri;
         this.contentHash = of.contentHash;
+        this.documentBytes = of.documentBytes;
         this.graph = graph;
         this.ownsAllTerms = ownsAllTerms;
         this.triples = of.triples;
@@ -168,6 +172,11 @@ public final class Ontology {
     /** Returns the SHA-256 of the document's bytes, in hex. */
     public String contentHash() {
         return contentHash;
+    }
+
+    /** Returns the size of the document in the form that a registry stores. */
+    public int documentBytes() {
+        return documentBytes;
     }
 
     public int triples() {

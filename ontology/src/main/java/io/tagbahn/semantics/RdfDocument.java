@@ -154,7 +154,7 @@ final class RdfDocument {
         List<String> all = new ArrayList<>(otherWarnings);
         all.addAll(warnings.list());
         all.addAll(VocabularyLint.of(graph));
-        return new Ontology(iri, OntologyParser.sha256(document), graph, prefixes, all, meter);
+        return new Ontology(iri, OntologyParser.sha256(document), document.length, graph, prefixes, all, meter);
     }
 
     private RdfDocument parse(Iri base, String source) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.semantics;
 
+import io.tagbahn.annotation.Internal;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Iri;
 import io.tagbahn.text.Causes;
@@ -181,6 +182,17 @@ public final class Reasoning {
      *     ReasoningLimits#SIZE}), or a rule fails
      */
     public Closure compile(Collection<Ontology> ontologies, OntologyScope scope) {
+        return compile(ontologies, scope, MemoryBudget.UNLIMITED);
+    }
+
+    /**
+     * Like {@link #compile(Collection, OntologyScope)}, but also charges the reasoner's facts to a budget.
+     *
+     * @hidden
+     */
+    @Internal
+    @SuppressWarnings("InvalidBlockTag") // Error Prone does not know the tag @hidden
+    public Closure compile(Collection<Ontology> ontologies, OntologyScope scope, MemoryBudget memory) {
         List<Ontology> all = new ArrayList<>(ontologies);
         // Copied on the calling thread, which may be in a transaction or hold the model's lock.
         model.ifPresent(graph -> all.add(copy("urn:tagbahn:model", graph)));
@@ -191,7 +203,7 @@ public final class Reasoning {
         if (!ruleSet.schema().isEmpty()) {
             all.add(copy("urn:tagbahn:schema", ruleSet.schema()).owningAllTerms());
         }
-        DerivedAxioms derived = ReasoningBudget.run(limits, budget -> {
+        DerivedAxioms derived = ReasoningBudget.run(limits, memory, budget -> {
             Graph data = ReasonerInput.merge(all, scope, budget);
             return new DerivedAxioms(data, ruleSet.bind(data, budget), budget);
         });
@@ -236,6 +248,7 @@ public final class Reasoning {
         return new Ontology(
                 new Iri(iri),
                 OntologyParser.sha256(content.getBytes(StandardCharsets.UTF_8)),
+                0,
                 copy,
                 source.getPrefixMapping().getNsPrefixMap(),
                 List.of(),

@@ -24,11 +24,16 @@ final class ReasoningBudget {
     /** Longest wait for a cancelled run to reach its next check. */
     private static final long STOP_MILLIS_MAX = 10_000;
 
+    private static final long FACT_BYTES = 200;
+
     private final int factsMax;
+    private final MemoryBudget memory;
     private long facts;
+    private long peakFacts;
     private volatile boolean cancelled;
 
-    private ReasoningBudget(int factsMax) {
+    private ReasoningBudget(int factsMax, MemoryBudget memory) {
+        this.memory = memory;
         this.factsMax = factsMax;
     }
 
@@ -38,8 +43,8 @@ final class ReasoningBudget {
      * @throws InvalidArgument if the task exceeds a limit or fails
      * @throws CancellationException if the calling thread is interrupted
      */
-    static <T> T run(ReasoningLimits limits, Function<ReasoningBudget, T> task) {
-        ReasoningBudget budget = new ReasoningBudget(limits.size());
+    static <T> T run(ReasoningLimits limits, MemoryBudget memory, Function<ReasoningBudget, T> task) {
+        ReasoningBudget budget = new ReasoningBudget(limits.size(), memory);
         FutureTask<T> result = new FutureTask<>(() -> task.apply(budget));
         Thread thread = new Thread(null, result, THREAD_NAME, STACK_BYTES);
         thread.setDaemon(true);
@@ -106,6 +111,10 @@ final class ReasoningBudget {
                     ReasoningLimits.SIZE,
                     "reasoning needs more than " + factsMax
                             + " facts in memory and was stopped; raise the limit, or check for rules that never end");
+        }
+        if (facts > peakFacts) {
+            memory.charge(FACT_BYTES * (facts - peakFacts));
+            peakFacts = facts;
         }
     }
 }

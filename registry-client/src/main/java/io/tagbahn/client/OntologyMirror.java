@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client;
 
+import java.util.ArrayList;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.tagbahn.concurrent.Futures;
 import io.tagbahn.concurrent.Threads;
@@ -31,12 +32,17 @@ import org.slf4j.LoggerFactory;
 /**
  * Follows the registry's ontologies, and compiles each version once. Fetches only the documents that have changed.
  * Thread-safe.
+ *
+ * <p>A version that exceeds its {@link OntologyBudget} is left to the registry. With a reasoner, the previous version stays in use.
  */
 final class OntologyMirror implements OntologySource {
 
     private static final Logger log = LoggerFactory.getLogger(OntologyMirror.class);
 
     private static final Duration REASONING_RETRY = Duration.ofMinutes(5);
+
+    /** @param bytes what it was charged to its budget */
+    private record Parsed(Ontology ontology, long bytes) {}
 
     private final ClientRuntime runtime;
     private final RegistryOntologies registry;
@@ -54,7 +60,7 @@ final class OntologyMirror implements OntologySource {
     private String requestedVersion = "";
 
     // Written by one update at a time.
-    private Map<String, Ontology> documents = Map.of();
+    private Map<String, Parsed> documents = Map.of();
     private String reportedVersion = "";
     private OntologyScope scope = OntologyScope.EVERYTHING;
     /** The version that the documents yield. It differs from the reported one while a change reaches the nodes. */
@@ -109,9 +115,10 @@ final class OntologyMirror implements OntologySource {
     }
 
     private CompletableFuture<Compiled> fetch(String reported) {
+        OntologyBudget budget = reasoning.isPresent() ? OntologyBudget.forReasoner() : OntologyBudget.forClosure();
         return registry.listing()
-                .thenCompose(this::fetch)
-                .thenAcceptAsync(fetched -> compile(fetched, reported), compiler)
+                .thenComposeAsync(infos -> fetch(infos, budget), compiler)
+                .thenAcceptAsync(fetched -> compile(fetched, reported, budget), compiler)
                 .handle((done, error) -> {
                     if (error != null) {
                         RegistryException cause = Failures.of(error);
@@ -119,45 +126,55 @@ final class OntologyMirror implements OntologySource {
                             throw cause;
                         }
                         failed(invalid, reported);
+                        reportedVersion = reported;
                     }
                     return latest;
                 });
     }
 
-    private CompletableFuture<Map<String, Ontology>> fetch(List<OntologyInfo> infos) {
-        Map<String, Ontology> fetched = new HashMap<>();
-        CompletableFuture<Void> all = CompletableFuture.completedFuture(null);
+    private CompletableFuture<Map<String, Parsed>> fetch(List<OntologyInfo> infos, OntologyBudget budget) {
+        Map<String, Parsed> fetched = new HashMap<>();
+        List<OntologyInfo> changed = new ArrayList<>();
         for (OntologyInfo info : infos) {
-            String iri = info.iri().value();
-            Ontology known = documents.get(iri);
-            if (known != null && known.contentHash().equals(info.contentHash())) {
-                all = all.thenRun(() -> fetched.put(iri, known));
+            Parsed known = documents.get(info.iri().value());
+            if (known != null && known.ontology().contentHash().equals(info.contentHash())) {
+                fetched.put(info.iri().value(), known);
+                budget.keep(known.bytes());
             } else {
-                all = all.thenCompose(before -> registry.getting(info.iri()))
-                        .thenAcceptAsync(document -> fetched.put(iri, parse(document)), compiler);
+                changed.add(info);
             }
+        }
+        budget.requireDownloads(changed);
+        CompletableFuture<Void> all = CompletableFuture.completedFuture(null);
+        for (OntologyInfo info : changed) {
+            all = all.thenCompose(before -> registry.getting(info.iri(), budget.documentBytesMax()))
+                    .thenAcceptAsync(document -> fetched.put(info.iri().value(), parse(document, budget)), compiler);
         }
         return all.thenApply(done -> fetched);
     }
 
-    private Ontology parse(OntologyDocument document) {
+    private Parsed parse(OntologyDocument document, OntologyBudget budget) {
+        long beforeBytes = budget.chargedBytes();
+        budget.charge(document.document().length);
         Ontology parsed = new OntologyParser()
-                .parse(document.info().iri(), RdfFormat.ofMediaType(document.mediaType()), document.document());
-        return reasoning.isPresent() ? parsed : parsed.condensed(); // a reasoner needs all triples
+                .parse(document.info().iri(), RdfFormat.ofMediaType(document.mediaType()), document.document(), budget);
+        // A reasoner needs all triples.
+        return new Parsed(reasoning.isPresent() ? parsed : parsed.condensed(), budget.chargedBytes() - beforeBytes);
     }
 
-    private void compile(Map<String, Ontology> fetched, String reported) {
+    private void compile(Map<String, Parsed> fetched, String reported, OntologyBudget budget) {
         boolean isRetry = isRetryDue();
         if (!isRetry && documentsVersion.isPresent() && reported.equals(reportedVersion) && fetched.equals(documents)) {
             return; // the nodes disagree, and compiling again would not help
         }
-        List<Ontology> ontologies = List.copyOf(fetched.values());
+        List<Ontology> ontologies = fetched.values().stream().map(Parsed::ontology).toList();
+        budget.charge(ontologies.stream().mapToLong(Ontology::closureBytes).sum());
         Closure stated = inScope(ontologies, reported);
         documents = fetched;
         if (isRetry || !documentsVersion.equals(Optional.of(stated.version()))) {
             try {
-                Closure closure = reasoning.isPresent() ? reasoning.get().compile(ontologies, scope) : stated;
-                latest = new Compiled(Optional.of(closure), Optional.empty());
+                Closure closure = reasoning.isPresent() ? reasoning.get().compile(ontologies, scope, budget) : stated;
+                latest = Compiled.of(closure);
                 retryNanos = OptionalLong.empty();
             } catch (InvalidArgument e) {
                 failed(e, stated.version());
@@ -183,11 +200,16 @@ final class OntologyMirror implements OntologySource {
     }
 
     private void failed(InvalidArgument failure, String version) {
-        log.warn("cannot infer with ontology version {}: {}", version, failure.getMessage());
+        boolean isTooLarge = OntologyBudget.isRefusal(failure);
+        boolean delegates = isTooLarge && infersLikeTheRegistry();
+        boolean wasTooLarge = latest.isDelegated() || latest.failure().filter(OntologyBudget::isRefusal).isPresent();
+        if (!isTooLarge || !wasTooLarge) {
+            log.warn("cannot infer with ontology version {}{}: {}", version, delegates ? ", so the registry runs the queries" : "", failure.getMessage());
+        }
         retryNanos = failure.field().equals(ReasoningLimits.TIME)
                 ? OptionalLong.of(runtime.nanos().getAsLong() + REASONING_RETRY.toNanos())
                 : OptionalLong.empty();
-        latest = new Compiled(latest.closure(), Optional.of(failure));
+        latest = delegates ? Compiled.delegated(version) : latest.failedWith(failure);
         documentsVersion = Optional.of(version);
     }
 

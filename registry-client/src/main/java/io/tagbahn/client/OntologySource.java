@@ -15,11 +15,33 @@ interface OntologySource {
      *
      * @param closure that of the last version that could be compiled
      * @param failure why the newest version could not be compiled
+     * @param delegatedVersion the newest version, if it does not fit the heap, so that the registry runs the queries
      */
-    record Compiled(Optional<Closure> closure, Optional<InvalidArgument> failure) {
+    record Compiled(Optional<Closure> closure, Optional<InvalidArgument> failure, Optional<String> delegatedVersion) {
 
         /** The state before the first version has arrived. */
-        static final Compiled NONE = new Compiled(Optional.empty(), Optional.empty());
+        static final Compiled NONE = new Compiled(Optional.empty(), Optional.empty(), Optional.empty());
+
+        static Compiled of(Closure closure) {
+            return new Compiled(Optional.of(closure), Optional.empty(), Optional.empty());
+        }
+
+        static Compiled delegated(String version) {
+            return new Compiled(Optional.empty(), Optional.empty(), Optional.of(version));
+        }
+
+        Compiled failedWith(InvalidArgument reason) {
+            return new Compiled(closure, Optional.of(reason), Optional.empty());
+        }
+
+        boolean isDelegated() {
+            return delegatedVersion.isPresent();
+        }
+
+        /** @throws InvalidArgument if queries cannot be answered, because every version so far has failed */
+        String requireVersion() {
+            return delegatedVersion.orElseGet(() -> require().version());
+        }
 
         /** @throws InvalidArgument if every version so far has failed */
         Closure require() {
@@ -40,7 +62,7 @@ interface OntologySource {
     record Fixed(Compiled latest) implements OntologySource {
 
         public Fixed(Closure closure) {
-            this(new Compiled(Optional.of(closure), Optional.empty()));
+            this(Compiled.of(closure));
         }
 
         @Override

@@ -19,7 +19,7 @@ import java.util.function.Consumer;
  * the copy's thread, except where noted.
  *
  * <p>The fallback list is fetched, and a fallback is copied, only once a query has found nothing before it. If the token
- * may not read a catalog, the registry runs the query, and its result is watched instead.
+ * may not read a catalog, or the ontologies do not fit the heap, the registry runs the query, and its result is watched instead.
  */
 final class RegistryCopy {
 
@@ -81,6 +81,10 @@ final class RegistryCopy {
      */
     Optional<SemanticAnswer> answer(MatchQuery query) {
         return ontologies.value().flatMap(compiled -> {
+            if (compiled.isDelegated()) {
+                own.release(query);
+                return fromRegistry(query, query);
+            }
             Closure closure = compiled.require();
             closure.concepts().resolve(query.pattern());
             return inNamespaces(query, closure).map(answer -> Fallbacks.last(answer, query, closure));

@@ -28,6 +28,9 @@ public final class RegistryOntologies {
     /** Every node needs time to parse and compile a large document. */
     private static final Duration TIMEOUT_DEFAULT = Duration.ofSeconds(60);
 
+    /** The largest document that a registry can store. */
+    private static final int DOCUMENT_BYTES_MAX = 1 << 30;
+
     private final ClientRuntime runtime;
     private final Duration timeout;
 
@@ -94,16 +97,16 @@ public final class RegistryOntologies {
      * @throws RegistryException {@code NotFound} if no document has this IRI
      */
     public OntologyDocument get(Iri iri) {
-        return await(getting(iri));
+        return await(getting(iri, DOCUMENT_BYTES_MAX));
     }
 
     /** Asynchronous version of {@link #get}. */
     public CompletionStage<OntologyDocument> getAsync(Iri iri) {
-        return runtime.callbacks().on(getting(iri));
+        return runtime.callbacks().on(getting(iri, DOCUMENT_BYTES_MAX));
     }
 
-    CompletableFuture<OntologyDocument> getting(Iri iri) {
-        return call((node, context) -> node.semantics().getOntology(iri, context));
+    CompletableFuture<OntologyDocument> getting(Iri iri, int bytesMax) {
+        return call((node, context) -> node.semantics().getOntology(iri, bytesMax, context));
     }
 
     /** Lists all documents, sorted by IRI. */

@@ -39,6 +39,9 @@ import java.util.concurrent.TimeoutException;
  * <p>Like {@link RegistryClient#semanticDiscover}, it uses the namespace's fallback list, and serves a query's last good
  * result, marked stale, while the registry is unavailable.
  *
+ * <p>If the registry's ontologies need more than a quarter of the heap, the registry runs the queries instead. A reasoner may
+ * use half of the heap, and fails beyond that.
+ *
  * <p>Results lag the registry by the time that a change takes to arrive. Matching runs on the thread {@code
  * tagbahn-client-copy}. Thread-safe; one copy per process is enough. It ends when its client is closed.
  */
@@ -248,7 +251,7 @@ public final class SemanticCopy implements AutoCloseable {
             if (closed) {
                 throw closedFailure();
             }
-            ontologies.latest().require();
+            ontologies.latest().requireVersion();
             return true;
         } catch (TimeoutException e) {
             return false;
@@ -264,7 +267,8 @@ public final class SemanticCopy implements AutoCloseable {
 
     /** Identifies the set of ontologies. */
     public String ontologyVersion() {
-        return ontologies.latest().closure().orElseGet(Closure::empty).version();
+        OntologySource.Compiled compiled = ontologies.latest();
+        return compiled.delegatedVersion().orElseGet(() -> compiled.closure().orElseGet(Closure::empty).version());
     }
 
     /** Stops following the registry, and cancels a running reasoner. Pending and later queries fail. */

@@ -33,6 +33,9 @@ import java.util.function.Supplier;
  * <p>Like {@link RegistryClient#semanticDiscover}, it uses the namespace's fallback list, and serves a query's last good
  * result, marked stale, while the registry is unavailable. The index has a cache of its own for that.
  *
+ * <p>If the registry's ontologies need more than a quarter of the heap, the registry runs the queries instead. A reasoner may
+ * use half of the heap, and fails beyond that.
+ *
  * <p>Compiling ontologies needs Jena on the class path. Tags are fetched for each query, or reused for up to {@code
  * inference.tagsMaxAge}, and only changed tags are indexed again. Matching runs on the thread {@code
  * tagbahn-client-inference}. Thread-safe.
@@ -113,8 +116,7 @@ public final class SemanticIndex {
         Jena.require();
         OntologyMirror mirror = new OntologyMirror(client.runtime(), reasoning);
         try {
-            Failures.await(client.runtime().whileOpen(mirror::current), LOADING_MAX)
-                    .require();
+            Failures.await(client.runtime().whileOpen(mirror::current), LOADING_MAX).requireVersion();
         } catch (RegistryException e) {
             mirror.close();
             throw e;
@@ -148,7 +150,7 @@ public final class SemanticIndex {
 
     /** Identifies the set of ontologies that the last query used. */
     public String ontologyVersion() {
-        return ontologies.latest().require().version();
+        return ontologies.latest().requireVersion();
     }
 
     CompletableFuture<SemanticAnswer> answer(MatchQuery query) {
@@ -159,10 +161,14 @@ public final class SemanticIndex {
         QueryDeadline deadline =
                 new QueryDeadline(runtime.nanos(), runtime.config().inference());
         CompletableFuture<OntologySource.Compiled> compiled = ontologies.current();
-        CompletableFuture<SemanticAnswer> answer = own.answer(
-                        query, compiled.thenApply(OntologySource.Compiled::require), deadline)
-                .thenCompose(found -> compiled.thenCompose(known -> orFallback(found, query, known.require(), deadline)
-                        .thenApply(last -> known.flagIfOutdated(Fallbacks.last(last, query, known.require())))));
+        Supplier<CompletableFuture<SemanticAnswer>> matching = () -> own.answer(query, compiled.thenApply(OntologySource.Compiled::require), deadline);
+        // The tags are listed while the version is checked, unless the registry will probably run the query.
+        Optional<CompletableFuture<SemanticAnswer>> started = ontologies.latest().isDelegated() ? Optional.empty() : Optional.of(matching.get());
+        CompletableFuture<SemanticAnswer> answer = compiled.thenCompose(known -> known.isDelegated()
+                ? fromRegistry(query, deadline)
+                : started.orElseGet(matching)
+                        .thenCompose(found -> orFallback(found, query, known.require(), deadline))
+                        .thenApply(last -> known.flagIfOutdated(Fallbacks.last(last, query, known.require()))));
         return cache.resolve(
                 new LookupQuery.Semantic(query, Optional.empty()), deadline.limit(answer, runtime.timer()));
     }

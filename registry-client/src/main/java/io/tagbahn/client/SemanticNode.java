@@ -38,7 +38,8 @@ interface SemanticNode {
 
     CompletionStage<OntologyReceipt> putOntology(OntologyFile file, ChangeOptions options, CallContext context);
 
-    CompletionStage<OntologyDocument> getOntology(Iri iri, CallContext context);
+    /** @param bytesMax a document that is larger after decompression fails with {@link OntologyBudget#refusal} */
+    CompletionStage<OntologyDocument> getOntology(Iri iri, int bytesMax, CallContext context);
 
     CompletionStage<List<OntologyInfo>> listOntologies(CallContext context);
 

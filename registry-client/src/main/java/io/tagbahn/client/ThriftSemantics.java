@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client;
 
+import io.tagbahn.semantics.MemoryBudget;
+import io.tagbahn.semantics.Gzip;
 import io.tagbahn.concurrent.Futures;
 import io.tagbahn.model.CallContext;
 import io.tagbahn.model.CatalogPage;
@@ -59,8 +61,8 @@ final class ThriftSemantics implements SemanticNode {
     /** Larger documents are sent gzip-compressed. */
     private static final int COMPRESS_ABOVE_BYTES = 64 << 10;
 
-    /** The largest document that a registry can store. */
-    private static final int DOCUMENT_BYTES_MAX = 1 << 30;
+
+
 
     private final ThriftNode node;
 
@@ -218,18 +220,15 @@ final class ThriftSemantics implements SemanticNode {
     }
 
     @Override
-    public CompletionStage<OntologyDocument> getOntology(Iri iri, CallContext context) {
+    public CompletionStage<OntologyDocument> getOntology(Iri iri, int bytesMax, CallContext context) {
         OntologyQuery query = query(iri, context).setAcceptEncoding(GZIP);
-        return node.call(
-                "getOntology",
-                new Discovery.getOntology_args(query),
-                Discovery.getOntology_result::new,
-                context,
-                result -> {
+        return node.call("getOntology", new Discovery.getOntology_args(query), Discovery.getOntology_result::new, context, result -> {
                     io.tagbahn.thrift.OntologyDocument wire = ThriftNode.present(result.getSuccess());
-                    byte[] document = wire.isSetContentEncoding() ? decompress(wire.getDocument()) : wire.getDocument();
-                    return new OntologyDocument(WireOntology.fromWire(wire.getInfo()), document, wire.getMediaType());
-                });
+                    OntologyInfo info = WireOntology.fromWire(wire.getInfo());
+                    Optional<byte[]> document = wire.isSetContentEncoding() ? decompress(wire.getDocument(), bytesMax) : Optional.of(wire.getDocument());
+                    return document.map(bytes -> new OntologyDocument(info, bytes, wire.getMediaType()));
+                })
+                .thenApply(document -> document.orElseThrow(OntologyBudget::refusal));
     }
 
     @Override
@@ -293,9 +292,9 @@ final class ThriftSemantics implements SemanticNode {
         return out.toByteArray();
     }
 
-    private static byte[] decompress(byte[] compressed) {
-        try (InputStream in = new GZIPInputStream(new ByteArrayInputStream(compressed))) {
-            return in.readNBytes(DOCUMENT_BYTES_MAX);
+    private static Optional<byte[]> decompress(byte[] compressed, int bytesMax) {
+        try {
+            return Gzip.decompress(compressed, bytesMax, MemoryBudget.UNLIMITED);
         } catch (IOException e) {
             throw new RegistryFault("the registry sent a document with invalid gzip data", e);
         }

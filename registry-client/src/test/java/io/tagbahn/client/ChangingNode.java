@@ -100,7 +100,7 @@ final class ChangingNode implements SemanticNode {
     }
 
     @Override
-    public CompletionStage<OntologyDocument> getOntology(Iri iri, CallContext context) {
+    public CompletionStage<OntologyDocument> getOntology(Iri iri, int bytesMax, CallContext context) {
         throw new UnsupportedOperationException();
     }
 

@@ -31,7 +31,7 @@ public final class WireOntology {
                 info.version(),
                 info.triples(),
                 info.concepts(),
-                info.properties());
+                info.properties()).setStoredBytes(info.storedBytes());
     }
 
     public static OntologyInfo fromWire(io.tagbahn.thrift.OntologyInfo wire) {
@@ -41,7 +41,7 @@ public final class WireOntology {
                 wire.getVersion(),
                 wire.getTriples(),
                 wire.getConcepts(),
-                wire.getProperties());
+                wire.getProperties(), wire.getStoredBytes());
     }
 
     public static io.tagbahn.thrift.OntologyReceipt toWire(OntologyReceipt receipt) {

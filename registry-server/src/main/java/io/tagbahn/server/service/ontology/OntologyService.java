@@ -354,7 +354,8 @@ public final class OntologyService {
                 version,
                 ontology.triples(),
                 ontology.concepts(),
-                ontology.properties());
+                ontology.properties(),
+                ontology.documentBytes());
     }
 
     private static OntologyInfo info(OntologySet set, OntologyHead head) {
