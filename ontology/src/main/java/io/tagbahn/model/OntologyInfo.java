@@ -11,7 +11,8 @@ package io.tagbahn.model;
  * @param properties number of properties that it defines
  * @param storedBytes the uncompressed size of the document; 0 if the node's release does not report it
  */
-public record OntologyInfo(Iri iri, String contentHash, long version, long triples, int concepts, int properties, long storedBytes) {
+public record OntologyInfo(
+        Iri iri, String contentHash, long version, long triples, int concepts, int properties, long storedBytes) {
 
     /** Creates metadata without a size. */
     public OntologyInfo(Iri iri, String contentHash, long version, long triples, int concepts, int properties) {

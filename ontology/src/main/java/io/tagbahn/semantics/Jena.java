@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.semantics;
 
-import java.util.Optional;
 import io.tagbahn.annotation.Internal;
 import java.io.IOException;
 import java.net.Proxy;
@@ -10,6 +9,7 @@ import java.net.SocketAddress;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.util.List;
+import java.util.Optional;
 import org.apache.jena.http.HttpEnv;
 import org.apache.jena.riot.RIOT;
 import org.apache.jena.sys.JenaSystem;
@@ -45,8 +45,10 @@ public final class Jena {
     static IllegalStateException unusable(Throwable cause) {
         String remedy = cause instanceof ClassNotFoundException
                 ? ": add the dependency org.apache.jena:jena-arq, or remove its exclusion from the Tagbahn dependency"
-                : ", but the one on the class path does not fit (" + cause + "); choose such a version of org.apache.jena:jena-arq";
-        return new IllegalStateException("reading ontologies and inference in the client need " + SUPPORTED + remedy, cause);
+                : ", but the one on the class path does not fit (" + cause
+                        + "); choose such a version of org.apache.jena:jena-arq";
+        return new IllegalStateException(
+                "reading ontologies and inference in the client need " + SUPPORTED + remedy, cause);
     }
 
     /**

@@ -200,7 +200,9 @@ public final class OntologyReader {
         try {
             return new Taxonomy(text, iri, limits.bytesMax(), memory);
         } catch (LinkageError e) {
-            throw new IllegalStateException("reading a taxonomy needs SnakeYAML 2: add the dependency org.yaml:snakeyaml, or upload the file with OntologyFile, so that the registry compiles it", e);
+            throw new IllegalStateException(
+                    "reading a taxonomy needs SnakeYAML 2: add the dependency org.yaml:snakeyaml, or upload the file with OntologyFile, so that the registry compiles it",
+                    e);
         }
     }
 

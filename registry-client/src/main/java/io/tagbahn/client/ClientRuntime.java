@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client;
 
-import java.util.concurrent.TimeoutException;
-import java.util.concurrent.ExecutionException;
 import io.tagbahn.concurrent.Scheduler;
 import io.tagbahn.model.CallContext;
 import io.tagbahn.model.CallerKind;
@@ -15,10 +13,11 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
@@ -281,9 +280,12 @@ final class ClientRuntime implements AutoCloseable {
     /** Ignores interrupts, because a service is often stopped by one and must still leave the registry. */
     private void deregisterAll() {
         Duration timeout = config.lease().closeTimeout();
-        CompletableFuture<Void> done = CompletableFuture.allOf(keepers.stream().map(each -> each.close(timeout)).toArray(CompletableFuture<?>[]::new));
-        // Not orTimeout: it starts a thread of the JDK that never ends, and that keeps the application's class loader alive.
-        long deadlineNanos = shared.nanos.getAsLong() + timeout.plus(Failures.GRACE).toNanos();
+        CompletableFuture<Void> done = CompletableFuture.allOf(
+                keepers.stream().map(each -> each.close(timeout)).toArray(CompletableFuture<?>[]::new));
+        // Not orTimeout: it starts a thread of the JDK that never ends, and that keeps the application's class loader
+        // alive.
+        long deadlineNanos =
+                shared.nanos.getAsLong() + timeout.plus(Failures.GRACE).toNanos();
         boolean interrupted = false;
         boolean waiting = true;
         while (waiting) {

@@ -371,7 +371,8 @@ final class LeaseKeeper {
 
     /** Returns whether the token is missing or invalid, and its source may yet supply another. */
     private boolean awaitsToken(Unauthorized denied) {
-        return denied.reason() != Unauthorized.Reason.NOT_ALLOWED && !config.token().isFixed();
+        return denied.reason() != Unauthorized.Reason.NOT_ALLOWED
+                && !config.token().isFixed();
     }
 
     private void stale(LeaseState lease, LeaseData sent, StaleGeneration stale) {

@@ -50,7 +50,10 @@ final class OntologyBudget implements MemoryBudget {
     }
 
     static InvalidArgument refusal() {
-        return new InvalidArgument(FIELD, "too large for this process's heap of " + (Runtime.getRuntime().maxMemory() >> 20) + " MiB; raise it with -Xmx, or remove an ontology from the registry");
+        return new InvalidArgument(
+                FIELD,
+                "too large for this process's heap of " + (Runtime.getRuntime().maxMemory() >> 20)
+                        + " MiB; raise it with -Xmx, or remove an ontology from the registry");
     }
 
     /** Counts a document that is in memory already. */
@@ -61,7 +64,9 @@ final class OntologyBudget implements MemoryBudget {
 
     /** Refuses documents that cannot fit, before any of them is downloaded. */
     void requireDownloads(List<OntologyInfo> infos) {
-        require(infos.stream().mapToLong(info -> Math.max(COPIES * info.storedBytes(), TRIPLE_BYTES_MIN * info.triples())).sum());
+        require(infos.stream()
+                .mapToLong(info -> Math.max(COPIES * info.storedBytes(), TRIPLE_BYTES_MIN * info.triples()))
+                .sum());
     }
 
     /** Returns the size of the largest document that may still be decompressed. */

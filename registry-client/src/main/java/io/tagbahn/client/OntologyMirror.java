@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client;
 
-import java.util.ArrayList;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.tagbahn.concurrent.Futures;
 import io.tagbahn.concurrent.Threads;
@@ -17,6 +16,7 @@ import io.tagbahn.semantics.RdfFormat;
 import io.tagbahn.semantics.Reasoning;
 import io.tagbahn.semantics.ReasoningLimits;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -167,7 +167,8 @@ final class OntologyMirror implements OntologySource {
         if (!isRetry && documentsVersion.isPresent() && reported.equals(reportedVersion) && fetched.equals(documents)) {
             return; // the nodes disagree, and compiling again would not help
         }
-        List<Ontology> ontologies = fetched.values().stream().map(Parsed::ontology).toList();
+        List<Ontology> ontologies =
+                fetched.values().stream().map(Parsed::ontology).toList();
         budget.charge(ontologies.stream().mapToLong(Ontology::closureBytes).sum());
         Closure stated = inScope(ontologies, reported);
         documents = fetched;
@@ -202,9 +203,14 @@ final class OntologyMirror implements OntologySource {
     private void failed(InvalidArgument failure, String version) {
         boolean isTooLarge = OntologyBudget.isRefusal(failure);
         boolean delegates = isTooLarge && infersLikeTheRegistry();
-        boolean wasTooLarge = latest.isDelegated() || latest.failure().filter(OntologyBudget::isRefusal).isPresent();
+        boolean wasTooLarge = latest.isDelegated()
+                || latest.failure().filter(OntologyBudget::isRefusal).isPresent();
         if (!isTooLarge || !wasTooLarge) {
-            log.warn("cannot infer with ontology version {}{}: {}", version, delegates ? ", so the registry runs the queries" : "", failure.getMessage());
+            log.warn(
+                    "cannot infer with ontology version {}{}: {}",
+                    version,
+                    delegates ? ", so the registry runs the queries" : "",
+                    failure.getMessage());
         }
         retryNanos = failure.field().equals(ReasoningLimits.TIME)
                 ? OptionalLong.of(runtime.nanos().getAsLong() + REASONING_RETRY.toNanos())

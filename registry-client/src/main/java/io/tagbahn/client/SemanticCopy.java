@@ -268,7 +268,8 @@ public final class SemanticCopy implements AutoCloseable {
     /** Identifies the set of ontologies. */
     public String ontologyVersion() {
         OntologySource.Compiled compiled = ontologies.latest();
-        return compiled.delegatedVersion().orElseGet(() -> compiled.closure().orElseGet(Closure::empty).version());
+        return compiled.delegatedVersion()
+                .orElseGet(() -> compiled.closure().orElseGet(Closure::empty).version());
     }
 
     /** Stops following the registry, and cancels a running reasoner. Pending and later queries fail. */

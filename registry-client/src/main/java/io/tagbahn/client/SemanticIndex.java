@@ -116,7 +116,8 @@ public final class SemanticIndex {
         Jena.require();
         OntologyMirror mirror = new OntologyMirror(client.runtime(), reasoning);
         try {
-            Failures.await(client.runtime().whileOpen(mirror::current), LOADING_MAX).requireVersion();
+            Failures.await(client.runtime().whileOpen(mirror::current), LOADING_MAX)
+                    .requireVersion();
         } catch (RegistryException e) {
             mirror.close();
             throw e;
@@ -161,9 +162,11 @@ public final class SemanticIndex {
         QueryDeadline deadline =
                 new QueryDeadline(runtime.nanos(), runtime.config().inference());
         CompletableFuture<OntologySource.Compiled> compiled = ontologies.current();
-        Supplier<CompletableFuture<SemanticAnswer>> matching = () -> own.answer(query, compiled.thenApply(OntologySource.Compiled::require), deadline);
+        Supplier<CompletableFuture<SemanticAnswer>> matching =
+                () -> own.answer(query, compiled.thenApply(OntologySource.Compiled::require), deadline);
         // The tags are listed while the version is checked, unless the registry will probably run the query.
-        Optional<CompletableFuture<SemanticAnswer>> started = ontologies.latest().isDelegated() ? Optional.empty() : Optional.of(matching.get());
+        Optional<CompletableFuture<SemanticAnswer>> started =
+                ontologies.latest().isDelegated() ? Optional.empty() : Optional.of(matching.get());
         CompletableFuture<SemanticAnswer> answer = compiled.thenCompose(known -> known.isDelegated()
                 ? fromRegistry(query, deadline)
                 : started.orElseGet(matching)

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client;
 
-import io.tagbahn.semantics.MemoryBudget;
-import io.tagbahn.semantics.Gzip;
 import io.tagbahn.concurrent.Futures;
 import io.tagbahn.model.CallContext;
 import io.tagbahn.model.CatalogPage;
@@ -20,7 +18,9 @@ import io.tagbahn.model.OntologyInfo;
 import io.tagbahn.model.OntologyReceipt;
 import io.tagbahn.model.QueryResult;
 import io.tagbahn.model.RegistryFault;
+import io.tagbahn.semantics.Gzip;
 import io.tagbahn.semantics.MatchQuery;
+import io.tagbahn.semantics.MemoryBudget;
 import io.tagbahn.thrift.CatalogQuery;
 import io.tagbahn.thrift.ChangeOntologyQuery;
 import io.tagbahn.thrift.Discovery;
@@ -38,10 +38,8 @@ import io.tagbahn.wire.WireInstance;
 import io.tagbahn.wire.WireOntology;
 import io.tagbahn.wire.WireQuery;
 import io.tagbahn.wire.WireSemantics;
-import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -50,7 +48,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
 
 /** {@link SemanticNode} over Thrift. */
@@ -60,9 +57,6 @@ final class ThriftSemantics implements SemanticNode {
 
     /** Larger documents are sent gzip-compressed. */
     private static final int COMPRESS_ABOVE_BYTES = 64 << 10;
-
-
-
 
     private final ThriftNode node;
 
@@ -222,12 +216,19 @@ final class ThriftSemantics implements SemanticNode {
     @Override
     public CompletionStage<OntologyDocument> getOntology(Iri iri, int bytesMax, CallContext context) {
         OntologyQuery query = query(iri, context).setAcceptEncoding(GZIP);
-        return node.call("getOntology", new Discovery.getOntology_args(query), Discovery.getOntology_result::new, context, result -> {
-                    io.tagbahn.thrift.OntologyDocument wire = ThriftNode.present(result.getSuccess());
-                    OntologyInfo info = WireOntology.fromWire(wire.getInfo());
-                    Optional<byte[]> document = wire.isSetContentEncoding() ? decompress(wire.getDocument(), bytesMax) : Optional.of(wire.getDocument());
-                    return document.map(bytes -> new OntologyDocument(info, bytes, wire.getMediaType()));
-                })
+        return node.call(
+                        "getOntology",
+                        new Discovery.getOntology_args(query),
+                        Discovery.getOntology_result::new,
+                        context,
+                        result -> {
+                            io.tagbahn.thrift.OntologyDocument wire = ThriftNode.present(result.getSuccess());
+                            OntologyInfo info = WireOntology.fromWire(wire.getInfo());
+                            Optional<byte[]> document = wire.isSetContentEncoding()
+                                    ? decompress(wire.getDocument(), bytesMax)
+                                    : Optional.of(wire.getDocument());
+                            return document.map(bytes -> new OntologyDocument(info, bytes, wire.getMediaType()));
+                        })
                 .thenApply(document -> document.orElseThrow(OntologyBudget::refusal));
     }
 

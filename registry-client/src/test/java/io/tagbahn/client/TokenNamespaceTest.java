@@ -5,8 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import java.nio.file.attribute.FileTime;
-import java.nio.file.Files;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.Iri;
 import io.tagbahn.model.Namespace;
@@ -29,7 +27,9 @@ import io.tagbahn.server.node.Node;
 import io.tagbahn.server.node.disk.TokenInbox;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.security.SecureRandom;
 import java.time.Instant;
 import java.util.List;
@@ -149,8 +149,10 @@ class TokenNamespaceTest {
         Path file = Files.writeString(folder.resolve("token"), revoked.token());
         Files.setLastModifiedTime(file, FileTime.from(Instant.EPOCH));
         Instance instance = SimulatedClient.instance("invoices", 5);
-        try (RegistryClient fixed = RegistryClient.connect(TestNodes.patient(node).withToken(revoked.token()));
-                RegistryClient rotating = RegistryClient.connect(TestNodes.patient(node).withToken(TokenSource.file(file)))) {
+        try (RegistryClient fixed =
+                        RegistryClient.connect(TestNodes.patient(node).withToken(revoked.token()));
+                RegistryClient rotating =
+                        RegistryClient.connect(TestNodes.patient(node).withToken(TokenSource.file(file)))) {
             Registration refused = fixed.keepRegistered(instance, List.of(), RegistrationListener.NONE);
             TestNodes.await().until(() -> refused.state() == RegistrationState.REFUSED);
             assertThatThrownBy(() -> rotating.register("refunds", "10.0.0.1:6")).isInstanceOf(Unauthorized.class);

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.rpc;
 
-import io.tagbahn.concurrent.Threads;
-import java.util.concurrent.CompletionException;
-import java.util.concurrent.CompletableFuture;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.IoHandlerFactory;
 import io.netty.util.concurrent.ThreadAwareExecutor;
+import io.tagbahn.concurrent.Threads;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import org.apache.thrift.protocol.TProtocol;
 
 /**
@@ -27,9 +27,14 @@ public final class Libraries {
     public static void require() {
         if (!checked) {
             disableFlightRecorderEvents();
-            // Netty leaves a thread-local behind, which would keep this class loader alive through an application's thread.
+            // Netty leaves a thread-local behind, which would keep this class loader alive through an application's
+            // thread.
             try {
-                CompletableFuture.runAsync(Libraries::check, task -> Threads.daemon("tagbahn-libraries", task).start()).join();
+                CompletableFuture.runAsync(
+                                Libraries::check,
+                                task -> Threads.daemon("tagbahn-libraries", task)
+                                        .start())
+                        .join();
             } catch (CompletionException e) {
                 throw e.getCause() instanceof RuntimeException cause ? cause : e;
             }

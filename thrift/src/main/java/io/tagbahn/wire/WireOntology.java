@@ -26,12 +26,13 @@ public final class WireOntology {
 
     public static io.tagbahn.thrift.OntologyInfo toWire(OntologyInfo info) {
         return new io.tagbahn.thrift.OntologyInfo(
-                info.iri().value(),
-                info.contentHash(),
-                info.version(),
-                info.triples(),
-                info.concepts(),
-                info.properties()).setStoredBytes(info.storedBytes());
+                        info.iri().value(),
+                        info.contentHash(),
+                        info.version(),
+                        info.triples(),
+                        info.concepts(),
+                        info.properties())
+                .setStoredBytes(info.storedBytes());
     }
 
     public static OntologyInfo fromWire(io.tagbahn.thrift.OntologyInfo wire) {
@@ -41,7 +42,8 @@ public final class WireOntology {
                 wire.getVersion(),
                 wire.getTriples(),
                 wire.getConcepts(),
-                wire.getProperties(), wire.getStoredBytes());
+                wire.getProperties(),
+                wire.getStoredBytes());
     }
 
     public static io.tagbahn.thrift.OntologyReceipt toWire(OntologyReceipt receipt) {
