@@ -35,7 +35,7 @@ public final class ElasticExecutor implements Executor {
     }
 
     /** Runs nothing but the checks, so no task can delay them. */
-    private static final ScheduledThreadPoolExecutor MONITOR = monitor();
+    private final ScheduledThreadPoolExecutor monitor = monitor();
 
     private final ThreadPoolExecutor pool;
     private final AtomicBoolean monitored = new AtomicBoolean();
@@ -70,7 +70,7 @@ public final class ElasticExecutor implements Executor {
     private void monitorQueue() {
         if (!monitored.get() && !pool.getQueue().isEmpty() && monitored.compareAndSet(false, true)) {
             long completed = pool.getCompletedTaskCount();
-            MONITOR.schedule(() -> check(completed), CHECK_MILLIS, TimeUnit.MILLISECONDS);
+            monitor.schedule(() -> check(completed), CHECK_MILLIS, TimeUnit.MILLISECONDS);
         }
     }
 
@@ -96,5 +96,6 @@ public final class ElasticExecutor implements Executor {
     /** Makes threads exit as soon as they are idle. Later tasks still run, so that work in flight can end. */
     public void release() {
         pool.setKeepAliveTime(1, TimeUnit.MILLISECONDS);
+        monitor.setKeepAliveTime(1, TimeUnit.MILLISECONDS);
     }
 }

@@ -55,6 +55,7 @@ public final class Caller implements AutoCloseable {
     private final HostFeed feed;
     private final Runnable end;
     private volatile boolean closed;
+    private volatile Scheduler.Scheduled nextSweep = () -> {};
 
     private Caller(ContextFactory made, HostFeed feed, Runnable end) {
         this.context = made.with(() -> closed);
@@ -221,7 +222,7 @@ public final class Caller implements AutoCloseable {
     private void sweepLater() {
         Duration pause =
                 context.config().ejection().map(EjectionConfig::interval).orElse(SWEEP);
-        context.timer().after(pause, () -> {
+        nextSweep = context.timer().after(pause, () -> {
             if (!closed) { // also ends the loop: a closed timer runs tasks immediately
                 context.roster().sweep();
                 sweepLater();
@@ -321,6 +322,7 @@ public final class Caller implements AutoCloseable {
             return;
         }
         closed = true;
+        nextSweep.cancel(); // the timer's thread would wait for it
         feed.close();
         context.bulkhead().ifPresent(Bulkhead::admitAll);
         end.run();
