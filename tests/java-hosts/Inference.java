@@ -1,0 +1,119 @@
+// SPDX-License-Identifier: Apache-2.0
+import io.tagbahn.client.CallConfig;
+import io.tagbahn.client.InferenceConfig;
+import io.tagbahn.client.OntologyFile;
+import io.tagbahn.client.RegistryClient;
+import io.tagbahn.client.RegistryClientConfig;
+import io.tagbahn.client.SemanticAnswer;
+import io.tagbahn.client.SemanticCopy;
+import io.tagbahn.client.SemanticIndex;
+import io.tagbahn.model.InvalidArgument;
+import io.tagbahn.model.Iri;
+import io.tagbahn.semantics.Ontology;
+import io.tagbahn.semantics.OntologyReader;
+import io.tagbahn.semantics.Reasoning;
+import io.tagbahn.semantics.ReasoningLimits;
+import java.io.ByteArrayOutputStream;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import org.apache.jena.Jena;
+import org.apache.jena.rdf.model.Model;
+import org.apache.jena.rdf.model.ModelFactory;
+import org.apache.jena.reasoner.Reasoner;
+import org.apache.jena.reasoner.ReasonerRegistry;
+import org.apache.jena.reasoner.rulesys.GenericRuleReasoner;
+import org.apache.jena.reasoner.rulesys.Rule;
+import org.apache.jena.riot.Lang;
+import org.apache.jena.riot.RDFDataMgr;
+
+/** Runs the manual's examples of inference in the client. Arguments: a node's address, and the folder of the shop. */
+public final class Inference {
+
+    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Iri SHOP = new Iri("https://shop.example/ns");
+    private static final Iri METHODS = new Iri("https://shop.example/methods");
+    private static final String PAYMENT = "https://shop.example/ns#payment";
+    private static final String EURO_PAYMENT = "https://shop.example/ns#euro-payment";
+    private static final String FAST_PAYMENT = "https://shop.example/ns#fast-payment";
+
+    public static void main(String[] arguments) {
+        Path shop = Path.of(arguments[1]);
+        RegistryClientConfig config = RegistryClientConfig.defaults()
+                .withRegistries(arguments[0])
+                .withCall(CallConfig.defaults().withReadTimeout(PATIENCE).withWriteTimeout(PATIENCE))
+                .withInference(InferenceConfig.defaults().withCallTimeout(PATIENCE).withTimeout(PATIENCE));
+        try (RegistryClient registry = RegistryClient.connect(config)) {
+            registry.ontologies().put(OntologyFile.read(SHOP, shop.resolve("shop.ttl")));
+            registry.ontologies().put(OntologyFile.read(METHODS, shop.resolve("methods.ttl")));
+            registry.register("cards", "10.0.0.5:8080", "https://shop.example/ns#card-payment");
+            registry.register("debit", "10.0.0.7:8080", "https://shop.example/ns#direct-debit");
+
+            expect(SemanticCopy.of(registry).discover(PAYMENT), "cards", "debit");
+            expect(SemanticIndex.over(registry).discover(PAYMENT), "cards", "debit");
+            expect(SemanticIndex.over(registry).discover(EURO_PAYMENT));
+            readFiles(registry, shop);
+            runReasoners(registry, shop);
+
+            registry.ontologies().remove(METHODS);
+            registry.ontologies().remove(SHOP);
+        }
+        System.out.println("The examples run on Jena " + Jena.VERSION + ".");
+    }
+
+    private static void readFiles(RegistryClient registry, Path shop) {
+        for (String name : List.of("shop.ttl", "shop.yaml")) {
+            Ontology ontology = new OntologyReader().read(shop.resolve(name)).ontology();
+            expect(SemanticIndex.over(registry, ontology).discover(PAYMENT), "cards");
+        }
+        Model model = RDFDataMgr.loadModel(shop.resolve("shop.ttl").toString());
+        for (Lang syntax : List.of(Lang.NTRIPLES, Lang.RDFXML, Lang.JSONLD, Lang.TRIG, Lang.TRIX, Lang.RDFJSON)) {
+            ByteArrayOutputStream file = new ByteArrayOutputStream();
+            RDFDataMgr.write(file, model, syntax);
+            Ontology ontology =
+                    new OntologyReader().withIri(SHOP).read(file.toByteArray()).ontology();
+            expect(SemanticIndex.over(registry, ontology).discover(PAYMENT), "cards");
+        }
+        expect(
+                SemanticIndex.over(registry, Reasoning.of(ModelFactory.createRDFSModel(model)))
+                        .discover(PAYMENT),
+                "cards");
+    }
+
+    private static void runReasoners(RegistryClient registry, Path shop) {
+        Path rules = shop.resolve("fast.rules");
+        expect(SemanticIndex.over(registry, Reasoning.rdfs()).discover(PAYMENT), "cards", "debit");
+        expect(SemanticIndex.over(registry, Reasoning.owl()).discover(EURO_PAYMENT), "debit");
+        expect(SemanticIndex.over(registry, Reasoning.rules(rules)).discover(FAST_PAYMENT), "debit");
+        expect(
+                SemanticIndex.over(registry, Reasoning.of(ReasonerRegistry.getTransitiveReasoner()))
+                        .discover(PAYMENT),
+                "cards",
+                "debit");
+
+        Reasoner reasoner = new GenericRuleReasoner(Rule.rulesFromURL(rules.toString()));
+        ReasoningLimits limits = ReasoningLimits.DEFAULT.withTime(PATIENCE);
+        expect(
+                SemanticCopy.of(registry, Reasoning.of(reasoner).withLimits(limits))
+                        .discover(FAST_PAYMENT),
+                "debit");
+        try {
+            SemanticIndex.over(registry, Reasoning.owl().withLimits(limits.withSize(500)));
+            throw new AssertionError("the reasoner ran beyond its limit");
+        } catch (InvalidArgument e) {
+            if (!e.field().equals(ReasoningLimits.SIZE)) {
+                throw e;
+            }
+        }
+    }
+
+    private static void expect(SemanticAnswer answer, String... services) {
+        List<String> found = answer.instances().stream()
+                .map(instance -> instance.serviceName().value())
+                .sorted()
+                .toList();
+        if (!found.equals(List.of(services))) {
+            throw new AssertionError("expected " + List.of(services) + ", but got " + answer);
+        }
+    }
+}
