@@ -118,6 +118,7 @@ class SeededFaultsTest {
                                 .withKept(KeptConfig.defaults().none()));
                 RegistryClient client = RegistryClient.connect(withShortLeases(cluster.throughLinks())
                         .withCall(CallConfig.defaults())
+                        .withKept(KeptConfig.defaults().withRefillTime(Duration.ofSeconds(3)))
                         .withToken(TokenSource.from(this::supplyToken)));
                 Caller caller = Caller.of(
                         client,
@@ -290,10 +291,7 @@ class SeededFaultsTest {
                 SimulatedClient.instance(SERVICE, LAST_PORT), List.of(), RegistrationListener.NONE);
         String story = history.toString();
         TestNodes.await().ignoreExceptionsInstanceOf(RegistryException.class).untilAsserted(() -> {
-            // A registration whose first request meets a refused token ends, and its handle says so.
             List<Registration> open = new ArrayList<>(registrations);
-            open.removeIf(each ->
-                    each.state() == RegistrationState.REFUSED && each.grant().isEmpty());
             open.add(last);
             Set<Integer> expected =
                     portsOf(open.stream().map(Registration::instance).toList());
