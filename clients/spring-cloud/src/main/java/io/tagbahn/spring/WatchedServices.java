@@ -93,6 +93,10 @@ public final class WatchedServices implements AutoCloseable {
                     }
                 }
             });
+            watch.first().exceptionally(closed -> {
+                firstUpdate.completeExceptionally(closed);
+                return List.of();
+            });
         }
 
         Optional<List<ServiceInstance>> instances() {
@@ -230,9 +234,10 @@ public final class WatchedServices implements AutoCloseable {
         if (known.isPresent()) {
             return CompletableFuture.completedFuture(known.get());
         }
-        return service.firstUpdate
-                .thenApply(service::asSpring)
-                .orTimeout(service.gaveUp ? 0 : timeout.toNanos(), TimeUnit.NANOSECONDS)
+        CompletableFuture<List<ServiceInstance>> first = service.firstUpdate.thenApply(service::asSpring);
+        // Not orTimeout, whose thread would keep the class loader of an undeployed application alive.
+        registry.after(service.gaveUp ? Duration.ZERO : timeout, () -> first.completeExceptionally(new TimeoutException()));
+        return first
                 .exceptionallyCompose(error -> {
                     Optional<RegistryException> lastFailure = service.lastFailure;
                     service.gaveUp = lastFailure.isPresent();
