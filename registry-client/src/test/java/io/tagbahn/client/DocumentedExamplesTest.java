@@ -300,7 +300,8 @@ class DocumentedExamplesTest {
     @Test
     void documentHoldsTheseExamples() throws IOException {
         Path docs = Path.of("..", "docs");
-        String document = withoutIndent(Files.readString(docs.resolve("guides/java.md")) + Files.readString(docs.resolve("reference/java-client.md")));
+        String document = withoutIndent(Files.readString(docs.resolve("guides/java.md"))
+                + Files.readString(docs.resolve("reference/java-client.md")));
         String source = withoutIndent(Files.readString(
                 Path.of("src", "test", "java", "io", "tagbahn", "client", "DocumentedExamplesTest.java")));
         int examples = 0;

@@ -18,7 +18,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
@@ -236,19 +235,17 @@ public final class WatchedServices implements AutoCloseable {
         }
         CompletableFuture<List<ServiceInstance>> first = service.firstUpdate.thenApply(service::asSpring);
         // Not orTimeout, whose thread would keep the class loader of an undeployed application alive.
-        registry.after(service.gaveUp ? Duration.ZERO : timeout, () -> first.completeExceptionally(new TimeoutException()));
-        return first
-                .exceptionallyCompose(error -> {
-                    Optional<RegistryException> lastFailure = service.lastFailure;
-                    service.gaveUp = lastFailure.isPresent();
-                    String what = "the instances of " + serviceId;
-                    return CompletableFuture.failedFuture(
-                            lastFailure.isPresent() && error instanceof TimeoutException
-                                    ? notReady(
-                                            what,
-                                            String.valueOf(lastFailure.get().getMessage()))
-                                    : failure(what, error));
-                });
+        registry.after(
+                service.gaveUp ? Duration.ZERO : timeout, () -> first.completeExceptionally(new TimeoutException()));
+        return first.exceptionallyCompose(error -> {
+            Optional<RegistryException> lastFailure = service.lastFailure;
+            service.gaveUp = lastFailure.isPresent();
+            String what = "the instances of " + serviceId;
+            return CompletableFuture.failedFuture(
+                    lastFailure.isPresent() && error instanceof TimeoutException
+                            ? notReady(what, String.valueOf(lastFailure.get().getMessage()))
+                            : failure(what, error));
+        });
     }
 
     /**
