@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.model;
 
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
@@ -12,12 +14,37 @@ import java.util.Optional;
  * @param failing whether a failing health check keeps the instance out of lookups
  * @param reason why the health check does not pass or else why the status is overridden, if either is known
  * @param generation the registration's generation, or 0 if the node is too old to report it
+ * @param statusOverride the operator's override, if there is one. A node of an earlier release reports neither this
+ *     component nor the next two
+ * @param failingSince since when the health check has kept the instance out of lookups
+ * @param lease the length of the lease; zero for a persistent registration
  */
 public record ListedInstance(
-        Instance instance, List<String> tags, boolean failing, Optional<String> reason, long generation) {
+        Instance instance,
+        List<String> tags,
+        boolean failing,
+        Optional<String> reason,
+        long generation,
+        Optional<OverrideInfo> statusOverride,
+        Optional<Instant> failingSince,
+        Optional<Duration> lease) {
+
+    /**
+     * An operator's override of an instance's status.
+     *
+     * @param changedBy who set it, for people to read: the caller's own name, and its token's id or its address
+     */
+    public record OverrideInfo(
+            InstanceStatus status, Optional<String> reason, Optional<String> changedBy, Optional<Instant> changedAt) {}
 
     public ListedInstance {
         tags = List.copyOf(tags);
+    }
+
+    /** Creates one as a node of an earlier release reports it. */
+    public ListedInstance(
+            Instance instance, List<String> tags, boolean failing, Optional<String> reason, long generation) {
+        this(instance, tags, failing, reason, generation, Optional.empty(), Optional.empty(), Optional.empty());
     }
 
     /** Creates one without a generation. */

@@ -17,7 +17,9 @@ import io.tagbahn.thrift.ListInstancesResult;
 import io.tagbahn.thrift.ListServicesQuery;
 import io.tagbahn.thrift.ListServicesResult;
 import io.tagbahn.thrift.LossInfo;
+import io.tagbahn.thrift.OverrideInfo;
 import io.tagbahn.thrift.ServiceInfo;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -118,9 +120,29 @@ public final class WireInventory {
     }
 
     private static InstanceInfo toWire(ListedInstance listed) {
-        return new InstanceInfo(WireInstance.toWire(listed.instance()), listed.tags(), listed.failing())
+        InstanceInfo wire = new InstanceInfo(WireInstance.toWire(listed.instance()), listed.tags(), listed.failing())
                 .setReason(listed.reason().orElse(null))
                 .setGeneration(listed.generation());
+        listed.statusOverride().ifPresent(override -> wire.setStatusOverride(toWire(override)));
+        listed.failingSince().ifPresent(since -> wire.setFailingSinceMillis(since.toEpochMilli()));
+        listed.lease().ifPresent(lease -> wire.setLeaseMillis(lease.toMillis()));
+        return wire;
+    }
+
+    private static OverrideInfo toWire(ListedInstance.OverrideInfo override) {
+        OverrideInfo wire = new OverrideInfo(WireInstance.toWire(override.status()))
+                .setReason(override.reason().orElse(null))
+                .setChangedBy(override.changedBy().orElse(null));
+        override.changedAt().ifPresent(at -> wire.setChangedAtMillis(at.toEpochMilli()));
+        return wire;
+    }
+
+    private static ListedInstance.OverrideInfo fromWire(OverrideInfo wire) {
+        return new ListedInstance.OverrideInfo(
+                WireInstance.fromWire(wire.getStatus()),
+                Optional.ofNullable(wire.getReason()),
+                Optional.ofNullable(wire.getChangedBy()),
+                Optional.of(Instant.ofEpochMilli(wire.getChangedAtMillis())).filter(at -> wire.isSetChangedAtMillis()));
     }
 
     private static ListedInstance fromWire(InstanceInfo wire) {
@@ -129,6 +151,10 @@ public final class WireInventory {
                 wire.getTags(),
                 wire.isFailing(),
                 Optional.ofNullable(wire.getReason()),
-                wire.getGeneration());
+                wire.getGeneration(),
+                Optional.ofNullable(wire.getStatusOverride()).map(WireInventory::fromWire),
+                Optional.of(Instant.ofEpochMilli(wire.getFailingSinceMillis()))
+                        .filter(since -> wire.isSetFailingSinceMillis()),
+                Optional.of(Duration.ofMillis(wire.getLeaseMillis())).filter(lease -> wire.isSetLeaseMillis()));
     }
 }

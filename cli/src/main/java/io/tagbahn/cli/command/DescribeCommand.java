@@ -15,6 +15,9 @@ import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.ListedInstance;
 import io.tagbahn.text.Durations;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -92,6 +95,9 @@ public final class DescribeCommand implements Callable<Integer> {
         add(rows, "Status", List.of(InstancesCommand.statusWord(listed)));
         add(rows, "Reason", listed.reason());
         add(rows, "Health check", instance.check().map(DescribeCommand::describe));
+        add(rows, "Failing since", listed.failingSince().map(DescribeCommand::time));
+        add(rows, "Override", listed.statusOverride().map(DescribeCommand::describe));
+        add(rows, "Lease", listed.lease().map(lease -> lease.isZero() ? "none (persistent)" : Durations.format(lease)));
         add(rows, "Weight", List.of(Integer.toString(instance.weight())));
         add(rows, "Node", instance.locality().node());
         add(rows, "Zone", instance.locality().zone());
@@ -118,6 +124,17 @@ public final class DescribeCommand implements Callable<Integer> {
                         .toList();
     }
 
+    private static String time(Instant at) {
+        return at.truncatedTo(ChronoUnit.SECONDS).toString();
+    }
+
+    private static String describe(ListedInstance.OverrideInfo override) {
+        return InstancesCommand.word(override.status())
+                + override.changedAt().map(at -> " since " + time(at)).orElse("")
+                + override.changedBy().map(author -> ", set by " + author).orElse("")
+                + override.reason().map(reason -> ": " + reason).orElse("");
+    }
+
     private static String describe(HealthCheck check) {
         return check.probe().text()
                 + (check.portName().isEmpty() ? "" : " on the port " + check.portName())
@@ -137,6 +154,8 @@ public final class DescribeCommand implements Callable<Integer> {
                         .check()
                         .<JsonElement>map(DescribeCommand::toJson)
                         .orElse(JsonNull.INSTANCE));
+        document.addProperty(
+                "leaseMillis", listed.lease().map(Duration::toMillis).orElse(null));
         document.addProperty("generation", listed.generation());
         return document;
     }

@@ -176,7 +176,7 @@ public final class InstancesCommand implements Callable<Integer> {
         return listed.failing() ? FAILING : word(listed.instance().status());
     }
 
-    private static String word(InstanceStatus status) {
+    static String word(InstanceStatus status) {
         return status.name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 

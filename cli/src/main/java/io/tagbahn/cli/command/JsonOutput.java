@@ -13,6 +13,7 @@ import io.tagbahn.model.Member;
 import io.tagbahn.model.NodeStatus;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
+import java.time.Instant;
 import java.util.Collection;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -104,6 +105,23 @@ final class JsonOutput {
         document.addProperty("failing", listed.failing());
         document.add("reason", text(listed.reason()));
         document.add("tags", strings(listed.tags()));
+        document.add(
+                "statusOverride",
+                listed.statusOverride().<JsonElement>map(JsonOutput::of).orElse(JsonNull.INSTANCE));
+        document.addProperty(
+                "failingSinceMillis",
+                listed.failingSince().map(Instant::toEpochMilli).orElse(null));
+        return document;
+    }
+
+    private static JsonObject of(ListedInstance.OverrideInfo override) {
+        JsonObject document = new JsonObject();
+        document.addProperty("status", override.status().name());
+        document.add("reason", text(override.reason()));
+        document.add("changedBy", text(override.changedBy()));
+        document.addProperty(
+                "changedAtMillis",
+                override.changedAt().map(Instant::toEpochMilli).orElse(null));
         return document;
     }
 

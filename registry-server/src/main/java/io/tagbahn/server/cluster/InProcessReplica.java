@@ -133,7 +133,7 @@ final class InProcessReplica implements Replica {
                         store.persistent().find(request.id()).isPresent());
             });
         } else if (request instanceof WriteRequest.StatusChange change) {
-            return local.setStatusOf(change.id(), change.status(), change.reason(), deadlineNanos)
+            return local.setStatusOf(change, deadlineNanos)
                     .thenApply(stored -> writeResponse(
                             stored.map(InstanceSnapshot::generation).orElse(0L), stored, List.of()));
         }

@@ -33,5 +33,11 @@ public sealed interface WriteRequest {
     }
 
     /** Sets a status override. Sent only to and by nodes of older versions. */
-    record StatusChange(InstanceId id, InstanceStatus status, String reason) implements WriteRequest {}
+    record StatusChange(InstanceId id, InstanceStatus status, String reason, String author) implements WriteRequest {
+
+        /** Creates the change that a node of an earlier release sends, which has no author. */
+        public StatusChange(InstanceId id, InstanceStatus status, String reason) {
+            this(id, status, reason, "");
+        }
+    }
 }

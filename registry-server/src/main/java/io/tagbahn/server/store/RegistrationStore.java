@@ -255,13 +255,18 @@ public final class RegistrationStore {
      * @throws InvalidArgument if the limit on overrides is reached
      */
     public void setStatus(InstanceId id, InstanceStatus status, String reason, Now now) {
+        setStatus(id, status, reason, "", now);
+    }
+
+    /** Like the other {@code setStatus}, and records who set it. */
+    public void setStatus(InstanceId id, InstanceStatus status, String reason, String author, Now now) {
         StoredInstance stored = state.find(id);
         StatusOverride newest = state.overrides.newest(id);
         if (stored == null || !stored.isHome()) {
             StatusOverrides.checkUnregistered(id, newest, status);
         }
         state.overrides.checkLimit(id, status);
-        StatusOverride override = new StatusOverride(status, reason, state.clock.after(newest.version(), now));
+        StatusOverride override = new StatusOverride(status, reason, state.clock.after(newest.version(), now), author);
         state.overrides.merge(new OverrideCopy(id, override, 0), now);
     }
 

@@ -152,6 +152,12 @@ public final class StatusOverrides {
         int order = PRECEDENCE.compare(override, newest(id));
         if (order == 0) {
             seen(id, seenNanos);
+            Entry known = entries.get(id);
+            if (known != null
+                    && known.override().author().isEmpty()
+                    && !override.author().isEmpty()) {
+                put(new Entry(id, override, known.seenNanos())); // The first copy came through an earlier release.
+            }
         } else if (order > 0 && override.version() > 0) {
             put(new Entry(id, override, seenNanos));
         }
@@ -250,7 +256,12 @@ public final class StatusOverrides {
                     ? OptionalLong.empty()
                     : OptionalLong.of(now.epochMillis() - absentMillis(entry, now));
             all.add(new OperatorStatus(
-                    entry.id(), override.status(), override.reason(), override.version(), goneSince));
+                    entry.id(),
+                    override.status(),
+                    override.reason(),
+                    override.version(),
+                    goneSince,
+                    override.author()));
         }
         return all;
     }
@@ -259,7 +270,8 @@ public final class StatusOverrides {
     public void restore(List<OperatorStatus> persisted, Now now) {
         for (OperatorStatus saved : persisted) {
             long absentMillis = now.epochMillis() - saved.goneSinceEpochMillis().orElse(now.epochMillis());
-            StatusOverride override = new StatusOverride(saved.status(), saved.reason(), saved.version());
+            StatusOverride override =
+                    new StatusOverride(saved.status(), saved.reason(), saved.version(), saved.author());
             merge(new OverrideCopy(saved.id(), override, absentMillis), now);
         }
     }

@@ -15,6 +15,7 @@ import io.tagbahn.server.protocol.OverrideCopy;
 import io.tagbahn.server.protocol.PersistentCopy;
 import io.tagbahn.server.protocol.RegisterCommand;
 import io.tagbahn.server.protocol.StatusOverride;
+import io.tagbahn.server.protocol.WriteRequest;
 import io.tagbahn.server.store.BucketScan;
 import io.tagbahn.server.store.Buckets;
 import io.tagbahn.server.store.DeregisterResult;
@@ -190,30 +191,26 @@ public final class LocalStore implements AutoCloseable {
         return write(lease.instanceId(), 0, deadlineNanos, (locked, now) -> locked.deregister(lease, now));
     }
 
-    /** Queues {@link RegistrationStore#setStatus}. Completes once the override is persisted. */
+    /** Sets a status override that has no author. Completes once it is persisted. */
     public CompletionStage<Void> setStatus(InstanceId id, InstanceStatus status, String reason, long deadlineNanos) {
-        return setStatus(id, status, reason, deadlineNanos, now -> null).thenAccept(locked -> {});
+        return setStatusOf(new WriteRequest.StatusChange(id, status, reason), deadlineNanos)
+                .thenAccept(stored -> {});
     }
 
-    private <T> CompletionStage<T> setStatus(
-            InstanceId id, InstanceStatus status, String reason, long deadlineNanos, Function<Now, T> after) {
-        Function<Now, CompletionStage<T>> write = now -> {
-            store.setStatus(id, status, reason, now);
+    /** Queues {@link RegistrationStore#setStatus}. Returns the instance's state once the override is persisted. */
+    public CompletionStage<Optional<InstanceSnapshot>> setStatusOf(
+            WriteRequest.StatusChange change, long deadlineNanos) {
+        Function<Now, CompletionStage<Optional<InstanceSnapshot>>> write = now -> {
+            store.setStatus(change.id(), change.status(), change.reason(), change.author(), now);
             log.info(
                     "status of instance {} overridden to {}{}",
-                    StoreKeys.describe(id),
-                    status,
-                    reason.isEmpty() ? "" : ": " + reason);
-            T result = after.apply(now);
+                    StoreKeys.describe(change.id()),
+                    change.status(),
+                    change.reason().isEmpty() ? "" : ": " + change.reason());
+            Optional<InstanceSnapshot> result = store.snapshot(change.id(), now);
             return saver.save(now).thenApply(done -> result);
         };
         return writes.submit(deadlineNanos, write).thenCompose(Function.identity());
-    }
-
-    /** Like {@link #setStatus}, and returns the instance's resulting state. */
-    public CompletionStage<Optional<InstanceSnapshot>> setStatusOf(
-            InstanceId id, InstanceStatus status, String reason, long deadlineNanos) {
-        return setStatus(id, status, reason, deadlineNanos, now -> store.snapshot(id, now));
     }
 
     /** Merges a status override. Returns true once it or a newer one is on disk, and false if the write failed. */

@@ -149,8 +149,8 @@ final class OverrideWrite {
 
     private synchronized CompletionStage<Void> decide(ClusterView view, long millis) {
         MajorityWrite.checkRead(context, quorum(), responsive, "a status override", deadlineNanos);
-        StatusOverride override =
-                new StatusOverride(change.status(), change.reason(), Math.max(newest.version() + 1, millis));
+        StatusOverride override = new StatusOverride(
+                change.status(), change.reason(), Math.max(newest.version() + 1, millis), change.author());
         Change.RecordCopy registered = record;
         if (registered != null && registered.generation() > removedUpTo) {
             return write(override).thenCombine(sendToOlder(view, registered, override), (done, sent) -> null);

@@ -292,15 +292,19 @@ public final class WriteCoordinator {
     }
 
     /** Sets or clears a status override. Completes once a majority of the nodes has it on disk. */
-    public CompletionStage<Void> setStatus(InstanceId id, InstanceStatus status, String reason, long deadlineNanos) {
+    public CompletionStage<Void> setStatus(WriteRequest.StatusChange change, long deadlineNanos) {
         if (ownership.quorum().isOnly(ownership.view().self())) {
-            return local.setStatus(id, status, reason, deadlineNanos);
+            return local.setStatusOf(change, deadlineNanos).thenAccept(stored -> {});
         }
-        return writeOverride(
-                new WriteRequest.StatusChange(id, status, reason), OverrideWrite.Target.REGISTERED, deadlineNanos);
+        return writeOverride(change, OverrideWrite.Target.REGISTERED, deadlineNanos);
     }
 
-    /** Like {@link #setStatus}, for an instance that need not be registered. */
+    /** Sets or clears a status override that has no author. */
+    public CompletionStage<Void> setStatus(InstanceId id, InstanceStatus status, String reason, long deadlineNanos) {
+        return setStatus(new WriteRequest.StatusChange(id, status, reason), deadlineNanos);
+    }
+
+    /** Like {@link #setStatus}, for an instance that need not be registered. It has no author. */
     public CompletionStage<Void> restoreStatus(
             InstanceId id, InstanceStatus status, String reason, long deadlineNanos) {
         return writeOverride(

@@ -3,6 +3,7 @@ package io.tagbahn.server.edge.peer;
 
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InvalidArgument;
+import io.tagbahn.server.protocol.Authors;
 import io.tagbahn.server.protocol.ClockReading;
 import io.tagbahn.server.protocol.OverrideCopy;
 import io.tagbahn.server.protocol.OverridePage;
@@ -16,7 +17,8 @@ final class WireOverride {
     private WireOverride() {}
 
     static Word toWire(StatusOverride override) {
-        return new Word(WireInstance.toWire(override.status()), override.reason(), override.version());
+        return new Word(WireInstance.toWire(override.status()), override.reason(), override.version())
+                .setAuthor(override.author().isEmpty() ? null : override.author());
     }
 
     /** @throws InvalidArgument if the version is negative */
@@ -24,7 +26,11 @@ final class WireOverride {
         if (wire.getVersion() < 0) {
             throw new InvalidArgument("word.version", "must be at least 0, got " + wire.getVersion());
         }
-        return new StatusOverride(WireInstance.fromWire(wire.getStatus()), wire.getReason(), wire.getVersion());
+        return new StatusOverride(
+                WireInstance.fromWire(wire.getStatus()),
+                wire.getReason(),
+                wire.getVersion(),
+                Authors.checked(wire.getAuthor()));
     }
 
     static io.tagbahn.thrift.peer.OverridePage toWire(OverridePage page) {

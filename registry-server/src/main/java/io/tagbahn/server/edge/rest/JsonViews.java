@@ -21,6 +21,7 @@ import io.tagbahn.server.service.gateway.RegistrationView;
 import io.tagbahn.server.service.lookup.SemanticDiscoverResult;
 import io.tagbahn.server.store.InstanceView;
 import java.io.IOException;
+import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -163,6 +164,9 @@ final class JsonViews {
                     "operatorStatus", registered.operatorStatus().get().name());
         }
         optional(json, "operatorReason", registered.operatorReason());
+        optional(json, "operatorChangedBy", registered.overriddenBy());
+        optionalMillis(json, "operatorChangedAtMillis", registered.overriddenAt());
+        optionalMillis(json, "failingSinceMillis", registered.failingSince());
         if (registered.isChecked()) {
             HealthVerdict health = registered.health();
             // Generated clients reject a new constant, so a check without a result has only a reason.
@@ -261,6 +265,12 @@ final class JsonViews {
         json.writeNumberField("concepts", info.concepts());
         json.writeNumberField("properties", info.properties());
         json.writeEndObject();
+    }
+
+    private static void optionalMillis(JsonGenerator json, String name, Optional<Instant> time) throws IOException {
+        if (time.isPresent()) {
+            json.writeNumberField(name, time.get().toEpochMilli());
+        }
     }
 
     static void member(JsonGenerator json, Member member) throws IOException {

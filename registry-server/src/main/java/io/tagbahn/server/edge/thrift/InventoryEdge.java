@@ -82,6 +82,15 @@ final class InventoryEdge {
                 registration.tags(),
                 registration.health().isConfirmedFailure(),
                 registration.failing().or(registration::operatorReason),
-                registration.generation());
+                registration.generation(),
+                registration
+                        .operatorStatus()
+                        .map(status -> new ListedInstance.OverrideInfo(
+                                status,
+                                registration.operatorReason(),
+                                registration.overriddenBy(),
+                                registration.overriddenAt())),
+                registration.failingSince(),
+                Optional.of(registration.lease()));
     }
 }

@@ -8,6 +8,7 @@ import io.tagbahn.server.store.OperatorStatus;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -40,6 +41,7 @@ public final class OperatorStatusFile implements StatusOverrideStore, AutoClosea
 
     private final StoredFile file;
     private final StoredFile clearedFile;
+    private final AuthorsFile authors;
     private final BatchedWriter writer;
 
     /** Used by one write at a time. */
@@ -53,6 +55,7 @@ public final class OperatorStatusFile implements StatusOverrideStore, AutoClosea
     public OperatorStatusFile(DataDirectory directory) {
         this.file = directory.stored(NAME, DiskWriter.Content.OVERRIDES);
         this.clearedFile = directory.stored(NAME + "-cleared", DiskWriter.Content.OVERRIDES);
+        this.authors = new AuthorsFile(directory, "authors-of-overrides");
         this.writer =
                 new BatchedWriter(directory.writer(), DiskWriter.Content.OVERRIDES, file.path(), () -> replace(latest));
     }
@@ -60,7 +63,9 @@ public final class OperatorStatusFile implements StatusOverrideStore, AutoClosea
     /** @throws UncheckedIOException if the file exists but is unreadable; an override must never be lost silently */
     public List<OperatorStatus> load() {
         savedCleared = load(clearedFile);
-        return Stream.concat(load(file).stream(), savedCleared.stream()).toList();
+        return Stream.concat(load(file).stream(), savedCleared.stream())
+                .map(each -> each.withAuthor(authors.of(each.id().value(), each.version())))
+                .toList();
     }
 
     private static List<OperatorStatus> load(StoredFile file) {
@@ -114,6 +119,9 @@ public final class OperatorStatusFile implements StatusOverrideStore, AutoClosea
             clearedFile.replace(format(cleared));
             savedCleared = cleared;
         }
+        Map<String, AuthorsFile.Change> changes = new HashMap<>();
+        active.forEach(each -> changes.put(each.id().value(), new AuthorsFile.Change(each.version(), each.author())));
+        authors.replace(changes);
         Set<OperatorStatus> before = savedActive;
         Set<OperatorStatus> after = new HashSet<>(active);
         if (after.equals(before)) {

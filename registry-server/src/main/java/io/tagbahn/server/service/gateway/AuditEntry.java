@@ -1,9 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.service.gateway;
 
+import io.tagbahn.model.CallContext;
 import io.tagbahn.model.Unauthorized;
 import io.tagbahn.server.access.Access;
+import io.tagbahn.server.access.Principal;
 import io.tagbahn.server.cluster.replica.BroadcastResult;
+import io.tagbahn.server.protocol.Authors;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -108,5 +111,17 @@ public record AuditEntry(
             }
         }
         json.append('"');
+    }
+
+    /** Names a caller beside the data that it has changed: by its token, or by its address if none is required. */
+    static String author(Principal caller, CallContext context) {
+        String who = context.token().isPresent() && !caller.id().equals("open")
+                ? "token " + caller.id()
+                : context.from()
+                        .map(address -> address.replaceFirst(":\\d+$", ""))
+                        .orElse("");
+        return Authors.checked(context.caller()
+                .map(name -> who.isEmpty() ? name : name + " (" + who + ")")
+                .orElse(who));
     }
 }

@@ -4,10 +4,14 @@ package io.tagbahn.server.service.gateway;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceStatus;
 import io.tagbahn.model.StoreKeys;
+import io.tagbahn.server.protocol.Authors;
 import io.tagbahn.server.protocol.Change;
+import io.tagbahn.server.protocol.CheckResult;
+import io.tagbahn.server.protocol.CheckStatus;
 import io.tagbahn.server.protocol.HealthVerdict;
 import io.tagbahn.server.protocol.NamedChecks;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
@@ -21,6 +25,8 @@ import java.util.Optional;
  * @param operatorStatus the status override, if any
  * @param operatorReason the reason given for the override, if any
  * @param health the verdict of the health check, if the instance has one
+ * @param overriddenBy who set the override, if that is known
+ * @param overriddenAt when the override was set, if that is known
  */
 public record RegistrationView(
         Instance instance,
@@ -30,10 +36,35 @@ public record RegistrationView(
         Duration remaining,
         Optional<InstanceStatus> operatorStatus,
         Optional<String> operatorReason,
-        HealthVerdict health) {
+        HealthVerdict health,
+        Optional<String> overriddenBy,
+        Optional<Instant> overriddenAt) {
 
     public RegistrationView {
         tags = List.copyOf(tags);
+    }
+
+    /** Creates a view whose override, if any, has no known author or time. */
+    public RegistrationView(
+            Instance instance,
+            List<String> tags,
+            long generation,
+            Duration lease,
+            Duration remaining,
+            Optional<InstanceStatus> operatorStatus,
+            Optional<String> operatorReason,
+            HealthVerdict health) {
+        this(
+                instance,
+                tags,
+                generation,
+                lease,
+                remaining,
+                operatorStatus,
+                operatorReason,
+                health,
+                Optional.empty(),
+                Optional.empty());
     }
 
     /** Returns a record as its users know it, without store keys. */
@@ -55,7 +86,9 @@ public record RegistrationView(
                         ? Optional.of(OverrideReasons.given(record.override().reason(), instance))
                                 .filter(reason -> !reason.isEmpty())
                         : Optional.empty(),
-                record.verdict());
+                record.verdict(),
+                Optional.of(record.override().author()).filter(author -> overridden && !author.isEmpty()),
+                overridden ? Authors.timeOf(record.override().version()) : Optional.empty());
     }
 
     /** Returns a copy that uses the given list of equal tags, so that views can share strings. */
@@ -65,7 +98,16 @@ public record RegistrationView(
 
     RegistrationView with(Instance newInstance, List<String> newTags) {
         return new RegistrationView(
-                newInstance, newTags, generation, lease, remaining, operatorStatus, operatorReason, health);
+                newInstance,
+                newTags,
+                generation,
+                lease,
+                remaining,
+                operatorStatus,
+                operatorReason,
+                health,
+                overriddenBy,
+                overriddenAt);
     }
 
     /** Returns true if the registration has no lease and lasts until it is deregistered. */
@@ -81,6 +123,18 @@ public record RegistrationView(
     /** Returns why the health check keeps the instance out of service, or empty if it does not. */
     public Optional<String> failing() {
         return health.failing() ? Optional.of(health.reason()) : Optional.empty();
+    }
+
+    /** Returns since when failed checks have kept the instance out of lookups. A verdict's version is its time. */
+    public Optional<Instant> failingSince() {
+        if (!health.isConfirmedFailure()) {
+            return Optional.empty();
+        }
+        return Authors.timeOf(health.checks().stream()
+                .filter(check -> check.status() == CheckStatus.CRITICAL)
+                .mapToLong(CheckResult::since)
+                .min()
+                .orElse(health.version()));
     }
 
     /**

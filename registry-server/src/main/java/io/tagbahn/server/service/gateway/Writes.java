@@ -29,6 +29,7 @@ import io.tagbahn.server.protocol.CheckResult;
 import io.tagbahn.server.protocol.CheckStatus;
 import io.tagbahn.server.protocol.LeaseEvent;
 import io.tagbahn.server.protocol.RegisterCommand;
+import io.tagbahn.server.protocol.WriteRequest;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -216,9 +217,9 @@ public final class Writes {
                     .map(record -> OverrideReasons.ofLimitedToken(reason, record.instance()))
                     .orElse(reason);
             OverrideReasons.check(stored);
-            InstanceId key = key(id);
+            var change = new WriteRequest.StatusChange(key(id), status, stored, AuditEntry.author(caller, context));
             return gate().setStatus(
-                            key, deadlineNanos, () -> coordinator().setStatus(key, status, stored, deadlineNanos));
+                            change.id(), deadlineNanos, () -> coordinator().setStatus(change, deadlineNanos));
         });
     }
 
