@@ -102,9 +102,9 @@ public final class NodeData {
         return ontologies().repository().active().closure().version();
     }
 
-    /** See {@link io.tagbahn.server.cluster.ownership.Ownership#checkpointMark}. */
+    /** See {@link Cluster#checkpointMark}. */
     public DegradedReason checkpointMark() {
-        return cluster().ownership().checkpointMark();
+        return cluster().checkpointMark();
     }
 
     /** Returns the members that this node knows of. */
