@@ -12,6 +12,7 @@ final class DeadlineWheel {
 
     static final long TICK_NANOS = 4_000_000;
     private static final int SLOTS = 512;
+    private static final int SLOTS_AHEAD_MAX = 64;
 
     private final @Nullable PendingCall<?>[] slots = new PendingCall<?>[SLOTS];
     private long tick;
@@ -28,6 +29,15 @@ final class DeadlineWheel {
 
     int size() {
         return size;
+    }
+
+    /** Returns when to advance next: at the next slot that has a call, and at the latest in about a quarter of a second. */
+    long nextNanos() {
+        long next = tick + 1;
+        while (next < tick + SLOTS_AHEAD_MAX && slots[(int) Math.floorMod(next, (long) SLOTS)] == null) {
+            next++;
+        }
+        return next * TICK_NANOS;
     }
 
     void add(PendingCall<?> call) {

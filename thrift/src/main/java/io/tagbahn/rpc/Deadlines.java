@@ -9,7 +9,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** Expires the client calls of one event loop at their deadlines. Ticks only while calls are pending. */
+/** Expires the client calls of one event loop at their deadlines. Wakes the loop only while calls are pending, and seldom if none is due soon. */
 final class Deadlines {
 
     /** One instance per running loop, shared by all its client connections. */
@@ -19,6 +19,7 @@ final class Deadlines {
     private final LongSupplier nanoTicker;
     private final DeadlineWheel wheel;
     private @Nullable Future<?> tick;
+    private long tickAtNanos;
 
     /** Returns the deadlines of a loop. They are discarded when the loop terminates. Thread-safe. */
     static Deadlines of(EventLoop loop, LongSupplier nanoTicker) {
@@ -44,24 +45,28 @@ final class Deadlines {
             wheel.skipTo(nanoTicker.getAsLong());
         }
         wheel.add(call);
-        tickLater();
+        if (tick == null || tickAtNanos - call.deadlineNanos > DeadlineWheel.TICK_NANOS) {
+            scheduleTick();
+        }
     }
 
     void remove(PendingCall<?> call) {
         wheel.remove(call);
     }
 
-    private void tickLater() {
-        if (tick == null) {
-            tick = loop.schedule(this::tick, DeadlineWheel.TICK_NANOS, TimeUnit.NANOSECONDS);
+    private void scheduleTick() {
+        if (tick != null) {
+            tick.cancel(false);
         }
+        tickAtNanos = wheel.nextNanos();
+        tick = loop.schedule(this::tick, tickAtNanos - nanoTicker.getAsLong(), TimeUnit.NANOSECONDS);
     }
 
     private void tick() {
         tick = null;
         wheel.advance(nanoTicker.getAsLong(), PendingCall::expire);
         if (wheel.size() > 0) {
-            tickLater();
+            scheduleTick();
         }
     }
 }

@@ -48,6 +48,20 @@ class DeadlineWheelTest {
     }
 
     @Test
+    void longPollNeedsFewTicksAndStillExpiresInTime() {
+        DeadlineWheel wheel = new DeadlineWheel(0);
+        wheel.add(due(35_001 * MILLI));
+        long now = 0;
+        int ticks = 0;
+        for (; expired.isEmpty(); ticks++) {
+            now = wheel.nextNanos();
+            advance(wheel, now);
+        }
+        assertThat(now).isEqualTo(35_004 * MILLI);
+        assertThat(ticks).isLessThan(5 * 35);
+    }
+
+    @Test
     void callsOfOneSlotLeaveInAnyOrder() {
         DeadlineWheel wheel = new DeadlineWheel(0);
         List<PendingCall<?>> calls = new ArrayList<>();
