@@ -95,6 +95,12 @@ public final class EventLoops implements AutoCloseable {
         return Objects.requireNonNull(times.get(loop));
     }
 
+    /** Starts measuring how busy these loops are. */
+    public LoopLoad load() {
+        return new LoopLoad(
+                () -> times.values().stream().mapToLong(LoopTimes::awakeNanos).sum() / times.size(), nanoTicker);
+    }
+
     /** Returns the progress of each loop, for a watchdog. */
     public List<Progress> progress() {
         return List.copyOf(progress);

@@ -8,7 +8,7 @@ import java.util.function.LongSupplier;
  *
  * <p>In each round a loop polls, serves the readable connections and runs its tasks. Bytes found in a round arrived
  * after the previous poll, or after the connection was last drained. The kernel reports nothing more precise. Confined
- * to the loop's thread.
+ * to the loop's thread, except for {@link #awakeNanos}.
  */
 public final class LoopTimes {
 
@@ -16,6 +16,8 @@ public final class LoopTimes {
     private static final long POLL_NANOS_MAX = 1_000_000;
 
     private final LongSupplier nanoTicker;
+    private final long startNanos;
+    private volatile long awakeNanos;
     private long round;
     private long idleNanos;
     private long roundNanos;
@@ -30,6 +32,7 @@ public final class LoopTimes {
     public LoopTimes(LongSupplier nanoTicker) {
         this.nanoTicker = nanoTicker;
         roundNanos = nanoTicker.getAsLong();
+        startNanos = roundNanos;
         polledNanos = roundNanos;
         polledBeforeNanos = roundNanos;
         wokenNanos = roundNanos;
@@ -38,6 +41,11 @@ public final class LoopTimes {
     /** Returns the loop's total sleep time. */
     public long idleNanos() {
         return idleNanos;
+    }
+
+    /** Returns the total time for which the loop has not slept, up to the start of its current round. */
+    long awakeNanos() {
+        return awakeNanos;
     }
 
     /** Returns the total sleep time, including the current round. */
@@ -54,6 +62,7 @@ public final class LoopTimes {
         round++;
         polling = true;
         roundNanos = nanoTicker.getAsLong();
+        awakeNanos = roundNanos - startNanos - idleNanos;
         polledBeforeNanos = polledNanos;
         working = false;
     }

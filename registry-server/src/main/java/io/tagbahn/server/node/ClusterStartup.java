@@ -66,6 +66,7 @@ import org.slf4j.LoggerFactory;
  * features on top of it.
  *
  * @param advertised the address at which clients reach the node
+ * @param isBusy whether the loops that serve clients are busy; for one thread only
  * @param tracing empty if tracing is off
  * @param probesMax maximum concurrent health probes, including those that other nodes request
  * @param namespaces is kept up to date with the replicated definitions
@@ -76,6 +77,7 @@ record ClusterStartup(
         NodeResources resources,
         HostPort advertised,
         EventLoops loops,
+        BooleanSupplier isBusy,
         Optional<Tracing> tracing,
         int probesMax,
         Namespaces namespaces,
@@ -185,8 +187,8 @@ record ClusterStartup(
         Quotas quotas =
                 new Quotas(config.quotas(), cluster.context(), connections.roleUnlessStalled(PeerClient::features));
         HealthChecker health = healthChecker(cluster, connections.roleUnlessStalled(PeerClient::features));
-        WatchHub watches = opened.add(
-                new WatchHub(cluster, inference, ontologies, config.watches(), ticker, watchedThread("watches")));
+        WatchHub watches = opened.add(new WatchHub(
+                cluster, inference, ontologies, config.watches(), isBusy, ticker, watchedThread("watches")));
         PeerLookup<WatchPeer> watchPeers = connections.roleUnlessStalled(PeerClient::features);
 
         engine.repository()

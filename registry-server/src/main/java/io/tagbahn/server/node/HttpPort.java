@@ -4,6 +4,7 @@ package io.tagbahn.server.node;
 import io.tagbahn.concurrent.Watchdog;
 import io.tagbahn.net.Addresses;
 import io.tagbahn.net.EventLoops;
+import io.tagbahn.net.LoopLoad;
 import io.tagbahn.net.TlsProvider;
 import io.tagbahn.server.edge.AdmissionController;
 import io.tagbahn.server.edge.CallMeters;
@@ -42,6 +43,10 @@ final class HttpPort implements AutoCloseable {
         this.loops = loops;
         this.server = server;
         this.drain = drain;
+    }
+
+    LoopLoad load() {
+        return loops.load();
     }
 
     /**

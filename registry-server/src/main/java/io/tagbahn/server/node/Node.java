@@ -6,6 +6,7 @@ import io.tagbahn.model.HostPort;
 import io.tagbahn.model.NodeStatus;
 import io.tagbahn.net.Addresses;
 import io.tagbahn.net.EventLoops;
+import io.tagbahn.net.LoopLoad;
 import io.tagbahn.rpc.RpcServer;
 import io.tagbahn.rpc.RpcServerStats;
 import io.tagbahn.rpc.RpcService;
@@ -232,10 +233,14 @@ public final class Node implements AutoCloseable {
                             + port.address().getPort() + ".")
                     .orElse("HTTP is disabled on this node; set http.listen to enable it."));
             Runnable evicted = () -> guard.phase(Phase.STOPPING);
+            LoopLoad rpcLoad = loops.load();
+            Optional<LoopLoad> httpLoad = http.map(HttpPort::load);
             new ClusterStartup(
                             resources,
                             advertised,
                             loops,
+                            () -> rpcLoad.isBusy()
+                                    || httpLoad.filter(LoopLoad::isBusy).isPresent(),
                             tracing,
                             connections.probes(),
                             guard.namespaces(),

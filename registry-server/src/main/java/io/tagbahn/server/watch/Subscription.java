@@ -107,6 +107,7 @@ final class Subscription {
         /** Total time limit for obtaining any result. */
         final Duration timeout;
 
+        long arrivedNanos;
         Scheduler.@Nullable Scheduled end;
         /** Whether the reader's token has been compared with a result. */
         boolean compared;

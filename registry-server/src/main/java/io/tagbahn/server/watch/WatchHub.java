@@ -3,6 +3,7 @@ package io.tagbahn.server.watch;
 
 import io.tagbahn.concurrent.Futures;
 import io.tagbahn.concurrent.Scheduler;
+import io.tagbahn.model.DegradedReason;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Namespace;
 import io.tagbahn.model.NotReady;
@@ -28,6 +29,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -90,6 +92,7 @@ public final class WatchHub implements WatchPeer, AutoCloseable {
     private final WatchDependencies index = new WatchDependencies();
     private final LinkedHashSet<Subscription> due = new LinkedHashSet<>();
     private final ResultHistory history = new ResultHistory();
+    private final ResponsePacer pacer;
     private String closureVersion = "";
     private int runningQueries;
     private int readers;
@@ -100,12 +103,16 @@ public final class WatchHub implements WatchPeer, AutoCloseable {
     private boolean stopping;
     private long polledNanos;
 
-    /** @param timer runs all tasks, one at a time; the hub does not close it */
+    /**
+     * @param isBusy whether the node is short of time for its clients; see {@link ResponsePacer}
+     * @param timer runs all tasks, one at a time; the hub does not close it
+     */
     public WatchHub(
             Cluster cluster,
             ClusterInference inference,
             OntologyReplicator ontologies,
             WatchTerms config,
+            BooleanSupplier isBusy,
             LongSupplier ticker,
             Scheduler timer) {
         this.queries = new WatchQueries(cluster, inference, ontologies);
@@ -115,6 +122,7 @@ public final class WatchHub implements WatchPeer, AutoCloseable {
         this.targets = new SharedLimit(config.targetsMax());
         this.targetBytes = new SharedLimit(config.bytesMax());
         this.polls = new SharedLimit(config.readersMax());
+        this.pacer = new ResponsePacer(isBusy);
         this.ticker = ticker;
         this.thread = new WatchThread(timer);
         this.entryWaiters = new EntryWaiters(cluster, thread, COALESCE, ticker);
@@ -271,6 +279,7 @@ public final class WatchHub implements WatchPeer, AutoCloseable {
         Subscription subscription = of;
         readers++;
         polls.add(target.namespace(), 1);
+        reader.arrivedNanos = nowNanos;
         subscription.readers.add(reader);
         subscription.lastWatcher = reader.watcher;
         thread.onFailure(reader.response, () -> leave(subscription, reader));
@@ -330,19 +339,30 @@ public final class WatchHub implements WatchPeer, AutoCloseable {
     private void deliver(Subscription subscription, Subscription.Reader reader, WatchAnswer result) {
         reader.compared = true;
         if (reader.has(result)) {
+            pacer.remove(reader); // the change has been undone
             history.expect(subscription, reader);
             if (reader.waitElapsed) {
                 timeOut(subscription, reader);
             }
-        } else {
-            Update update = history.update(subscription, reader, result);
-            leave(subscription, reader);
-            reader.response.complete(update);
+            trimHistory();
+        } else if (!pacer.holds(subscription, reader, result, ticker.getAsLong())) {
+            send(subscription, reader, result);
         }
+    }
+
+    private void send(Subscription subscription, Subscription.Reader reader, WatchAnswer result) {
+        Update update = history.update(subscription, reader, result);
+        leave(subscription, reader);
+        reader.response.complete(update);
         trimHistory();
     }
 
     private void timeOut(Subscription subscription, Subscription.Reader reader) {
+        Optional<ResponsePacer.Held> held = pacer.remove(reader);
+        if (held.isPresent()) {
+            send(subscription, reader, held.get().result());
+            return;
+        }
         Duration left = reader.timeout.minus(reader.wait);
         boolean isKnown = reader.compared && subscription.failure == null;
         if (!isKnown && !reader.waitElapsed && left.compareTo(Duration.ZERO) > 0 && reader.token.isPresent()) {
@@ -366,6 +386,7 @@ public final class WatchHub implements WatchPeer, AutoCloseable {
     private void leave(Subscription subscription, Subscription.Reader reader) {
         if (subscription.readers.remove(reader)) {
             readers--;
+            pacer.remove(reader);
             polls.add(subscription.target.namespace(), -1);
             if (reader.end != null) {
                 reader.end.cancel();
@@ -414,6 +435,7 @@ public final class WatchHub implements WatchPeer, AutoCloseable {
             feed.request();
         }
         entryWaiters.tick();
+        pacer.tick(readers, nowNanos).forEach(held -> send(held.subscription(), held.reader(), held.result()));
         String version = inference.closure().version();
         if (!version.equals(closureVersion)) {
             closureVersion = version;
@@ -508,26 +530,31 @@ public final class WatchHub implements WatchPeer, AutoCloseable {
 
     private void onResult(Subscription subscription, WatchAnswer result, long nowNanos) {
         subscription.failure = null;
-        subscription.stale = result.mayBeIncomplete() && isHeldBack(subscription, nowNanos);
-        subscription.incomplete = result.mayBeIncomplete();
+        // The mark of a restored checkpoint lasts for a whole lease, so waiting for it to pass is pointless.
+        DegradedReason restored = cluster.ownership().checkpointMark();
+        boolean mayPass = result.mayBeIncomplete() && restored != DegradedReason.INCOMPLETE;
+        subscription.stale = mayPass && isHeldBack(subscription, nowNanos);
+        subscription.incomplete = mayPass;
         if (!subscription.stale) {
             cache(subscription, result);
             subscription.remember(result);
         }
         for (Subscription.Reader reader : List.copyOf(subscription.readers)) {
-            boolean isOlder = reader.late && subscription.rerun && !result.mayBeIncomplete();
+            boolean isOlder = reader.late && subscription.rerun && !mayPass;
             reader.late = false;
             if (!isOlder && (!subscription.stale || reader.token.isEmpty())) {
                 deliver(subscription, reader, result);
             }
         }
-        if (result.mayBeIncomplete()) {
+        if (mayPass) {
             rerunLater(subscription, RETRY_DELAY);
         } else if (subscription.rerun) {
             due.add(subscription);
-        } else if (result.degraded() || !feed.followed().containsAll(result.by())) {
-            // The feed reports neither the end of self-preservation nor changes on nodes that it does not follow.
-            rerunLater(subscription, POLL_INTERVAL);
+        } else if (!feed.followed().containsAll(result.by())) {
+            rerunLater(subscription, POLL_INTERVAL); // the feed lacks the changes on nodes that it does not follow
+        } else if (result.degraded()) {
+            // The feed does not report the end of a mark.
+            rerunLater(subscription, restored.isDegraded() ? MARK_INTERVAL : POLL_INTERVAL);
         }
     }
 

@@ -14,9 +14,13 @@ import io.tagbahn.model.ServiceName;
 import io.tagbahn.model.Tag;
 import io.tagbahn.server.cluster.SimulatedCluster.SimulatedNode;
 import io.tagbahn.server.cluster.read.LookupResult;
+import io.tagbahn.server.node.NodeConfig;
 import io.tagbahn.server.protocol.RegisterCommand;
 import io.tagbahn.server.sim.Seeds;
 import io.tagbahn.server.sim.SwimCluster;
+import io.tagbahn.server.watch.WatchHub;
+import io.tagbahn.server.watch.WatchTarget;
+import io.tagbahn.server.watch.Watcher;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -106,6 +110,41 @@ class CheckpointSimulationTest {
         assertThat(cluster.runUntil(
                         () -> cluster.running().size() == nodes && cluster.allReady(), Duration.ofSeconds(60)))
                 .isTrue();
+    }
+
+    @Test
+    void watchesGetTheRestoredResultAtOnceAndLaterTheEndOfItsMark() {
+        start(1, 1, 1);
+        LeaseRef live = register("live", HOUR);
+        cluster.run(SAVED);
+        killAll();
+        cluster.start(0);
+        awaitReady(1);
+        SimulatedNode node = cluster.running().get(0);
+        WatchHub hub = new WatchHub(
+                node.cluster,
+                node.inference,
+                node.ontologies,
+                NodeConfig.defaults().watches(),
+                () -> false,
+                cluster::nowNanos,
+                node::schedule);
+        Function<String, CompletableFuture<WatchHub.Update>> poll = token -> hub.watch(
+                new WatchTarget.Entries(List.of(SERVICE)),
+                Watcher.UNKNOWN,
+                Optional.of(token),
+                Optional.empty(),
+                HOUR,
+                HOUR);
+
+        WatchHub.Update restored = await(any -> poll.apply("from the last run"));
+        assertThat(restored.answer().orElseThrow().mayBeIncomplete()).isTrue();
+
+        CompletableFuture<WatchHub.Update> unmarked = poll.apply(restored.token());
+        renew(List.of(live));
+        cluster.run(RECOVERY.plusSeconds(3));
+        assertThat(unmarked).isDone();
+        assertThat(unmarked.join().answer().orElseThrow().degraded()).isFalse();
     }
 
     @Test

@@ -38,6 +38,7 @@ record SimulatedServices(NamespaceReplicator replicator, WatchHub hub, Services 
                 node.inference,
                 node.ontologies,
                 NodeConfig.defaults().watches(),
+                () -> false,
                 context.ticker(),
                 node::schedule);
         NodeData data = new NodeData(

@@ -63,15 +63,16 @@ class WatchSimulationTest {
     }
 
     private static WatchHub hub(SimulatedCluster cluster, SimulatedNode at, WatchTerms terms) {
-        return new WatchHub(at.cluster, at.inference, at.ontologies, terms, cluster::nowNanos, (delay, task) -> {
-            boolean[] cancelled = new boolean[1];
-            cluster.at(delay, () -> {
-                if (!cancelled[0]) {
-                    at.process.run(task);
-                }
-            });
-            return () -> cancelled[0] = true;
-        });
+        return new WatchHub(
+                at.cluster, at.inference, at.ontologies, terms, () -> false, cluster::nowNanos, (delay, task) -> {
+                    boolean[] cancelled = new boolean[1];
+                    cluster.at(delay, () -> {
+                        if (!cancelled[0]) {
+                            at.process.run(task);
+                        }
+                    });
+                    return () -> cancelled[0] = true;
+                });
     }
 
     private static RegisterRequest request(int i, String tag, Map<String, String> metadata) {
