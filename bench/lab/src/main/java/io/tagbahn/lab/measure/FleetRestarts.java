@@ -6,7 +6,6 @@ import io.tagbahn.bench.process.Launcher;
 import io.tagbahn.bench.process.LocalCluster;
 import io.tagbahn.bench.process.NodeProcess;
 import io.tagbahn.bench.process.ProcessUsage;
-import io.tagbahn.bench.process.RunFailure;
 import io.tagbahn.bench.process.Waiting;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -20,7 +19,7 @@ import java.util.stream.IntStream;
 /** Kills a single node again and again under one fleet, and measures how long it takes until every watch is complete. */
 final class FleetRestarts {
 
-    private static final Duration RETURN_MAX = Duration.ofMinutes(2);
+    private static final Duration RETURN_MAX = Duration.ofSeconds(90);
 
     /** Longer than a change takes to reach the checkpoint. */
     private static final Duration SETTLE = Duration.ofSeconds(8);
@@ -85,7 +84,7 @@ final class FleetRestarts {
         node.awaitReady();
         double readySeconds = (System.nanoTime() - killedNanos) / 1e9;
         if (!fleet.awaitComplete(exitedNanos, RETURN_MAX)) {
-            throw new RunFailure(name + ": some watches lack instances after " + RETURN_MAX.toSeconds() + " s");
+            failures.add(name + ": some watches were still incomplete, so its figures are too low");
         }
         Cost cost = new Cost((System.nanoTime() - killedNanos) / 1e9, cpuSeconds());
         Waiting.pause(SETTLE);
