@@ -96,7 +96,7 @@ test('a taxonomy is uploaded, and its tree is browsed with the keys', async () =
   await page.getByText('Upload result').waitFor();
 
   await page.getByRole('link', { name: 'Concepts' }).click();
-  await page.getByRole('treeitem', { name: 'payment, 4 instances' }).waitFor();
+  await page.getByRole('treeitem', { name: /^payment ?4 instances/ }).waitFor();
   await page.getByLabel('Only concepts with instances').press('Tab');
   await page.keyboard.press('ArrowRight');
   await shows('.tree-row .pill', ['4', '3', '1', '0']);

@@ -7,7 +7,7 @@ import { SortableTable, paged } from './table.js';
 import { read } from './figures.js';
 import { form, input } from './forms.js';
 import { expandedTag } from './terms.js';
-import { Trouble } from './ui.js';
+import { Trouble, link } from './ui.js';
 
 /**
  * @typedef {{ id: string, address: string, state: string, incarnation: number, locality?: { node?: string, zone?: string, region?: string },
@@ -29,7 +29,8 @@ export const cluster = {
     root.append(trouble.element,
       h('div', { class: 'beside' }, h('section', { 'aria-label': 'Ring' }, ring), h('section', { 'aria-label': 'State' }, facts, ownersForm(signal))),
       h('section', null, h('h2', null, 'Zones'), zones.element),
-      h('section', null, h('h2', null, 'Members'), members.element, more));
+      h('section', null, h('h2', null, 'Members'), members.element, more),
+      h('p', { class: 'note' }, 'To lay out a stack for Docker Swarm, use the ', h('a', { href: link('planner') }, 'planner'), '.'));
     void poll(signal, MEMBERS_MILLIS, async () => {
       const [answer, figures] = await Promise.all([get('/v1/members', {}, signal), read(signal)]);
       const all = sorted(answer.members);

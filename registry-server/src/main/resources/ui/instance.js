@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // One instance: all that is known of it, and the operator's word on it.
 
-import { call, get, poll } from './api.js';
+import { call, get, poll, token } from './api.js';
 import { bar, definitions, duration, field, h, pill, put, said } from './dom.js';
 import { button, input } from './forms.js';
 import { checkText, hostPort, state } from './labels.js';
@@ -12,7 +12,8 @@ import { Trouble, confirm, dialog, link } from './ui.js';
  *   locality?: { node?: string, zone?: string, region?: string }, weight: number, metadata?: Record<string, string>, status: string,
  *   namespace?: string, check?: { kind: string, path?: string, grpcService?: string, portName?: string, tls?: boolean, intervalMillis?: number } }} Instance
  * @typedef {Instance & { ownStatus: string, operatorStatus?: string, operatorReason?: string, tags: string[], generation: number,
- *   leaseMillis: number, leaseLeftMillis: number, persistent?: boolean, health?: string, healthReason?: string }} Registration
+ *   leaseMillis: number, leaseLeftMillis: number, persistent?: boolean, health?: string, healthReason?: string,
+ *   operatorChangedBy?: string, operatorChangedAtMillis?: number, failingSinceMillis?: number, actions?: string[] }} Registration
  */
 
 const AGAIN_MILLIS = 3_000;
@@ -34,6 +35,15 @@ function path(id, below = '') {
 }
 
 /**
+ * Says whether to offer an action. Without a token all are offered, and ask for one.
+ * @param {Registration} instance
+ * @param {'setStatus' | 'deregister'} action
+ */
+export function allows(instance, action) {
+  return !token() || (instance.actions?.includes(action) ?? true);
+}
+
+/**
  * Shows it in a dialog.
  * @param {string} id
  * @param {AbortSignal} signal closes it
@@ -49,7 +59,8 @@ export async function details(id, signal, changed) {
   let shownTags = '';
   const show = async () => {
     /** @type {Registration} */
-    const found = await get(path(id), {}, closed.signal);
+    const found = await get(path(id), { actions: true }, closed.signal);
+    operate.hidden = !allows(found, 'setStatus');
     put(facts, ...told(found));
     put(metadata, ...entries(found.metadata ?? {}));
     const mark = JSON.stringify([found.tags, most]);
@@ -63,10 +74,11 @@ export async function details(id, signal, changed) {
       }, { class: 'more' }));
     }
   };
-  const open = dialog(id, [trouble.element, facts, statusForm(id, async () => {
+  const operate = statusForm(id, async () => {
     await show();
     await changed?.();
-  }), metadata, tags], 'details');
+  });
+  const open = dialog(id, [trouble.element, facts, operate, metadata, tags], 'details');
   open.addEventListener('close', () => closed.abort());
   signal.addEventListener('abort', () => open.close());
   await poll(closed.signal, AGAIN_MILLIS, show, problem => trouble.show(problem));
@@ -91,6 +103,13 @@ function told(found) {
     ['Weight', [String(found.weight)]],
     ['Generation', [String(found.generation)]],
   ];
+  if (found.failingSinceMillis) {
+    facts.splice(3, 0, ['Failing since', [new Date(found.failingSinceMillis).toLocaleString()]]);
+  }
+  if (found.operatorChangedAtMillis) {
+    facts.splice(2, 0, ['Override set', [new Date(found.operatorChangedAtMillis).toLocaleString(),
+      said(found.operatorChangedBy ? ' by ' + found.operatorChangedBy : '')]]);
+  }
   const ports = Object.entries(found.namedPorts ?? {});
   if (ports.length > 0) {
     facts.push(['Ports', [said(ports.map(each => each.join(' ')).join(', '))]]);
@@ -110,7 +129,7 @@ function entries(metadata) {
  * @param {() => Promise<void>} changed
  */
 function statusForm(id, changed) {
-  return h('fieldset', { class: 'operate' }, h('legend', null, 'Status override'),
+  return h('fieldset', { class: 'operate', hidden: true }, h('legend', null, 'Status override'),
     h('div', { class: 'buttons' }, Object.entries(OVERRIDES).map(([status, { verb }]) =>
       button(verb + '…', () => override(id, status, changed)))));
 }

@@ -4,7 +4,7 @@
 import { get, namespace, poll } from './api.js';
 import { duration, field, h, pill, put, said, select } from './dom.js';
 import { autocomplete, button, form, input, restartable, suggestServices } from './forms.js';
-import { OVERRIDES, details, override } from './instance.js';
+import { OVERRIDES, allows, details, override } from './instance.js';
 import { PLACE_COLUMNS, checkText, state } from './labels.js';
 import { namespaceOf } from './namespaces.js';
 import { deregister, registerButton } from './register.js';
@@ -92,7 +92,7 @@ function columns(filter, signal, changed) {
       cell: each => (each.persistent ? 'never' : duration(Math.max(0, each.leaseLeftMillis))),
       sort: each => (each.persistent ? Number.MAX_SAFE_INTEGER : each.leaseLeftMillis),
     },
-    { head: 'Actions', cell: each => actions(each, changed), mark: each => `${each.generation} ${each.operatorStatus}` },
+    { head: 'Actions', cell: each => actions(each, changed), mark: each => `${each.generation} ${each.operatorStatus} ${each.actions}` },
   ];
 }
 
@@ -104,8 +104,8 @@ function actions(instance, changed) {
   const wanted = instance.operatorStatus ? 'up' : 'draining';
   const { verb } = OVERRIDES[wanted];
   return h('div', { class: 'actions' },
-    button(verb + '…', () => override(instance.id, wanted, changed), { class: 'link', 'aria-label': `${verb} ${instance.id}` }),
-    button('Deregister…', () => deregister(instance, changed), { class: 'link danger', 'aria-label': 'Deregister ' + instance.id }));
+    allows(instance, 'setStatus') && button(verb + '…', () => override(instance.id, wanted, changed), { class: 'link', 'aria-label': `${verb} ${instance.id}` }),
+    allows(instance, 'deregister') && button('Deregister…', () => deregister(instance, changed), { class: 'link danger', 'aria-label': 'Deregister ' + instance.id }));
 }
 
 /**
@@ -186,7 +186,7 @@ async function page({ service, status: wanted, zone, metadata }, cursor, signal)
   let next = cursor;
   for (let scan = 0; scan < SCANS_MAX; scan++) {
     /** @type {Registrations} */
-    const found = await get('/v1/instances', { ...conditions, service, status: failing ? '' : wanted, failing, zone, limit, cursor: next }, signal);
+    const found = await get('/v1/instances', { ...conditions, service, status: failing ? '' : wanted, failing, zone, limit, cursor: next, actions: true }, signal);
     // The API counts failing instances as out of service too.
     items.push(...found.instances.filter(each => wanted !== 'out-of-service' || state(each) !== 'FAILING'));
     if (found.degraded && degradedReason !== 'INCOMPLETE') {

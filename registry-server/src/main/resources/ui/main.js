@@ -92,6 +92,8 @@ async function fitMenu() {
 async function status() {
   const node = await get('/v1/status');
   connection.dispatchEvent(new CustomEvent('status', { detail: node }));
+  // The style sheet hides the controls that need a missing scope. Without a token they stay, and ask for one.
+  document.body.dataset.lacks = token() && node.scopes ? ['register', 'ontology'].filter(each => !node.scopes.includes(each)).join(' ') : '';
   put(byId('node'), said(node.id), ' ', pill(node.ready ? 'ready' : 'not ready'),
     h('small', null, ` ${node.version} · up ${duration(node.uptimeMillis)}`));
   banner('unready', node.ready ? null : ['This node is not ready to serve lookups. Wait, or try another node.']);
@@ -140,6 +142,7 @@ function connected() {
   connection.addEventListener('denied', showSignIn);
   connection.addEventListener('token', () => show(false));
   connection.addEventListener('token', fitMenu);
+  connection.addEventListener('token', () => status().catch(() => {})); // the next poll reports a failure
 }
 
 for (const group of MENU) {

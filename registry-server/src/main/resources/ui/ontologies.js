@@ -40,7 +40,7 @@ export const ontologies = {
       { head: 'Concepts', cell: each => count(each.concepts), sort: each => each.concepts },
       { head: 'Properties', cell: each => count(each.properties), sort: each => each.properties },
       { head: 'Content hash', cell: each => said(each.contentHash.slice(0, 12), 'code') },
-      { head: 'Remove', cell: each => button('Remove…', () => remove(each, refresh), { class: 'quiet danger', 'aria-label': 'Remove ' + each.iri }), mark: () => '' },
+      { head: 'Remove', cell: each => button('Remove…', () => remove(each, refresh), { class: 'quiet danger', 'data-needs': 'ontology', 'aria-label': 'Remove ' + each.iri }), mark: () => '' },
     ], each => each.iri, 'No ontologies are loaded, so tags only match exactly.');
     const { show, more } = paged(table);
     root.append(trouble.element, h('section', { 'aria-label': 'Loaded ontologies' }, table.element, more), form(refresh, signal));
@@ -118,7 +118,7 @@ function form(refresh, signal) {
   });
   const send = (/** @type {{ dryRun?: boolean, ifSafe?: boolean }} */ query) =>
     /** @type {Promise<Receipt>} */ (call('PUT', path(iri.value.trim()), { query, body: chosen ?? content.value, type: type.value, signal }));
-  const buttons = [h('button', { class: 'main', value: 'dry' }, 'Dry run'), h('button', { value: 'put' }, 'Upload…')];
+  const buttons = [h('button', { class: 'main', value: 'dry' }, 'Dry run'), h('button', { value: 'put', 'data-needs': 'ontology' }, 'Upload…')];
   return h('section', null, h('h2', null, 'Upload a taxonomy or an ontology'),
     h('form', { class: 'put', submit: async (/** @type {SubmitEvent} */ event) => {
       event.preventDefault();

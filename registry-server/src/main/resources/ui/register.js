@@ -15,7 +15,7 @@ const MILLIS_PER_MINUTE = 60_000;
  * @param {() => void} changed
  */
 export function registerButton(service, signal, changed) {
-  return button('Register…', () => openDialog(service, signal, changed), { class: 'main' });
+  return button('Register…', () => openDialog(service, signal, changed), { class: 'main', 'data-needs': 'register' });
 }
 
 /**

@@ -98,9 +98,9 @@ class Item {
   show(concept) {
     this.concept = concept;
     const { name, label, instances, childCount } = concept;
-    put(this.text, said(name), instances !== undefined && h('span', { class: instances > 0 ? 'pill up' : 'pill' }, count(instances)),
+    put(this.text, said(name),
+      instances !== undefined && h('span', { class: instances > 0 ? 'pill up' : 'pill', role: 'img', 'aria-label': plural(instances, 'instance') }, count(instances)),
       label && label !== name ? h('small', null, said(label)) : null);
-    this.element.setAttribute('aria-label', instances === undefined ? name : `${name}, ${plural(instances, 'instance')}`);
     if (childCount === 0) {
       this.expand(false);
     }

@@ -43,11 +43,11 @@ export const MENU = [
     lazy('cluster', 'Cluster', () => import('./cluster.js')),
     lazy('load', 'Load', () => import('./load.js')),
     lazy('tokens', 'Tokens', () => import('./tokens.js')),
-    lazy('planner', 'Planner', () => import('./planner.js')),
   ] },
 ];
 
-export const VIEWS = MENU.flatMap(group => group.views);
+/** Only users of Docker Swarm need the planner, so the page Cluster links to it instead of the menu. */
+export const VIEWS = [...MENU.flatMap(group => group.views), lazy('planner', 'Planner', () => import('./planner.js'))];
 
 /**
  * Returns the query page's address for a bookmark of `#/meaning` or `#/tags`, and null for any other.

@@ -48,6 +48,7 @@ import java.util.stream.Collectors;
 final class InstanceRoutes {
 
     private static final String INSTANCES = "/v1/instances";
+    private static final String ACTIONS = "actions";
     private static final String INSTANCE = INSTANCES + "/{id}";
 
     private final RegistryService registry;
@@ -69,11 +70,11 @@ final class InstanceRoutes {
                 new Route(
                         "GET",
                         INSTANCES,
-                        InstanceFilter.and("service", "tag", "failing", "limit", "cursor"),
+                        InstanceFilter.and("service", "tag", "failing", "limit", "cursor", ACTIONS),
                         Operation.LIST_INSTANCES,
                         this::instances),
                 new Route("POST", INSTANCES, Set.of(), Operation.REGISTER, this::registerNew),
-                new Route("GET", INSTANCE, Set.of(), Operation.GET_INSTANCE, this::instance),
+                new Route("GET", INSTANCE, Set.of(ACTIONS), Operation.GET_INSTANCE, this::instance),
                 new Route("PUT", INSTANCE, Set.of(), Operation.REGISTER, this::register),
                 new Route("DELETE", INSTANCE, Set.of("generation"), Operation.DEREGISTER, this::deregister),
                 new Route("PUT", INSTANCE + "/lease", Set.of("generation"), Operation.HEARTBEAT, this::renew),
@@ -185,16 +186,37 @@ final class InstanceRoutes {
                 call.parameters("tag").stream().map(InstanceRoutes::canonical).collect(Collectors.toSet());
         InstanceSelector selector = new InstanceSelector(
                 service.flatMap(InstanceRoutes::serviceName), filter.status(), call.flag("failing"));
+        boolean wantsActions = call.flag(ACTIONS);
         return registrations
                 .search(selector, call.nonEmpty("cursor"), call.integer("limit"), call.context())
-                .thenApply(page -> HttpReply.json(json -> {
-                    json.writeStartObject();
-                    JsonViews.list(json, "instances", filtered(page, filter, service, tags), JsonViews::registered);
-                    JsonViews.optional(json, "nextCursor", page.nextCursor());
-                    JsonViews.degraded(json, page);
-                    JoinedParameters.of(call).write(json);
-                    json.writeEndObject();
-                }));
+                .thenApply(page -> {
+                    List<RegistrationView> found = filtered(page, filter, service, tags);
+                    Map<InstanceId, List<String>> actions = wantsActions ? actions(found, call) : Map.of();
+                    return HttpReply.json(json -> {
+                        json.writeStartObject();
+                        JsonViews.list(
+                                json,
+                                "instances",
+                                found,
+                                (out, each) -> JsonViews.registered(
+                                        out,
+                                        each,
+                                        Optional.ofNullable(
+                                                actions.get(each.instance().id()))));
+                        JsonViews.optional(json, "nextCursor", page.nextCursor());
+                        JsonViews.degraded(json, page);
+                        JoinedParameters.of(call).write(json);
+                        json.writeEndObject();
+                    });
+                });
+    }
+
+    private Map<InstanceId, List<String>> actions(List<RegistrationView> found, HttpCall call) {
+        return found.stream()
+                .collect(Collectors.toMap(
+                        each -> each.instance().id(),
+                        registrations.allowedActions(call.context()),
+                        (first, second) -> first));
     }
 
     /** An invalid name is no error here: {@link #filtered} finds no instance that has it. */
@@ -229,9 +251,13 @@ final class InstanceRoutes {
     }
 
     private CompletionStage<HttpReply> instance(HttpCall call) {
-        return registrations
-                .registration(id(call), call.context())
-                .thenApply(found -> HttpReply.json(json -> JsonViews.registered(json, found)));
+        boolean wantsActions = call.flag(ACTIONS);
+        return registrations.registration(id(call), call.context()).thenApply(found -> {
+            Optional<List<String>> actions = wantsActions
+                    ? Optional.of(registrations.allowedActions(call.context()).apply(found))
+                    : Optional.empty();
+            return HttpReply.json(json -> JsonViews.registered(json, found, actions));
+        });
     }
 
     private CompletionStage<HttpReply> instancesOfService(HttpCall call) {

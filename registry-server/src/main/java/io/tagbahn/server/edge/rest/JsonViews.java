@@ -154,7 +154,8 @@ final class JsonViews {
         json.writeEndObject();
     }
 
-    static void registered(JsonGenerator json, RegistrationView registered) throws IOException {
+    static void registered(JsonGenerator json, RegistrationView registered, Optional<List<String>> actions)
+            throws IOException {
         json.writeStartObject();
         fields(json, registered.instance());
         json.writeStringField("status", registered.status().name());
@@ -180,6 +181,9 @@ final class JsonViews {
         json.writeNumberField("leaseMillis", registered.lease().toMillis());
         json.writeNumberField("leaseLeftMillis", registered.remaining().toMillis());
         json.writeBooleanField("persistent", registered.persistent());
+        if (actions.isPresent()) {
+            texts(json, "actions", actions.get());
+        }
         json.writeEndObject();
     }
 
@@ -296,7 +300,7 @@ final class JsonViews {
         json.writeEndObject();
     }
 
-    static void status(JsonGenerator json, NodeStatus status) throws IOException {
+    static void status(JsonGenerator json, NodeStatus status, List<String> scopes) throws IOException {
         json.writeStartObject();
         json.writeStringField("id", status.id());
         json.writeStringField("version", status.version());
@@ -306,6 +310,7 @@ final class JsonViews {
         json.writeNumberField("instances", status.instances());
         json.writeStringField("ontologyVersion", status.ontologyVersion());
         json.writeNumberField("uptimeMillis", status.uptime().toMillis());
+        texts(json, "scopes", scopes);
         if (status.clusterId().isPresent()) {
             json.writeStringField("clusterId", status.clusterId().get());
         }

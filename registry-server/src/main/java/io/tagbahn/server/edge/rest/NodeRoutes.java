@@ -2,6 +2,7 @@
 package io.tagbahn.server.edge.rest;
 
 import io.tagbahn.model.NodeStatus;
+import io.tagbahn.model.Scope;
 import io.tagbahn.server.edge.Operation;
 import io.tagbahn.server.edge.http.HttpCall;
 import io.tagbahn.server.edge.http.HttpReply;
@@ -60,7 +61,9 @@ final class NodeRoutes {
 
     private CompletionStage<HttpReply> status(HttpCall call) {
         NodeStatus status = registry.status(call.context());
-        return now(HttpReply.json(json -> JsonViews.status(json, status)));
+        List<String> scopes =
+                registry.scopes(call.context()).stream().map(Scope::toString).toList();
+        return now(HttpReply.json(json -> JsonViews.status(json, status, scopes)));
     }
 
     private CompletionStage<HttpReply> members(HttpCall call) {

@@ -12,13 +12,17 @@ import io.tagbahn.model.NotFound;
 import io.tagbahn.model.ServiceSummary;
 import io.tagbahn.model.ServicesPage;
 import io.tagbahn.model.ServicesQuery;
+import io.tagbahn.model.Unauthorized;
 import io.tagbahn.semantics.Concepts;
+import io.tagbahn.server.access.Permission;
 import io.tagbahn.server.access.Permissions;
+import io.tagbahn.server.access.Principal;
 import io.tagbahn.server.service.gateway.Records;
 import io.tagbahn.server.service.gateway.RegistrationView;
 import io.tagbahn.server.service.gateway.RegistrationsPage;
 import io.tagbahn.server.service.gateway.RequestGuard;
 import io.tagbahn.server.service.gateway.ServiceInventory;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -239,5 +243,33 @@ public final class RegistrationsService {
                         .get(id, deadlineNanos)
                         .thenApply(found ->
                                 found.orElseThrow(() -> new NotFound("instance " + id + " is not registered"))));
+    }
+
+    /**
+     * Returns what the caller may do to a registration that it has read: {@code setStatus} and {@code deregister}. It is advice
+     * for a user interface, so it authorizes nothing and counts no denial.
+     */
+    public Function<RegistrationView, List<String>> allowedActions(CallContext context) {
+        Principal caller = guard.caller(context);
+        return view -> {
+            Permission modify = Permissions.modify(view.instance(), view.tags(), view.generation());
+            List<String> allowed = new ArrayList<>();
+            if (allows(caller, Permissions.OPERATE.and(modify))) {
+                allowed.add("setStatus");
+            }
+            if (allows(caller, Permissions.DEREGISTER.and(modify))) {
+                allowed.add("deregister");
+            }
+            return allowed;
+        };
+    }
+
+    private boolean allows(Principal caller, Permission permission) {
+        try {
+            permission.check(caller, guard::closure);
+            return true;
+        } catch (Unauthorized e) {
+            return false;
+        }
     }
 }

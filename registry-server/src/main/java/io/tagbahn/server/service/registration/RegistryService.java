@@ -347,4 +347,17 @@ public final class RegistryService {
                 Optional.empty(),
                 voters);
     }
+
+    /** Returns the scopes that the caller has in the request's namespace, whatever their limits; none if its token is invalid. */
+    public List<Scope> scopes(CallContext context) {
+        try {
+            Principal caller = guard.caller(context);
+            return Stream.of(Scope.values())
+                    .filter(scope ->
+                            scope == Scope.ONTOLOGY ? Permissions.mayChangeOntologies(caller) : caller.has(scope))
+                    .toList();
+        } catch (Unauthorized | NotReady e) {
+            return List.of();
+        }
+    }
 }
