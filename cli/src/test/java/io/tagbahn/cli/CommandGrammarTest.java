@@ -8,6 +8,9 @@ import com.google.gson.JsonParser;
 import io.tagbahn.cli.TestingRun.Outcome;
 import io.tagbahn.cli.console.Table;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -265,6 +268,21 @@ final class CommandGrammarTest {
         assertThat(TestingRun.of("route", "--help").out())
                 .containsSubsequence("General:", "TChannel, for", "--tchannel=");
         assertThat(TestingRun.of("discover", "--help").out()).containsSubsequence("General:", "thesis:", "--infer=");
+    }
+
+    @Test
+    void nodeChecksOnlyTheNodeThatItNames() throws IOException {
+        try (Socket notListening = new Socket()) {
+            notListening.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+            String down = "127.0.0.1:" + notListening.getLocalPort();
+            String both = " --registry " + down + "," + shop.node().address();
+
+            assertThat(run("node " + down + both).exitCode()).isEqualTo(3);
+            assertThat(shop.succeed("node " + shop.node().address() + both).err())
+                    .isEmpty();
+            assertThat(shop.succeed("node" + both).err())
+                    .contains("only " + shop.node().id() + " was checked");
+        }
     }
 
     @Test

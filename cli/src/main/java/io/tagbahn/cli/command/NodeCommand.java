@@ -5,19 +5,29 @@ import io.tagbahn.cli.console.Environment;
 import io.tagbahn.cli.console.ExitCode;
 import io.tagbahn.cli.console.JsonOption;
 import io.tagbahn.cli.console.Output;
+import io.tagbahn.cli.console.UsageError;
 import io.tagbahn.client.RegistryClient;
+import io.tagbahn.client.RegistryClientConfig;
+import io.tagbahn.model.HostPort;
 import io.tagbahn.model.NodeStatus;
 import io.tagbahn.text.Durations;
 import java.time.temporal.ChronoUnit;
+import java.util.List;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
 
 /** {@code tagbahn node}. */
 @Command(
         name = "node",
-        description = "Show a node's status.",
-        footer = {"", "Example:", "  tagbahn node --registry 10.0.0.1:21300"})
+        description = {
+            "Show a node's status.",
+            "",
+            "Exits with 0 if the node is ready. To check one node, name it: of several, the first that responds answers."
+        },
+        footer = {"", "Example:", "  tagbahn node 10.0.0.1:21300"})
 public final class NodeCommand implements Callable<Integer> {
 
     private final Environment environment;
@@ -28,6 +38,12 @@ public final class NodeCommand implements Callable<Integer> {
     @Mixin
     private JsonOption json = new JsonOption();
 
+    @Parameters(
+            arity = "0..1",
+            paramLabel = "[HOST:PORT]",
+            description = "Ask only the node at this Thrift address. Default: any in --registry.")
+    private @Nullable String address;
+
     public NodeCommand(Environment environment) {
         this.environment = environment;
     }
@@ -35,8 +51,20 @@ public final class NodeCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         NodeStatus status;
-        try (RegistryClient client = registry.connect(environment)) {
+        RegistryClientConfig config = registry.apply(environment);
+        if (address != null) {
+            List<HostPort> named = RegistryOptions.parse("HOST:PORT", address);
+            if (named.size() > 1) {
+                throw new UsageError("give the address of one node, or list several in --registry");
+            }
+            config = config.withRegistries(named);
+        }
+        try (RegistryClient client = RegistryClient.connect(config)) {
             status = client.status();
+        }
+        if (config.registries().size() > 1) {
+            environment.printWarning(
+                    "only " + status.id() + " was checked; to check another node, run 'tagbahn node HOST:PORT'");
         }
         Output out = environment.out();
         if (json.isEnabled()) {
