@@ -7,7 +7,8 @@ import { button, input } from './forms.js';
 import { SortableTable, paged } from './table.js';
 import { Trouble, confirm, dialog } from './ui.js';
 
-/** @typedef {{ iri: string, contentHash: string, version: number, triples: number, concepts: number, properties: number }} Info */
+/** @typedef {{ iri: string, contentHash: string, version: number, triples: number, concepts: number, properties: number,
+ *   changedBy?: string, changedAtMillis?: number }} Info */
 
 const ONTOLOGIES_MILLIS = 5_000;
 const PAGE = 100;
@@ -36,6 +37,7 @@ export const ontologies = {
     const table = new SortableTable('Ontologies', [
       { head: 'IRI', cell: (/** @type {Info} */ each) => button(said(each.iri), () => void document_(each.iri, signal), { class: 'link' }), mark: () => '', sort: each => each.iri },
       { head: 'Version', cell: each => String(each.version) },
+      { head: 'Uploaded', cell: each => [each.changedAtMillis ? new Date(each.changedAtMillis).toLocaleString() : '–', each.changedBy && h('small', { class: 'whole' }, 'by ', said(each.changedBy))] },
       { head: 'Triples', cell: each => count(each.triples), sort: each => each.triples },
       { head: 'Concepts', cell: each => count(each.concepts), sort: each => each.concepts },
       { head: 'Properties', cell: each => count(each.properties), sort: each => each.properties },

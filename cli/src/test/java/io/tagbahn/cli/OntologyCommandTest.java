@@ -128,7 +128,16 @@ class OntologyCommandTest {
         assertThat(receipt.keySet()).containsExactly("info", "warnings", "effect", "impact", "refused");
         assertThat(receipt.get("effect").isJsonNull()).isTrue();
         JsonObject info = receipt.getAsJsonObject("info");
-        assertThat(info.keySet()).containsExactly("iri", "contentHash", "version", "triples", "concepts", "properties");
+        assertThat(info.keySet())
+                .containsExactly(
+                        "iri",
+                        "contentHash",
+                        "version",
+                        "triples",
+                        "concepts",
+                        "properties",
+                        "changedBy",
+                        "changedAtMillis");
         assertThat(info.get("iri").getAsString()).isEqualTo(IRI);
         assertThat(run("ontology", "list", "--json").json().getAsJsonArray()).containsExactly(info);
         assertThat(run("ontology", "list").out())

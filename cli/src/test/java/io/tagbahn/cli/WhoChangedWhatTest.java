@@ -91,6 +91,39 @@ final class WhoChangedWhatTest {
     }
 
     @Test
+    void anOntologyKeepsItsAuthorThroughARestartAndOnOtherNodes() throws IOException {
+        shop.put("shop", "payment: {services: [cards]}\n");
+        JsonObject info = json(shop.node(), "ontology get shop").getAsJsonObject("info");
+
+        assertThat(info.get("changedBy").getAsString()).contains(author);
+        assertIsRecent(info.get("changedAtMillis").getAsLong());
+        assertThat(shop.succeed("ontology list").out()).contains(author);
+
+        shop.restart();
+        try (TestingNode second = join()) {
+            await().ignoreExceptions()
+                    .untilAsserted(
+                            () -> assertThat(json(second, "ontology get shop").get("info"))
+                                    .isEqualTo(info));
+        }
+    }
+
+    @Test
+    void theAuditLogHasTheVersionAndTheImpactOfAnUpload() throws IOException {
+        shop.put("shop", "payment: {services: [cards]}\n");
+        shop.succeed("register --persistent --name cards --id cards-1 --address 127.0.0.1:9001");
+        shop.put("shop", "payment: {}\n");
+        long version = json(shop.node(), "ontology get shop")
+                .getAsJsonObject("info")
+                .get("version")
+                .getAsLong();
+
+        await().untilAsserted(() -> assertThat(Files.readAllLines(folder.resolve("node/audit.log")))
+                .anySatisfy(line -> assertThat(line)
+                        .contains("\"version\":\"" + version + "\"", "\"impact\":\"1 breaking, 0 safe", "cards")));
+    }
+
+    @Test
     void aNodeStartsWithoutItsAuthors() throws IOException {
         shop.succeed("register --persistent --name cards --id cards-1 --address 127.0.0.1:9001");
         shop.succeed("set-status cards-1 draining");

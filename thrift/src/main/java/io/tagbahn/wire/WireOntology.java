@@ -32,7 +32,8 @@ public final class WireOntology {
                         info.triples(),
                         info.concepts(),
                         info.properties())
-                .setStoredBytes(info.storedBytes());
+                .setStoredBytes(info.storedBytes())
+                .setChangedBy(info.changedBy().orElse(null));
     }
 
     public static OntologyInfo fromWire(io.tagbahn.thrift.OntologyInfo wire) {
@@ -43,7 +44,8 @@ public final class WireOntology {
                 wire.getTriples(),
                 wire.getConcepts(),
                 wire.getProperties(),
-                wire.getStoredBytes());
+                wire.getStoredBytes(),
+                Optional.ofNullable(wire.getChangedBy()));
     }
 
     public static io.tagbahn.thrift.OntologyReceipt toWire(OntologyReceipt receipt) {

@@ -31,6 +31,8 @@ import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
@@ -310,14 +312,19 @@ public final class OntologyCommand implements Callable<Integer> {
                 environment().printStatus("no ontologies are stored");
             } else {
                 List<List<String>> rows = new ArrayList<>();
-                rows.add(List.of("IRI", "VERSION", "TRIPLES", "CONCEPTS", "PROPERTIES"));
+                rows.add(List.of("IRI", "VERSION", "TRIPLES", "CONCEPTS", "PROPERTIES", "UPLOADED", "BY"));
                 for (OntologyInfo info : all) {
                     rows.add(Stream.of(
                                     info.iri().value(),
                                     info.version(),
                                     info.triples(),
                                     info.concepts(),
-                                    info.properties())
+                                    info.properties(),
+                                    info.changedAt()
+                                            .map(at -> at.truncatedTo(ChronoUnit.SECONDS)
+                                                    .toString())
+                                            .orElse("-"),
+                                    info.changedBy().orElse("-"))
                             .map(String::valueOf)
                             .toList());
                 }
@@ -386,6 +393,9 @@ public final class OntologyCommand implements Callable<Integer> {
         json.addProperty("triples", info.triples());
         json.addProperty("concepts", info.concepts());
         json.addProperty("properties", info.properties());
+        json.addProperty("changedBy", info.changedBy().orElse(null));
+        json.addProperty(
+                "changedAtMillis", info.changedAt().map(Instant::toEpochMilli).orElse(null));
         return json;
     }
 

@@ -2,6 +2,8 @@
 package io.tagbahn.server.protocol;
 
 import java.util.Comparator;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The metadata of one version of an ontology document.
@@ -10,13 +12,36 @@ import java.util.Comparator;
  * @param contentHash SHA-256 of the document in hex; empty for a removal
  * @param mediaType of the document; empty for a removal
  * @param bytes size of the document
+ * @param author who made the change; empty if that is unknown. Earlier releases drop it, so equality ignores it
  */
-public record OntologyHead(String iri, long version, String contentHash, String mediaType, int bytes) {
+public record OntologyHead(String iri, long version, String contentHash, String mediaType, int bytes, String author) {
 
     /** The total order of changes of one IRI, identical on every node. */
     private static final Comparator<OntologyHead> ORDER = Comparator.comparingLong(OntologyHead::version)
             .thenComparing(OntologyHead::contentHash)
             .thenComparing(OntologyHead::mediaType);
+
+    /** Creates the head of a change whose author is unknown. */
+    public OntologyHead(String iri, long version, String contentHash, String mediaType, int bytes) {
+        this(iri, version, contentHash, mediaType, bytes, "");
+    }
+
+    public OntologyHead withAuthor(String newAuthor) {
+        return new OntologyHead(iri, version, contentHash, mediaType, bytes, newAuthor);
+    }
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof OntologyHead head
+                && iri.equals(head.iri)
+                && bytes == head.bytes
+                && ORDER.compare(this, head) == 0;
+    }
+
+    @Override
+    public int hashCode() {
+        return Objects.hash(iri, version, contentHash);
+    }
 
     /** Returns the tombstone of a removed document. */
     public static OntologyHead removed(String iri, long version) {

@@ -2,6 +2,7 @@
 package io.tagbahn.server.edge.peer;
 
 import io.tagbahn.model.InvalidArgument;
+import io.tagbahn.server.protocol.Authors;
 import io.tagbahn.server.protocol.OntologyHead;
 import io.tagbahn.server.protocol.OntologyHeads;
 import io.tagbahn.wire.WireOntology;
@@ -15,7 +16,8 @@ final class WireOntologyHead {
 
     static io.tagbahn.thrift.peer.OntologyHead toWire(OntologyHead head) {
         return new io.tagbahn.thrift.peer.OntologyHead(
-                head.iri(), head.version(), head.contentHash(), head.mediaType(), head.bytes());
+                        head.iri(), head.version(), head.contentHash(), head.mediaType(), head.bytes())
+                .setAuthor(head.author().isEmpty() ? null : head.author());
     }
 
     /** @throws InvalidArgument if the IRI or the size is invalid */
@@ -25,7 +27,12 @@ final class WireOntologyHead {
             throw new InvalidArgument("bytes", "must be at least 0, got " + wire.getBytes());
         }
         return new OntologyHead(
-                wire.getIri(), wire.getVersion(), wire.getContentHash(), wire.getMediaType(), wire.getBytes());
+                wire.getIri(),
+                wire.getVersion(),
+                wire.getContentHash(),
+                wire.getMediaType(),
+                wire.getBytes(),
+                Authors.checked(wire.getAuthor()));
     }
 
     static io.tagbahn.thrift.peer.OntologyHeads toWire(OntologyHeads heads) {

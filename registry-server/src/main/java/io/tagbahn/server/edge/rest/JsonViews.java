@@ -268,6 +268,8 @@ final class JsonViews {
         json.writeNumberField("triples", info.triples());
         json.writeNumberField("concepts", info.concepts());
         json.writeNumberField("properties", info.properties());
+        optional(json, "changedBy", info.changedBy());
+        optionalMillis(json, "changedAtMillis", info.changedAt());
         json.writeEndObject();
     }
 

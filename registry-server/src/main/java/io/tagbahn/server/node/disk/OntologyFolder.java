@@ -57,6 +57,7 @@ public final class OntologyFolder implements OntologyFiles {
     private final Path folder;
     private final DiskWriter writer;
     private final StoredFile history;
+    private final AuthorsFile authors;
     private final Map<String, StoredFile> filesByIri = new ConcurrentHashMap<>();
     private final AtomicLong copyBytes = new AtomicLong();
     /** The documents that could not be written yet, by IRI. */
@@ -66,6 +67,7 @@ public final class OntologyFolder implements OntologyFiles {
         this.directory = directory;
         this.writer = directory.writer();
         this.folder = directory.file(NAME);
+        this.authors = new AuthorsFile(directory, "authors-of-ontologies");
         this.history = directory.stored(HISTORY, DiskWriter.Content.ONTOLOGIES);
     }
 
@@ -107,7 +109,7 @@ public final class OntologyFolder implements OntologyFiles {
                 StoredFile adopted = stored(stored.head.iri());
                 adopted.adopt(content);
                 limitCopies(adopted, 0);
-                heads.add(stored.head);
+                heads.add(stored.head.withAuthor(authors.of(stored.head.iri(), stored.head.version())));
             } catch (IOException e) {
                 setAside(file, e);
             }
@@ -273,6 +275,12 @@ public final class OntologyFolder implements OntologyFiles {
         int bytesBefore = file.copyBytes();
         file.replace(out.toByteArray());
         limitCopies(file, bytesBefore);
+        try {
+            authors.put(head.iri(), new AuthorsFile.Change(head.version(), head.isRemoved() ? "" : head.author()));
+        } catch (IOException e) {
+            // The change is on disk, so it must not be reported as failed.
+            log.warn("cannot save the author of ontology {}: {}", head.iri(), Causes.reason(e));
+        }
     }
 
     @Override

@@ -61,12 +61,12 @@ public final class Gateway {
      * @throws io.tagbahn.model.NotReady if they may be outdated on this node
      */
     public Ontologies ontologies() {
-        return new Ontologies(guard.ontologies().replicator());
+        return new Ontologies(guard.ontologies().replicator(), () -> AuditEntry.author(caller, context));
     }
 
     /** Like {@link #ontologies}, for an upload or a removal, which may be the repair of an unreadable document. */
     public Ontologies ontologiesToChange() {
-        return new Ontologies(guard.ontologies().replicatorForChange());
+        return new Ontologies(guard.ontologies().replicatorForChange(), () -> AuditEntry.author(caller, context));
     }
 
     /** Returns the reads of the durable state, for backups. */

@@ -15,8 +15,10 @@ import java.util.function.Supplier;
 public final class Ontologies {
 
     private final OntologyReplicator replicator;
+    private final Supplier<String> author;
 
-    Ontologies(OntologyReplicator replicator) {
+    Ontologies(OntologyReplicator replicator, Supplier<String> author) {
+        this.author = author;
         this.replicator = replicator;
     }
 
@@ -24,10 +26,15 @@ public final class Ontologies {
         return replicator.repository();
     }
 
+    /** Returns the caller, as its changes will name it. */
+    public String author() {
+        return author.get();
+    }
+
     /** See {@link OntologyReplicator#replicate}. */
     public CompletionStage<BroadcastResult> replicate(
             OntologyHead head, byte[] document, Optional<OntologyDraft> draft, Runnable admission, long deadlineNanos) {
-        return replicator.replicate(head, document, draft, admission, deadlineNanos);
+        return replicator.replicate(head.withAuthor(author()), document, draft, admission, deadlineNanos);
     }
 
     /** See {@link OntologyReplicator#exclusively}. */

@@ -249,7 +249,8 @@ public final class OntologyService {
     private CompletionStage<OntologyReceipt> conclude(
             Change change, OntologyDraft draft, OntologyReview.Review review, OntologyImpact impact) {
         if (change.isApplied(impact)) {
-            OntologyInfo info = info(draft.ontology(), change.version());
+            OntologyInfo info =
+                    info(draft.ontology(), change.version(), change.ontologies().author());
             return apply(change, draft).thenApply(warnings -> {
                 // The review's warnings come last, because a long list is cut off.
                 warnings.addAll(review.warnings());
@@ -259,7 +260,7 @@ public final class OntologyService {
         Optional<OntologyEffect> effect = change.options().dryRun() ? Optional.of(review.effect()) : Optional.empty();
         return CompletableFuture.completedFuture(receipt(
                 change,
-                info(draft.ontology(), knownVersion(change.repository(), change.iri())),
+                info(draft.ontology(), knownVersion(change.repository(), change.iri()), ""),
                 review.warnings(),
                 effect,
                 impact));
@@ -302,6 +303,7 @@ public final class OntologyService {
                 () -> change.ontologies().replicate(head, document, draft, admission, change.deadlineNanos());
         return (change.isConditional() ? change.ontologies().exclusively(write, change.deadlineNanos()) : write.get())
                 .thenApply(result -> {
+                    change.details().put("version", Long.toString(head.version()));
                     AuditEntry.addNodes(change.details(), result);
                     result.requireDurable();
                     List<String> warnings = new ArrayList<>();
@@ -338,6 +340,7 @@ public final class OntologyService {
             List<String> warnings,
             Optional<OntologyEffect> effect,
             OntologyImpact impact) {
+        change.details().put("impact", summary(impact));
         List<String> reported = warnings;
         if (warnings.size() > WARNINGS_MAX) {
             reported = new ArrayList<>(warnings.subList(0, WARNINGS_MAX));
@@ -347,7 +350,20 @@ public final class OntologyService {
                 info, reported, effect, Optional.of(impact), change.options().refuses(impact));
     }
 
-    private static OntologyInfo info(Ontology ontology, long version) {
+    /** Counts the consequences of a change for the audit log, and quotes the first breaking one. */
+    private static String summary(OntologyImpact impact) {
+        List<OntologyImpact.Change> breaking = impact.changes().stream()
+                .filter(OntologyImpact.Change::breaking)
+                .toList();
+        return breaking.size() + " breaking, " + (impact.changes().size() - breaking.size()) + " safe"
+                + (impact.omitted() + impact.hidden() == 0
+                        ? ""
+                        : ", " + (impact.omitted() + impact.hidden()) + " not shown")
+                + (impact.incomplete().isEmpty() ? "" : ", incomplete")
+                + (breaking.isEmpty() ? "" : ": " + breaking.get(0).summary());
+    }
+
+    private static OntologyInfo info(Ontology ontology, long version, String author) {
         return new OntologyInfo(
                 ontology.iri(),
                 ontology.contentHash(),
@@ -355,11 +371,13 @@ public final class OntologyService {
                 ontology.triples(),
                 ontology.concepts(),
                 ontology.properties(),
-                ontology.documentBytes());
+                ontology.documentBytes(),
+                Optional.of(author).filter(known -> !known.isEmpty()));
     }
 
     private static OntologyInfo info(OntologySet set, OntologyHead head) {
-        return info(Objects.requireNonNull(set.ontologies().get(head.iri()), head.iri()), head.version());
+        return info(
+                Objects.requireNonNull(set.ontologies().get(head.iri()), head.iri()), head.version(), head.author());
     }
 
     /**
@@ -430,7 +448,7 @@ public final class OntologyService {
                         .active()
                         .ontologies()
                         .get(change.iri().value()))
-                .map(ontology -> info(ontology, known))
+                .map(ontology -> info(ontology, known, ""))
                 .orElseGet(() -> new OntologyInfo(change.iri(), "", known, 0, 0, 0));
         return change.repository().draftRemoval(change.iri()).thenCompose(draft -> {
             String reviewed = draft.before().version(); // so that the draft is garbage when the removal is applied
