@@ -107,7 +107,7 @@ test('a taxonomy is uploaded, and its tree is browsed with the keys', async () =
 
   await node.register('paypal-2', { service: 'paypal', tags: ['wallet'] });
   await shows('.tree-row .pill', ['5', '3', '2', '0']);
-  assert.match(await page.evaluate(() => document.activeElement.ariaLabel), /^card-payment/);
+  assert.match(await page.evaluate(() => document.activeElement.textContent), /^card-payment/);
   await page.getByRole('link', { name: 'Why do these match?' }).click();
   await shows('.box > text', ['card-payment', 'Cards', 'adyen']);
   await page.goto(node.url + '#/concepts?search=WALL');
