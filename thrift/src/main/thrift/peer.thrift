@@ -749,3 +749,85 @@ service Gossip {
     throws (1: tagbahn.InvalidArgument invalidArgument, 2: tagbahn.NotReady notReady, 3: tagbahn.Overloaded overloaded,
             4: tagbahn.Unauthorized unauthorized)
 }
+
+// ---------------------------------------------------------------- the record of lookups, which is also stored in this form
+
+struct LookupQuestion {
+  /** everything, concepts, entries, service, folded-service, semantic, query, dns-label, consul-name or eureka-vip. */
+  1: required string kind
+  2: required list<string> names
+  3: required map<string, string> conditions
+  4: required list<string> tags
+  5: optional tagbahn.SemanticQuery semantic
+  6: optional tagbahn.InstanceQuery query
+}
+
+struct LookupRow {
+  /** Empty if the caller is known only by its address. */
+  1: required string name
+  /** The name is that of the service at the caller's address. */
+  2: required bool inferred
+  /** Empty if the caller has a name. */
+  3: required binary address
+  4: required string tokenId
+  5: required string api
+  6: required string ns
+  7: required bool fallback
+  8: required bool interactive
+  9: required LookupQuestion question
+  /** A hash of the address from which the row first came. */
+  10: required i32 network
+  11: required i64 firstSeenMillis
+  12: required i64 lastSeenMillis
+  13: required bool watching
+  14: required list<string> lastFound
+}
+
+/** What has become of the rows of one run of a node. */
+struct LookupPart {
+  1: required string node
+  2: required i64 run
+  /** RUNNING, MISSING, CRASHED or KEPT. */
+  3: required string state
+  4: required i64 atMillis
+}
+
+struct LookupLedger {
+  1: required i64 startMillis
+  2: required list<LookupPart> parts
+  /** By namespace, when the last row was seen that was dropped for lack of room. */
+  3: required map<string, i64> droppedUntilMillis
+}
+
+struct LookupRows {
+  1: required list<LookupRow> rows
+  2: required LookupLedger ledger
+  /** Present if more rows follow. */
+  3: optional i64 next
+}
+
+struct LookupFilter {
+  /** Empty for all. */
+  1: required list<string> namespaces
+  2: optional i64 sinceMillis
+  /** The `next` of the previous page. */
+  3: optional i64 after
+}
+
+/** The record of lookups and watches, on the same port as `Peer`. */
+service Lookups {
+
+  /** Returns a page of the receiver's rows. */
+  LookupRows recordedLookups(1: required Caller caller, 2: required LookupFilter filter)
+    throws (1: tagbahn.Unauthorized unauthorized, 2: tagbahn.NotReady notReady, 3: tagbahn.Overloaded overloaded,
+            4: tagbahn.InvalidArgument invalidArgument)
+
+  /**
+   * Merges rows and a ledger into the receiver's, and returns its ledger.
+   *
+   * @param durably whether the call fails unless the receiver has saved all its rows
+   */
+  LookupLedger storeLookups(1: required Caller caller, 2: required LookupRows rows, 3: required bool durably)
+    throws (1: tagbahn.Unauthorized unauthorized, 2: tagbahn.NotReady notReady, 3: tagbahn.Overloaded overloaded,
+            4: tagbahn.InvalidArgument invalidArgument)
+}

@@ -1167,6 +1167,10 @@ service Discovery {
   list<string> findWithdrawn(1: required WithdrawnQuery query)
     throws (2: InvalidArgument invalidArgument, 3: NotReady notReady, 4: Overloaded overloaded, 5: Unauthorized unauthorized)
 
+  /** Lists who has looked up or watched what, at any node, in the last 35 days. */
+  CallersResult listCallers(1: required CallersQuery query)
+    throws (2: InvalidArgument invalidArgument, 3: NotReady notReady, 4: Overloaded overloaded, 5: Unauthorized unauthorized)
+
   /** Returns the tags that match a pattern under the cluster's ontologies, with their live instances. */
   SemanticResult semanticDiscover(1: required SemanticQuery query)
     throws (2: InvalidArgument invalidArgument, 3: NotReady notReady, 4: Overloaded overloaded, 5: Unauthorized unauthorized)

@@ -24,6 +24,7 @@ import com.tngtech.archunit.core.domain.JavaField;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
+import io.tagbahn.model.CallContext;
 import io.tagbahn.model.StoreKeys;
 import io.tagbahn.server.cluster.Cluster;
 import io.tagbahn.server.cluster.read.LookupResult;
@@ -93,6 +94,16 @@ final class GatewayRules {
     @ArchTest
     static final ArchRule eurekaReadsThroughViews =
             confined("eureka", "EurekaIndexes|EurekaIndex", "EurekaApi|EurekaView|ResponseCache|WriteRoutes");
+
+    /** A context that a request has brought has an origin, by which the gateway records its lookups. */
+    @ArchTest
+    static final ArchRule interfacesKeepTheOriginOfARequest = noClasses()
+            .that(resideInAnyPackage(SERVICE, "io.tagbahn.server.edge..").and(not(resideInAPackage(GATEWAY))))
+            .and()
+            .haveNameNotMatching(".*[.](DnsServer|DnsAdmission|ConsulApi|WatchRoutes|ThriftEdge)")
+            .should()
+            .accessField(CallContext.class, "NONE")
+            .because("a lookup without an origin is not recorded; start from the request's context, or add an Origin");
 
     @ArchTest
     static final ArchRule ontologiesComeFromTheGateway = noClasses()

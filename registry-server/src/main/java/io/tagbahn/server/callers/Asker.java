@@ -29,7 +29,7 @@ public record Asker(
         boolean interactive) {
 
     /** The ids of the callers that have no token of their own. */
-    private static final Set<String> SHARED_IDS = Set.of("open", Access.ANONYMOUS, "dns");
+    private static final Set<String> SHARED_IDS = Set.of("open", Access.ANONYMOUS, Access.DNS);
 
     /** Returns this caller as the service that is registered at its address. */
     public Asker as(String service) {

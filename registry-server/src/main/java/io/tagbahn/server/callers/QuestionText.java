@@ -32,7 +32,7 @@ public record QuestionText(Concepts concepts, Predicate<String> isShown) {
         }
         StringJoiner text = new StringJoiner(" ");
         if (question instanceof Question.Query query) {
-            addQuery(text, query.query());
+            addQuery(text, query.query(), query.terms());
         } else if (question instanceof Question.Semantic semantic) {
             text.add(term(semantic.query().pattern().spelling()));
             addMode(text, semantic.query().mode());
@@ -51,12 +51,9 @@ public record QuestionText(Concepts concepts, Predicate<String> isShown) {
                 : whole.substring(0, whole.offsetByCodePoints(0, CHARS_MAX)) + ELLIPSIS;
     }
 
-    private void addQuery(StringJoiner text, InstanceQuery query) {
-        if (query.any().isEmpty()
-                && query.not().isEmpty()
-                && query.prefer().isEmpty()
-                && query.all().size() == 1) {
-            text.add(term(query.all().get(0)));
+    private void addQuery(StringJoiner text, InstanceQuery query, List<String> terms) {
+        if (terms.size() == 1) {
+            text.add(term(terms.get(0)));
         } else {
             query.all().forEach(each -> text.add("--all " + term(each)));
             query.any().forEach(each -> text.add("--any " + term(each)));

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.edge;
 
+import io.tagbahn.model.CallContext;
 import io.tagbahn.model.Instance;
-import io.tagbahn.model.Namespace;
 import java.util.Collection;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -19,11 +19,8 @@ public interface ConsulDirectory {
 
     String datacenter();
 
-    /** Returns the lookups of a namespace. They fail with {@link io.tagbahn.model.NotFound} if it does not exist. */
-    ConsulDirectory in(Namespace namespace);
-
-    /** Returns the lookups of a caller that presents this token. */
-    ConsulDirectory withToken(Optional<String> token);
+    /** Returns the lookups of one request. They fail with {@link io.tagbahn.model.NotFound} if its namespace does not exist. */
+    ConsulDirectory in(CallContext context);
 
     /**
      * Returns the instances of a service or concept that are not critical, with Consul's weights. If there are

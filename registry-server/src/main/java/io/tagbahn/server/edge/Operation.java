@@ -43,6 +43,7 @@ public enum Operation {
     SERVICE_NAMES("serviceNames", Criticality.SHEDDABLE, false),
     LIST_SERVICES("listServices", Criticality.SHEDDABLE, false),
     LIST_INSTANCES("listInstances", Criticality.SHEDDABLE, false),
+    LIST_CALLERS("listCallers", Criticality.SHEDDABLE, false),
     FIND_WITHDRAWN("findWithdrawn", Criticality.SHEDDABLE, false),
     SEMANTIC_DISCOVER("semanticDiscover", Criticality.SHEDDABLE, false),
     QUERY("query", Criticality.SHEDDABLE, false),

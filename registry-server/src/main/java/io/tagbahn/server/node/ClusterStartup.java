@@ -81,6 +81,7 @@ record ClusterStartup(
         Optional<Tracing> tracing,
         int probesMax,
         Namespaces namespaces,
+        CallerParts callers,
         Joined joined,
         Runnable evicted,
         CloseStack opened) {
@@ -221,6 +222,7 @@ record ClusterStartup(
         definitions.start();
         quotas.start();
         health.start();
+        callers.start(cluster.context(), connections);
     }
 
     private HealthChecker healthChecker(Cluster cluster, PeerLookup<HealthPeer> peers) {
@@ -321,6 +323,7 @@ record ClusterStartup(
                 resources.sources().ticker());
         return RpcService.builder()
                 .all(tracing.map(spans -> TracedCalls.ofNodes(data, spans)).orElse(data))
+                .all(callers.methods())
                 .all(GossipEdge.streams(
                         () -> joined.memberPort().gossip()::accept,
                         resources.sources().ticker()))

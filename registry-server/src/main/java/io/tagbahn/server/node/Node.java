@@ -53,6 +53,7 @@ import io.tagbahn.server.service.gateway.NodeData;
 import io.tagbahn.server.service.gateway.Phase;
 import io.tagbahn.server.service.gateway.RequestGuard;
 import io.tagbahn.server.service.gateway.ServiceLimits;
+import io.tagbahn.server.service.lookup.CallersService;
 import io.tagbahn.server.service.lookup.DiscoveryService;
 import io.tagbahn.server.service.lookup.QueryService;
 import io.tagbahn.server.service.lookup.RegistrationsService;
@@ -130,6 +131,7 @@ public final class Node implements AutoCloseable {
     private final Optional<DnsServer> dns;
     private final Joined joined = new Joined();
     private final CompatApis compat;
+    private final CallerParts callers;
     private boolean closed;
 
     private Node(NodeConfig config, Sources sources, Optional<Joining> joining) {
@@ -174,6 +176,7 @@ public final class Node implements AutoCloseable {
             inference.start();
             store.start();
             this.guard = new RequestGuard(access.access(), data(store), id, sources.ticker());
+            this.callers = opened.add(new CallerParts(resources, guard));
             NodeInfo info = new NodeInfo(
                     id,
                     version(),
@@ -244,6 +247,7 @@ public final class Node implements AutoCloseable {
                             tracing,
                             connections.probes(),
                             guard.namespaces(),
+                            callers,
                             joined,
                             evicted,
                             opened)
@@ -317,13 +321,14 @@ public final class Node implements AutoCloseable {
                 new OntologyService(guard, limits),
                 new WatchService(guard, limits),
                 access.service(guard, limits),
-                new NamespaceService(guard, () -> joined.parts().namespaces()));
+                new NamespaceService(guard, () -> joined.parts().namespaces()),
+                new CallersService(guard, limits));
     }
 
     /** Creates the resources that are mounted on the HTTP port. */
     private List<WebResource> webResources(NodeConfig config, Sources sources) {
         List<WebResource> resources = new ArrayList<>();
-        ServiceMetrics ofServices = opened.add(new ServiceMetrics(services.registrations()));
+        ServiceMetrics ofServices = opened.add(new ServiceMetrics(services.registrations(), services.callers()));
         resources.add(opened.add(
                 new MetricsResource(metrics.metrics(), ofServices::scrape, guard::checkReadMetrics, metrics::refresh)));
         resources.add(new VocabularyResource());
@@ -543,6 +548,8 @@ public final class Node implements AutoCloseable {
             // The handover needs the node's threads. Without it, the other nodes see a crash.
             if (resources.watchdog().isLive()) {
                 cluster().leave();
+                guard.phase(Phase.STOPPING);
+                callers.handOver();
             }
             guard.phase(Phase.STOPPING);
             opened.close();
@@ -556,6 +563,7 @@ public final class Node implements AutoCloseable {
             if (!closed) {
                 closed = true;
                 guard.phase(Phase.STOPPING);
+                callers.abandon();
                 opened.close();
             }
         }

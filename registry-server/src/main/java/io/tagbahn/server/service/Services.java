@@ -5,6 +5,7 @@ import io.tagbahn.server.service.admin.AccessService;
 import io.tagbahn.server.service.admin.BackupService;
 import io.tagbahn.server.service.admin.NamespaceService;
 import io.tagbahn.server.service.gateway.RequestGuard;
+import io.tagbahn.server.service.lookup.CallersService;
 import io.tagbahn.server.service.lookup.DiscoveryService;
 import io.tagbahn.server.service.lookup.ExplanationService;
 import io.tagbahn.server.service.lookup.QueryService;
@@ -24,7 +25,8 @@ public record Services(
         OntologyService ontologies,
         WatchService watches,
         AccessService access,
-        NamespaceService namespaces) {
+        NamespaceService namespaces,
+        CallersService callers) {
 
     /** Returns the service that explains lookups, which has no state of its own. */
     public ExplanationService explanations() {

@@ -3,6 +3,7 @@ package io.tagbahn.server.watch;
 
 import io.tagbahn.model.Degradable;
 import io.tagbahn.model.DegradedReason;
+import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceQuery;
 import io.tagbahn.model.QueryResult;
 import io.tagbahn.model.RankedInstance;
@@ -20,6 +21,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /** A result of a watched query, with the watch token that identifies it. */
 public sealed interface WatchAnswer extends Degradable {
@@ -41,6 +43,9 @@ public sealed interface WatchAnswer extends Degradable {
 
     /** Passes each row to an action, in the order of the result. */
     void forEachRow(Consumer<ResultRows.Row> action);
+
+    /** Returns the instance of each row. */
+    Stream<Instance> instances();
 
     /** Returns this result with only the rows at some positions. */
     WatchAnswer only(BitSet positions);
@@ -72,6 +77,11 @@ public sealed interface WatchAnswer extends Degradable {
             for (int group = 0; group < found.peers().size(); group++) {
                 rows(group, group, found.peers().get(group), action);
             }
+        }
+
+        @Override
+        public Stream<Instance> instances() {
+            return found.peers().stream().flatMap(List::stream).map(InstanceView::instance);
         }
 
         @Override
@@ -118,6 +128,11 @@ public sealed interface WatchAnswer extends Degradable {
                 SemanticLookupResult.Found each = found.found().get(group);
                 rows(group, RowHash.mixed(0, each.match()), each.peers(), action);
             }
+        }
+
+        @Override
+        public Stream<Instance> instances() {
+            return found.found().stream().flatMap(each -> each.peers().stream()).map(InstanceView::instance);
         }
 
         @Override
@@ -176,6 +191,11 @@ public sealed interface WatchAnswer extends Degradable {
             found.result()
                     .instances()
                     .forEach(each -> action.accept(new ResultRows.Row(0, RowHash.of(each), each.instance())));
+        }
+
+        @Override
+        public Stream<Instance> instances() {
+            return found.result().instances().stream().map(RankedInstance::instance);
         }
 
         @Override

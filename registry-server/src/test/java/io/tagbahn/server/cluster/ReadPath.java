@@ -7,7 +7,6 @@ import io.tagbahn.model.DegradedReason;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceQuery;
 import io.tagbahn.model.InstanceSelector;
-import io.tagbahn.model.Namespace;
 import io.tagbahn.model.NoPeersAvailable;
 import io.tagbahn.model.NotFound;
 import io.tagbahn.model.Selector;
@@ -155,7 +154,7 @@ enum ReadPath {
             case CONSUL_DNS ->
                 at.consul()
                         .directory()
-                        .in(context.namespace().orElse(Namespace.DEFAULT))
+                        .in(context)
                         .service(SERVICE, Optional.empty(), Optional.empty(), ConsulDirectory.Family.ANY)
                         .thenApply(found -> answer(found.stream(), DegradedReason.NONE));
             case EUREKA_APPLICATION ->

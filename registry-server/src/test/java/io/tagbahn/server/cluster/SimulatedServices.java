@@ -15,6 +15,7 @@ import io.tagbahn.server.service.gateway.NodeData;
 import io.tagbahn.server.service.gateway.Phase;
 import io.tagbahn.server.service.gateway.RequestGuard;
 import io.tagbahn.server.service.gateway.ServiceLimits;
+import io.tagbahn.server.service.lookup.CallersService;
 import io.tagbahn.server.service.lookup.DiscoveryService;
 import io.tagbahn.server.service.lookup.QueryService;
 import io.tagbahn.server.service.lookup.RegistrationsService;
@@ -70,7 +71,8 @@ record SimulatedServices(NamespaceReplicator replicator, WatchHub hub, Services 
                         new OntologyService(guard, limits),
                         new WatchService(guard, limits),
                         new AccessService(guard, tokens, () -> node.tokens, limits, cluster.hybridClock(), secrets),
-                        new NamespaceService(guard, () -> replicator)));
+                        new NamespaceService(guard, () -> replicator),
+                        new CallersService(guard, limits)));
     }
 
     NamespaceService namespaces() {

@@ -5,6 +5,7 @@ import static io.tagbahn.server.node.TestingCaller.instance;
 
 import io.tagbahn.thrift.AdminState;
 import io.tagbahn.thrift.CallContext;
+import io.tagbahn.thrift.CallersQuery;
 import io.tagbahn.thrift.CatalogQuery;
 import io.tagbahn.thrift.ChangeOntologyQuery;
 import io.tagbahn.thrift.ConceptSearch;
@@ -74,6 +75,13 @@ final class AccessCaller implements AutoCloseable {
         all.put("tagDiscover", caller -> caller.tagDiscover("svc"));
         all.put("listServices", AccessCaller::listServices);
         all.put("listInstances", AccessCaller::listInstances);
+        all.put(
+                "listCallers",
+                caller -> caller.calls.call(
+                        "listCallers",
+                        new Discovery.listCallers_args(new CallersQuery().setContext(caller.context())),
+                        Discovery.listCallers_result::new,
+                        Discovery.listCallers_result::getSuccess));
         all.put("findWithdrawn", caller -> caller.findWithdrawn("svc-1"));
         all.put("serviceNames", AccessCaller::names);
         all.put("semanticDiscover", caller -> caller.semantic(AccessTest.NS + "Book"));

@@ -4,6 +4,7 @@ package io.tagbahn.server.node;
 import io.tagbahn.server.node.AccessShop.Client;
 import io.tagbahn.server.node.AccessShop.Reply;
 import io.tagbahn.thrift.CallContext;
+import io.tagbahn.thrift.CallersQuery;
 import io.tagbahn.thrift.CatalogQuery;
 import io.tagbahn.thrift.Discovery;
 import io.tagbahn.thrift.DiscoveryQuery;
@@ -163,6 +164,18 @@ final class AccessReads {
             http("lookups?tag=%s&zone=none&explain=true", Limits.CHECK_TERM),
             http("query?all=%s&zone=none&explain=true", Limits.CHECK_TERM));
 
+    /** The listings of the callers of one service. */
+    static final List<Read> OF_CALLERS = List.of(
+            new Read(
+                    "Thrift listCallers",
+                    Limits.FILTER,
+                    (client, name) -> client.thrift(
+                            "listCallers",
+                            context -> new Discovery.listCallers_args(
+                                    new CallersQuery().setServiceName(name).setContext(context)),
+                            Discovery.listCallers_result::new)),
+            http("callers?service=%s", Limits.FILTER));
+
     /** The Thrift methods and HTTP GET routes that are in none of the lists above, by the reason. */
     static final Map<String, List<String>> EXEMPT = Map.of(
             "They are writes.",
@@ -212,7 +225,7 @@ final class AccessReads {
 
     /** Returns the Thrift methods and the HTTP routes that have a row or are exempt. A path variable is written {@code {}}. */
     static Set<String> covered() {
-        Stream<String> rows = Stream.of(OF_ALL, OF_SERVICE, OF_CONCEPT, OF_NAMES, OF_CAUSES)
+        Stream<String> rows = Stream.of(OF_ALL, OF_SERVICE, OF_CONCEPT, OF_NAMES, OF_CAUSES, OF_CALLERS)
                 .flatMap(List::stream)
                 .map(read -> read.name().split("[ ?]", 3))
                 .filter(words -> words[0].equals("Thrift") || words[0].equals("HTTP"))

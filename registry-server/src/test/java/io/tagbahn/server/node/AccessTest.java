@@ -254,6 +254,7 @@ class AccessTest {
                         "listServices",
                         "listInstances",
                         "findWithdrawn",
+                        "listCallers",
                         "listPersistent",
                         "serviceNames",
                         "semanticDiscover",

@@ -520,6 +520,7 @@ final class HttpApiTest {
                 "/metrics",
                 "/metrics/services",
                 "/v1/summary?concepts=true",
+                "/v1/callers",
                 "/v1/sparql?query=" + encoded("SELECT * { ?s ?p ?o } LIMIT 1"),
                 "/v1/matches?explain=true&concept=" + encoded(NS + "Obra"))) {
             check(factory, document, seen, "get", path.replaceAll("\\?.*", ""), web.get(path));

@@ -4,10 +4,12 @@ package io.tagbahn.server.edge.consul;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.tagbahn.concurrent.Scheduler;
+import io.tagbahn.model.Instance;
 import io.tagbahn.model.Namespace;
 import io.tagbahn.model.Overloaded;
 import io.tagbahn.model.RegistryException;
 import io.tagbahn.model.Signal;
+import io.tagbahn.server.callers.Question;
 import io.tagbahn.server.edge.Operation;
 import io.tagbahn.server.edge.consul.ConsulCatalog.Group;
 import io.tagbahn.server.edge.http.HttpCall;
@@ -36,6 +38,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -145,16 +149,32 @@ final class BlockingQueries implements AutoCloseable {
 
     /** Creates a route that answers a query, and blocks if the request asks for that. */
     Route route(String path, Operation operation, Function<HttpCall, Query> query) {
-        return ConsulDialect.route("GET", path, operation, call -> answer(call, query.apply(call)));
+        return ConsulDialect.route("GET", path, operation, call -> answer(call, query.apply(call), Optional.empty()));
     }
 
-    private CompletionStage<HttpReply> answer(HttpCall call, Query query) {
+    /** Like {@link #route}, for a read by which a caller finds services. It is recorded. */
+    Route lookup(
+            String path, Operation operation, Function<HttpCall, Question> question, Function<HttpCall, Query> query) {
+        return ConsulDialect.route(
+                "GET", path, operation, call -> answer(call, query.apply(call), Optional.of(question.apply(call))));
+    }
+
+    private CompletionStage<HttpReply> answer(HttpCall call, Query query, Optional<Question> question) {
         ReadOptions options = ReadOptions.of(call, query.consistency());
         return mirror.read(call.context()).thenCompose(viewer -> {
             Request request = request(call, query, viewer, options);
-            return options.mayBlock() || options.mustCatchUp()
+            Supplier<CompletionStage<HttpReply>> reply = () -> options.mayBlock() || options.mustCatchUp()
                     ? submit(request, () -> prepare(request))
                     : viewer.refresh().thenCompose(staleness -> answerStale(request, staleness));
+            if (question.isEmpty()) {
+                return reply.get();
+            }
+            ConsulCatalog current = catalog.seenBy(viewer);
+            Function<HttpReply, Stream<Instance>> found = sent -> ConsulView.available(
+                    current.views(viewer, query.namespaces().apply(viewer)), question.get());
+            return options.mayBlock()
+                    ? viewer.watch(question.get(), reply, found)
+                    : viewer.lookUp(question.get(), reply, found);
         });
     }
 

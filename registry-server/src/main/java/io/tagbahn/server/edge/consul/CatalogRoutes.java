@@ -4,6 +4,7 @@ package io.tagbahn.server.edge.consul;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Namespace;
+import io.tagbahn.server.callers.Question;
 import io.tagbahn.server.edge.Operation;
 import io.tagbahn.server.edge.http.HttpCall;
 import io.tagbahn.server.edge.http.Route;
@@ -38,12 +39,16 @@ record CatalogRoutes(RegistryMirror mirror, BlockingQueries queries, Documents d
     }
 
     List<Route> routes() {
-        Function<HttpCall, List<Topic>> service = call -> Topic.named(name(call));
+
         Function<HttpCall, List<Topic>> node = call -> List.of(Topic.node(name(call)));
         Result datacenters = Result.json(List.of(documents.datacenter()));
         return List.of(
                 queries.route("catalog/datacenters", Operation.MEMBERS, call -> Query.constant(datacenters)),
-                queries.route("catalog/services", Operation.LIST_INSTANCES, call -> query(call, ALL, this::services)),
+                queries.lookup(
+                        "catalog/services",
+                        Operation.LIST_INSTANCES,
+                        call -> new Question.Everything(ConsulDialect.flag(call, "concepts")),
+                        call -> query(call, ALL, this::services)),
                 listing(
                         "catalog/nodes",
                         (selection, topics) -> selection.documents(selection.nodes(topics), documents::node)),
@@ -52,10 +57,14 @@ record CatalogRoutes(RegistryMirror mirror, BlockingQueries queries, Documents d
                 nodeLookup("catalog/node/{name*}", services -> Selection.keyed(services, "ID")),
                 nodeLookup("catalog/node-services/{name*}", services -> services),
                 serviceLookup("health/service/{name*}", CatalogRoutes::healthy, documents::healthEntry),
-                lookup(
+                queries.lookup(
                         "health/checks/{name*}",
-                        service,
-                        (selection, topics) -> checks(selection, topics, Stream.empty())),
+                        Operation.DISCOVER,
+                        CatalogRoutes::question,
+                        call -> jsonQuery(
+                                call,
+                                Topic.named(name(call)),
+                                (selection, topics) -> checks(selection, topics, Stream.empty()))),
                 lookup(
                         "health/node/{name*}",
                         node,
@@ -69,8 +78,16 @@ record CatalogRoutes(RegistryMirror mirror, BlockingQueries queries, Documents d
         return call.pathVariable();
     }
 
+    private static Question question(HttpCall call) {
+        return Topic.question(name(call), call.parameters("tag"));
+    }
+
     private Route listing(String path, Read read) {
-        return queries.route(path, Operation.LIST_INSTANCES, call -> jsonQuery(call, ALL, read));
+        return queries.lookup(
+                path,
+                Operation.LIST_INSTANCES,
+                call -> Question.Everything.INSTANCES,
+                call -> jsonQuery(call, ALL, read));
     }
 
     private Route lookup(String path, Function<HttpCall, List<Topic>> topics, Read read) {
@@ -82,7 +99,7 @@ record CatalogRoutes(RegistryMirror mirror, BlockingQueries queries, Documents d
             String path,
             BiFunction<Selection, List<Topic>, Stream<ConsulInstance>> instances,
             Function<ConsulInstance, Map<String, Object>> document) {
-        return queries.route(path, Operation.DISCOVER, call -> {
+        return queries.lookup(path, Operation.DISCOVER, CatalogRoutes::question, call -> {
             List<Topic> topics = Topic.named(name(call));
             Function<Selection, Stream<Instance>> available = selection -> {
                 Predicate<Object> filter = selection.filter(document::apply);

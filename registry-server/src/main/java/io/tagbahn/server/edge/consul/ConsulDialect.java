@@ -2,6 +2,7 @@
 package io.tagbahn.server.edge.consul;
 
 import io.tagbahn.model.InvalidArgument;
+import io.tagbahn.model.Origin;
 import io.tagbahn.server.edge.Operation;
 import io.tagbahn.server.edge.http.Dialect;
 import io.tagbahn.server.edge.http.HttpCall;
@@ -27,6 +28,11 @@ final class ConsulDialect implements Dialect {
     static final HttpReply NO_PATH = text(500, "No path to datacenter");
 
     private ConsulDialect() {}
+
+    @Override
+    public Origin.Api api() {
+        return Origin.Api.CONSUL;
+    }
 
     /** Creates a route below {@code /v1/}. Like Consul's, it ignores parameters that Consul does not define. */
     static Route route(String method, String path, Operation operation, Route.Handler handler) {

@@ -6,9 +6,9 @@ import io.tagbahn.model.Host;
 import io.tagbahn.model.HostPort;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.InvalidArgument;
-import io.tagbahn.model.Namespace;
 import io.tagbahn.model.NotFound;
 import io.tagbahn.model.ServiceName;
+import io.tagbahn.server.callers.Question;
 import io.tagbahn.server.edge.ConsulDirectory;
 import io.tagbahn.server.edge.ConsulDirectory.Family;
 import io.tagbahn.server.service.gateway.RegistryMirror.Viewer;
@@ -17,6 +17,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -38,41 +39,46 @@ record ConsulLookups(
     private static final ServiceName SERVERS = new ServiceName("consul");
 
     @Override
-    public ConsulDirectory in(Namespace namespace) {
-        return new ConsulLookups(datacenter, views, advertised, context.withNamespace(namespace));
-    }
-
-    @Override
-    public ConsulDirectory withToken(Optional<String> token) {
-        return new ConsulLookups(datacenter, views, advertised, context.withToken(token));
+    public ConsulDirectory in(CallContext request) {
+        return new ConsulLookups(datacenter, views, advertised, request);
     }
 
     @Override
     public CompletionStage<Collection<Instance>> service(
             String name, Optional<String> tag, Optional<String> port, Family family) {
+        Question question = Topic.question(name, tag.stream().toList());
+        return views.apply(context)
+                .thenCompose(lookupOrder -> lookupOrder
+                        .get(0)
+                        .viewer()
+                        .lookUp(
+                                question,
+                                () -> CompletableFuture.completedFuture(service(lookupOrder, name, tag, port, family)),
+                                found -> ConsulView.available(lookupOrder, question)));
+    }
+
+    private Collection<Instance> service(
+            List<ConsulView> lookupOrder, String name, Optional<String> tag, Optional<String> port, Family family) {
         List<Topic> topics = Topic.named(name);
-        return views.apply(context).thenApply(lookupOrder -> {
-            List<Collection<ConsulInstance>> candidates =
-                    lookupOrder.stream().map(view -> view.first(topics)).toList();
-            if (candidates.stream().allMatch(Collection::isEmpty)) {
-                if (!name.equalsIgnoreCase(SERVERS.value())) {
-                    throw unknown(topics.get(0));
-                }
-                return tag.isEmpty() && port.isEmpty()
-                        ? List.of(Instance.of(SERVERS, advertised.get()).withWeight(1))
-                        : List.of();
+        List<Collection<ConsulInstance>> candidates =
+                lookupOrder.stream().map(view -> view.first(topics)).toList();
+        if (candidates.stream().allMatch(Collection::isEmpty)) {
+            if (!name.equalsIgnoreCase(SERVERS.value())) {
+                throw unknown(topics.get(0));
             }
-            Function<Collection<ConsulInstance>, Stream<ConsulInstance>> available = instances -> instances.stream()
-                    .filter(each -> each.isAvailable()
-                            && tag.map(each::hasTag).orElse(true)
-                            && (port.isEmpty()
-                                    || addresses(each, port, family).findAny().isPresent()));
-            return available
-                    .apply(Viewer.answering(
-                            candidates, available.andThen(found -> found.map(ConsulInstance::instance))))
-                    .flatMap(each -> addresses(each, port, family))
-                    .toList();
-        });
+            return tag.isEmpty() && port.isEmpty()
+                    ? List.of(Instance.of(SERVERS, advertised.get()).withWeight(1))
+                    : List.of();
+        }
+        Function<Collection<ConsulInstance>, Stream<ConsulInstance>> available = instances -> instances.stream()
+                .filter(each -> each.isAvailable()
+                        && tag.map(each::hasTag).orElse(true)
+                        && (port.isEmpty()
+                                || addresses(each, port, family).findAny().isPresent()));
+        return available
+                .apply(Viewer.answering(candidates, available.andThen(found -> found.map(ConsulInstance::instance))))
+                .flatMap(each -> addresses(each, port, family))
+                .toList();
     }
 
     private static Stream<Instance> addresses(ConsulInstance of, Optional<String> port, Family family) {

@@ -1,10 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.edge.consul;
 
+import io.tagbahn.model.Instance;
+import io.tagbahn.server.callers.Question;
 import io.tagbahn.server.service.gateway.RegistryMirror;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -17,6 +20,21 @@ final class ConsulView {
     ConsulView(ConsulIndex index, RegistryMirror.Viewer viewer) {
         this.index = index;
         this.viewer = viewer;
+    }
+
+    RegistryMirror.Viewer viewer() {
+        return viewer;
+    }
+
+    /** Returns the available instances that a lookup of a name finds in the first of the views that has any. */
+    static Stream<Instance> available(List<ConsulView> views, Question question) {
+        if (!(question instanceof Question.ConsulName named)) {
+            return Stream.empty();
+        }
+        Function<ConsulView, Stream<Instance>> available = view -> view.first(Topic.named(named.name())).stream()
+                .filter(each -> each.isAvailable() && named.tags().stream().allMatch(each::hasTag))
+                .map(ConsulInstance::instance);
+        return available.apply(RegistryMirror.Viewer.answering(views, available));
     }
 
     /** Returns the instances of the first topic in which the reader may see any. */

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.edge.consul;
 
+import io.tagbahn.server.callers.Question;
 import java.util.List;
 import java.util.Locale;
 
@@ -33,6 +34,13 @@ record Topic(Kind kind, String name) {
 
     static Topic checkId(String id) {
         return new Topic(Kind.CHECK_ID, id);
+    }
+
+    /** Returns what a lookup of a service name asks. */
+    static Question question(String name, List<String> tags) {
+        return new Question.ConsulName(
+                name.toLowerCase(Locale.ROOT),
+                tags.stream().filter(tag -> !tag.isEmpty()).toList());
     }
 
     /** Returns the topics that a service name can stand for, in order of precedence. */

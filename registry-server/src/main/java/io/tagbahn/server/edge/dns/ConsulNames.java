@@ -125,7 +125,7 @@ record ConsulNames(ConsulDirectory directory) {
     private Target listed(
             BiFunction<ConsulDirectory, Family, CompletionStage<Collection<Instance>>> lookup, boolean hasPorts) {
         return new Target.Instances(
-                new Target.Listed((type, namespace) -> lookup.apply(directory.in(namespace), family(type)), hasPorts),
+                new Target.Listed((type, context) -> lookup.apply(directory.in(context), family(type)), hasPorts),
                 Target.Form.PLAIN,
                 "");
     }

@@ -101,8 +101,7 @@ public final class DnsServer implements AutoCloseable {
             return new ServedDomain(zone, resolver, authority);
         };
         List<ServedDomain> domains = new ArrayList<>();
-        consul.ifPresent(directory -> domains.add(
-                served.apply(new Zone(new ConsulNames(directory.withToken(credentials.queries()))), Duration.ZERO)));
+        consul.ifPresent(directory -> domains.add(served.apply(new Zone(new ConsulNames(directory)), Duration.ZERO)));
         domains.add(served.apply(new Zone(DomainName.parse(config.domain()), config.queries()), config.ttl()));
         domains.sort(Comparator.comparingInt(domain -> -domain.zone().domain().length()));
         Responder responder = new Responder(

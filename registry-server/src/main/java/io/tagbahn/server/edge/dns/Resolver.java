@@ -11,17 +11,15 @@ import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.InvalidServiceName;
-import io.tagbahn.model.Iri;
 import io.tagbahn.model.Namespace;
 import io.tagbahn.model.NoPeersAvailable;
 import io.tagbahn.model.NotFound;
 import io.tagbahn.model.NotReady;
+import io.tagbahn.model.Origin;
 import io.tagbahn.model.RegistryException;
 import io.tagbahn.model.Selector;
 import io.tagbahn.model.Tag;
-import io.tagbahn.model.TagPattern;
 import io.tagbahn.model.Unauthorized;
-import io.tagbahn.model.Where;
 import io.tagbahn.semantics.MatchQuery;
 import io.tagbahn.server.service.lookup.DiscoverResult;
 import io.tagbahn.server.service.lookup.DiscoveryService;
@@ -104,12 +102,12 @@ final class Resolver {
     }
 
     /** @param bytesMax maximum response size, which bounds the number of instances selected */
-    CompletionStage<Resolution> resolve(Question question, int bytesMax) {
+    CompletionStage<Resolution> resolve(Question question, Origin origin, int bytesMax) {
         DnsRecordType type = question.type();
         Target target = zone.locate(question.domainName());
         if (target instanceof Target.Instances instances) {
             boolean mayBeDeregistered = discovery.checkpointMark().isDegraded();
-            CompletionStage<Resolution> found = instances(instances, question, bytesMax / RECORD_BYTES_MIN + 1);
+            CompletionStage<Resolution> found = instances(instances, question, origin, bytesMax / RECORD_BYTES_MIN + 1);
             return mayBeDeregistered ? found.thenApply(Resolution::uncached) : found;
         }
         if (target instanceof Target.NamespaceRoot root) {
@@ -172,10 +170,10 @@ final class Resolver {
         }
     }
 
-    private CompletionStage<Resolution> instances(Target.Instances target, Question question, int max) {
+    private CompletionStage<Resolution> instances(Target.Instances target, Question question, Origin origin, int max) {
         CompletionStage<Found> lookup;
         try {
-            lookup = of(target, question.type());
+            lookup = of(target, question.type(), origin);
         } catch (InvalidArgument | InvalidServiceName e) {
             return CompletableFuture.completedFuture(Resolution.NO_SUCH_NAME);
         }
@@ -184,15 +182,16 @@ final class Resolver {
                         return CompletableFuture.completedFuture(failed(error, target));
                     }
                     return found.mayBeIncomplete()
-                            ? lookAgain(found, target, question, max)
+                            ? lookAgain(found, target, question, origin, max)
                             : CompletableFuture.completedFuture(toResolution(found.instances(), target, question, max));
                 })
                 .thenCompose(Function.identity());
     }
 
     /** DNS cannot mark a response, so an incomplete result is used only if a second lookup finds no complete one. */
-    private CompletionStage<Resolution> lookAgain(Found first, Target.Instances target, Question question, int max) {
-        return then(of(target, question.type()), (second, error) -> {
+    private CompletionStage<Resolution> lookAgain(
+            Found first, Target.Instances target, Question question, Origin origin, int max) {
+        return then(of(target, question.type(), origin), (second, error) -> {
             if (error == null && !second.mayBeIncomplete()) {
                 return toResolution(second.instances(), target, question, max);
             }
@@ -209,21 +208,19 @@ final class Resolver {
         return lookup.toCompletableFuture().isDone() ? lookup.handle(handler) : lookup.handleAsync(handler, executor);
     }
 
-    private CompletionStage<Found> of(Target.Instances target, DnsRecordType type) {
+    private CompletionStage<Found> of(Target.Instances target, DnsRecordType type, Origin origin) {
         Target.Source source = target.source();
-        CallContext context = defaults.withNamespace(target.namespace());
+        CallContext context = defaults.withNamespace(target.namespace()).withOrigin(origin);
         if (source instanceof Target.Listed listed) {
             boolean mayBeIncomplete = discovery.checkpointMark() == DegradedReason.INCOMPLETE;
-            return listed.lookup()
-                    .apply(type, target.namespace())
-                    .thenApply(instances -> new Found(instances, mayBeIncomplete));
+            return listed.lookup().apply(type, context).thenApply(instances -> new Found(instances, mayBeIncomplete));
         }
         if (source instanceof Target.ShortName name) {
-            return ofShortName(name.folded(), context);
+            return queries.matchesOfLabel(name.folded(), context).thenApply(Resolver::distinct);
         }
         return source instanceof Target.Service service
                 ? discovery
-                        .instancesOf(spellings(service, target.namespace()), Where.NONE, context)
+                        .instancesInAnyCase(service.folded(), spellings(service, target.namespace()), context)
                         .thenApply(Resolver::instancesIn)
                 : ofConcept(((Target.Concept) source).query(), context);
     }
@@ -234,15 +231,6 @@ final class Resolver {
             instances.add(peer.instance());
         }
         return new Found(instances, found.mayBeIncomplete());
-    }
-
-    private CompletionStage<Found> ofShortName(String name, CallContext context) {
-        return queries.concepts(context).thenCompose(concepts -> {
-            List<Iri> found = concepts.candidates(name);
-            return found.size() == 1
-                    ? ofConcept(MatchQuery.of(new TagPattern.Concept(found.get(0))), context)
-                    : CompletableFuture.failedFuture(new NotFound("no single concept is named " + name));
-        });
     }
 
     /** Returns the case variants to look up. A newly registered name may not be indexed yet. */

@@ -5,6 +5,7 @@ import io.netty.handler.codec.dns.DnsOpCode;
 import io.netty.handler.codec.dns.DnsRecord;
 import io.netty.handler.codec.dns.DnsRecordType;
 import io.netty.handler.codec.dns.DnsResponseCode;
+import io.tagbahn.model.Origin;
 import java.net.SocketAddress;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -96,7 +97,8 @@ final class Responder {
         }
         waiting++;
         ServedDomain domain = domainOf(query.questions().get(0).domainName());
-        CompletionStage<List<Resolution>> found = resolve(query.questions().get(0), new ArrayList<>(1), bytesMax);
+        CompletionStage<List<Resolution>> found = resolve(
+                query.questions().get(0), Origin.of(Origin.Api.DNS, sender.address()), new ArrayList<>(1), bytesMax);
         boolean waits = !found.toCompletableFuture().isDone();
         if (waits) {
             admission.waitStarted();
@@ -122,12 +124,13 @@ final class Responder {
      *
      * @param visited the names that the chain has passed
      */
-    private CompletionStage<List<Resolution>> resolve(Question question, List<DomainName> visited, int bytesMax) {
+    private CompletionStage<List<Resolution>> resolve(
+            Question question, Origin origin, List<DomainName> visited, int bytesMax) {
         DnsRecordType type = question.type();
         visited.add(question.domainName());
         return domainOf(question.domainName())
                 .resolver()
-                .resolve(question, bytesMax)
+                .resolve(question, origin, bytesMax)
                 .thenCompose(found -> {
                     Optional<DomainName> next = found.canonicalName();
                     if (next.isEmpty()
@@ -137,7 +140,7 @@ final class Responder {
                             || visited.contains(next.get())) {
                         return CompletableFuture.completedFuture(List.of(found));
                     }
-                    return resolve(new Question(next.get(), type, question.dnsClass()), visited, bytesMax)
+                    return resolve(new Question(next.get(), type, question.dnsClass()), origin, visited, bytesMax)
                             .thenApply(rest -> Stream.concat(Stream.of(found), rest.stream())
                                     .toList());
                 });

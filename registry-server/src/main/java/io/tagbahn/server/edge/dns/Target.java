@@ -2,6 +2,7 @@
 package io.tagbahn.server.edge.dns;
 
 import io.netty.handler.codec.dns.DnsRecordType;
+import io.tagbahn.model.CallContext;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.Namespace;
 import io.tagbahn.semantics.MatchQuery;
@@ -87,7 +88,8 @@ sealed interface Target {
      *
      * @param hasPorts false if they stand for machines, which have an address, and their metadata as text records
      */
-    record Listed(BiFunction<DnsRecordType, Namespace, CompletionStage<Collection<Instance>>> lookup, boolean hasPorts)
+    record Listed(
+            BiFunction<DnsRecordType, CallContext, CompletionStage<Collection<Instance>>> lookup, boolean hasPorts)
             implements Source {}
 
     /** The syntactic form of a name, which determines the records it has. */

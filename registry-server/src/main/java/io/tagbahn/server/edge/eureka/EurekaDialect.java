@@ -3,6 +3,7 @@ package io.tagbahn.server.edge.eureka;
 
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Namespace;
+import io.tagbahn.model.Origin;
 import io.tagbahn.server.edge.Operation;
 import io.tagbahn.server.edge.http.Dialect;
 import io.tagbahn.server.edge.http.HttpCall;
@@ -27,6 +28,11 @@ final class EurekaDialect implements Dialect {
     private static final String BASIC = "basic ";
 
     private EurekaDialect() {}
+
+    @Override
+    public Origin.Api api() {
+        return Origin.Api.EUREKA;
+    }
 
     /** Creates a route for {@link #atEveryPath}. Like Eureka's, it ignores unknown parameters. */
     static Route route(String method, String path, Operation operation, Route.Handler handler) {

@@ -41,6 +41,10 @@ final class EurekaView {
                 sources.get(0).viewer.limitedToken());
     }
 
+    Viewer viewer() {
+        return viewer;
+    }
+
     Stream<EurekaInstance> instances() {
         return visible(index.snapshot().instances().stream());
     }

@@ -2,8 +2,11 @@
 package io.tagbahn.server.edge.eureka;
 
 import io.tagbahn.model.CallContext;
+import io.tagbahn.model.Instance;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.NotFound;
+import io.tagbahn.model.Selector;
+import io.tagbahn.server.callers.Question;
 import io.tagbahn.server.edge.Operation;
 import io.tagbahn.server.edge.eureka.EurekaView.Listed;
 import io.tagbahn.server.edge.eureka.ResponseCache.Representation;
@@ -15,7 +18,9 @@ import io.tagbahn.server.service.gateway.RegistryMirror.Viewer;
 import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -46,7 +51,12 @@ record ReadRoutes(Function<CallContext, CompletionStage<List<EurekaView>>> reads
                 get(
                         "apps",
                         Operation.LIST_INSTANCES,
-                        (call, views) -> listing(call, views.subList(0, 1), List.of("apps"), any -> true)),
+                        (call, views) -> listing(
+                                call,
+                                Question.Everything.WITH_CONCEPTS,
+                                views.subList(0, 1),
+                                List.of("apps"),
+                                any -> true)),
                 // The first route that matches wins, so this one precedes that of an application.
                 get("apps/delta", Operation.LIST_INSTANCES, this::delta),
                 get("apps/{app}", Operation.DISCOVER, this::application),
@@ -69,21 +79,24 @@ record ReadRoutes(Function<CallContext, CompletionStage<List<EurekaView>>> reads
     /** Serves a document that is built from the selected instances of the first source in which one of them is up. */
     private CompletionStage<WebResponse> selection(
             HttpCall call,
+            Optional<Question> question,
             List<EurekaView> sources,
             List<String> resource,
             Predicate<EurekaInstance> selected,
             Function<List<Listed>, Element> document) {
         Function<EurekaView, Stream<EurekaInstance>> matches =
                 view -> view.instances().filter(selected);
+        Function<EurekaView, Stream<Instance>> available = view -> matches.apply(view)
+                .filter(each -> each.status() == EurekaStatus.UP)
+                .map(EurekaInstance::instance);
+        Viewer viewer = sources.get(0).viewer();
+        question.ifPresent(viewer::asked);
         return cache.get(
                 EurekaView.key(sources, Representation.of(call), resource),
                 () -> sources.stream().mapToLong(EurekaView::version).sum(),
                 representation -> {
-                    EurekaView source = Viewer.answering(
-                            sources,
-                            view -> matches.apply(view)
-                                    .filter(each -> each.status() == EurekaStatus.UP)
-                                    .map(EurekaInstance::instance));
+                    EurekaView source = Viewer.answering(sources, available);
+                    question.ifPresent(asked -> viewer.found(asked, () -> available.apply(source)));
                     return representation.render(document.apply(matches.apply(source)
                             .sorted(BY_ID)
                             .map(Listed::added)
@@ -92,10 +105,14 @@ record ReadRoutes(Function<CallContext, CompletionStage<List<EurekaView>>> reads
     }
 
     private CompletionStage<WebResponse> listing(
-            HttpCall call, List<EurekaView> sources, List<String> resource, Predicate<EurekaInstance> selected) {
+            HttpCall call,
+            Question question,
+            List<EurekaView> sources,
+            List<String> resource,
+            Predicate<EurekaInstance> selected) {
         refuseRegions(call);
         warmUp.check();
-        return selection(call, sources, resource, selected, all -> applications(all, all));
+        return selection(call, Optional.of(question), sources, resource, selected, all -> applications(all, all));
     }
 
     private static void refuseRegions(HttpCall call) {
@@ -109,6 +126,7 @@ record ReadRoutes(Function<CallContext, CompletionStage<List<EurekaView>>> reads
         String vip = call.pathVariable();
         return listing(
                 call,
+                new Question.EurekaVip(vip.toLowerCase(Locale.ROOT)),
                 views,
                 List.of(key, vip),
                 instance -> instance.vips(key).stream().anyMatch(vip::equalsIgnoreCase));
@@ -118,6 +136,7 @@ record ReadRoutes(Function<CallContext, CompletionStage<List<EurekaView>>> reads
         refuseRegions(call);
         warmUp.check();
         EurekaView own = views.get(0);
+        own.viewer().asked(Question.Everything.WITH_CONCEPTS);
         if (!own.isLogComplete()) {
             return CompletableFuture.completedFuture(NO_DELTA);
         }
@@ -133,8 +152,14 @@ record ReadRoutes(Function<CallContext, CompletionStage<List<EurekaView>>> reads
 
     private CompletionStage<WebResponse> application(HttpCall call, List<EurekaView> views) {
         String app = EurekaRegistration.upperCase(call.pathVariable());
+        Question question = new Question.Service(app.toLowerCase(Locale.ROOT), true, Selector.NONE);
         return selection(
-                call, views, List.of("app", app), instance -> instance.app().equals(app), found -> {
+                call,
+                Optional.of(question),
+                views,
+                List.of("app", app),
+                instance -> instance.app().equals(app),
+                found -> {
                     if (found.isEmpty()) {
                         throw new NotFound("unknown application");
                     }
@@ -156,6 +181,7 @@ record ReadRoutes(Function<CallContext, CompletionStage<List<EurekaView>>> reads
         String id = call.pathVariable();
         return selection(
                 call,
+                Optional.empty(),
                 views.subList(0, 1),
                 List.of("instance", id),
                 each -> each.id().equals(id),

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.edge.http;
 
+import io.tagbahn.model.Origin;
 import io.tagbahn.server.edge.Operation;
 import java.util.List;
 import java.util.Map;
@@ -29,6 +30,11 @@ public interface Dialect {
     /** Returns the operation as which admission control treats a request to a route. */
     default Operation operation(Route route, Map<String, List<String>> parameters) {
         return route.operation();
+    }
+
+    /** Returns the interface under which lookups are recorded. */
+    default Origin.Api api() {
+        return Origin.Api.HTTP;
     }
 
     /** Returns the path under which metrics count a route. Several spellings of one path share it. */

@@ -4,13 +4,20 @@ package io.tagbahn.server.edge.http;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 
 /**
  * The source of an event stream.
  *
  * @param query identifies the query and its credentials; streams with equal values can share events
+ * @param source serves all of those streams, and so does not know their callers
+ * @param opening returns the source of one stream's first event, given the end of that stream
  */
-public record Events(Object query, Source source) {
+public record Events(Object query, Source source, Function<CompletionStage<?>, Source> opening) {
+
+    public Events(Object query, Source source) {
+        this(query, source, ended -> source);
+    }
 
     /** Fetches events by long polling. */
     @FunctionalInterface

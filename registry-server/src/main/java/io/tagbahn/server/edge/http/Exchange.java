@@ -13,6 +13,7 @@ import io.tagbahn.concurrent.Futures;
 import io.tagbahn.model.CallContext;
 import io.tagbahn.model.Criticality;
 import io.tagbahn.model.InvalidArgument;
+import io.tagbahn.model.Origin;
 import io.tagbahn.model.Overloaded;
 import io.tagbahn.model.RegistryException;
 import io.tagbahn.model.Signal;
@@ -73,7 +74,8 @@ final class Exchange {
     sealed interface Outcome {
         record Done(HttpReply.Complete reply) implements Outcome {}
 
-        record Streaming(Events events, Events.Event first) implements Outcome {}
+        /** @param ended to be completed when the connection closes */
+        record Streaming(Events events, Events.Event first, CompletableFuture<Void> ended) implements Outcome {}
 
         record Failed(Throwable failure) implements Outcome {}
     }
@@ -276,7 +278,7 @@ final class Exchange {
 
     private CompletionStage<? extends Outcome> begin(Router.Found.At at, ByteBuffer body) {
         Map<String, String> headers = Headers.of(request.headers());
-        CallContext requested = context(headers);
+        CallContext sent = context(headers);
         RequestTarget parsed = target;
         if (parsed == null) {
             throw new IllegalArgumentException("request has no target");
@@ -285,6 +287,7 @@ final class Exchange {
                 ForwardedFor.caller((InetSocketAddress) peer, headers, shared.isTrustedProxy);
         // A caller whose proxy names no host counts as that proxy.
         SocketAddress from = caller.isPresent() ? caller.get() : peer;
+        CallContext requested = sent.withOrigin(Origin.of(dialect.api(), from));
         // The audit log records the address of callers that change something, and the impact report that of watchers.
         CallContext known = request.method().equals(HttpMethod.GET) && operation != Operation.WATCH
                 ? requested
@@ -327,11 +330,13 @@ final class Exchange {
     private static CompletionStage<? extends Outcome> outcome(HttpReply reply, HttpCall call) {
         if (reply instanceof HttpReply.Stream streaming) {
             // Poll once without waiting, so that an invalid query gets an error status instead of an event stream.
+            CompletableFuture<Void> ended = new CompletableFuture<>();
             return streaming
                     .events()
-                    .source()
+                    .opening()
+                    .apply(ended)
                     .next(call.token(), Duration.ZERO)
-                    .thenApply(first -> new Outcome.Streaming(streaming.events(), first));
+                    .thenApply(first -> new Outcome.Streaming(streaming.events(), first, ended));
         }
         return CompletableFuture.completedFuture(new Outcome.Done((HttpReply.Complete) reply));
     }

@@ -35,6 +35,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
@@ -260,6 +261,11 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
     }
 
     private void respond(Exchange of, Exchange.Outcome outcome) {
+        if (outcome instanceof Exchange.Outcome.Streaming streaming) {
+            CompletableFuture<Void> ended = streaming.ended();
+            channel.closeFuture()
+                    .addListener(closed -> ended.complete(null)); // a stream is the last response of its connection
+        }
         if (state != State.ANSWERING || exchange != of) {
             return;
         }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.edge.metrics;
 
+import io.tagbahn.model.CallerRow;
 import io.tagbahn.model.DegradedReason;
 import io.tagbahn.model.InstanceCounts;
 import io.tagbahn.model.Iri;
@@ -9,9 +10,13 @@ import io.tagbahn.model.ServiceSummary;
 import io.tagbahn.server.service.gateway.ServiceInventory;
 import java.util.Comparator;
 import java.util.EnumMap;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Function;
 
 /**
  * Builds the text of one scrape of {@code /metrics/services}. It writes the Prometheus text format directly, because
@@ -21,6 +26,9 @@ final class ServiceSeries {
 
     static final int SERIES_MAX = 100_000;
 
+    /** The most queries, and the most services, with unmet callers in one namespace. Callers choose the queries. */
+    static final int UNMET_MAX = 1_000;
+
     private enum Family {
         CONCEPT_INSTANCES("Available instances that offer a concept or a narrower one."),
         CONCEPT_UNAVAILABLE("1 if no available instance offers one of the narrowest concepts of a service."),
@@ -28,7 +36,9 @@ final class ServiceSeries {
         SERVICE_INSTANCES("Instances of a service, by status."),
         SERVICE_LOST("1 for an hour after the lease of a service's last instance expired."),
         SERVICE_SERIES_INCOMPLETE("1 if the counts of a namespace may lack instances, because nodes did not respond."),
-        SERVICE_SERIES_OMITTED("Series that were left out because of the limit on one scrape.");
+        SERVICE_SERIES_OMITTED("Series that were left out because of the limit on one scrape."),
+        SERVICE_UNMET_CALLERS("Callers whose queries found a service, and now find no instance."),
+        UNMET_CALLERS("Callers whose query has found instances before, and now finds none.");
 
         private final String metric = "tagbahn_" + name().toLowerCase(Locale.ROOT);
         private final String help;
@@ -95,6 +105,33 @@ final class ServiceSeries {
             return "failing";
         }
         return service.counts().draining() > 0 ? "draining" : "out_of_service";
+    }
+
+    /** Counts the callers of the unmet rows of a namespace, by query and by service. */
+    void addUnmet(Namespace namespace, List<CallerRow> rows) {
+        addCallers(Family.UNMET_CALLERS, namespace, "query", rows, row -> List.of(row.query()));
+        addCallers(Family.SERVICE_UNMET_CALLERS, namespace, "service", rows, CallerRow::unavailableServices);
+    }
+
+    private void addCallers(
+            Family family,
+            Namespace namespace,
+            String label,
+            List<CallerRow> rows,
+            Function<CallerRow, List<String>> values) {
+        Map<String, Set<String>> callers = new TreeMap<>();
+        rows.forEach(row -> values.apply(row)
+                .forEach(value ->
+                        callers.computeIfAbsent(value, first -> new HashSet<>()).add(row.caller())));
+        omitted += Math.max(0, callers.size() - UNMET_MAX);
+        callers.entrySet().stream()
+                .sorted(Comparator.comparingInt(each -> -each.getValue().size()))
+                .limit(UNMET_MAX)
+                .forEach(each -> add(
+                        family,
+                        label("namespace", namespace.name()) + "," + label(label, each.getKey()),
+                        each.getValue().size(),
+                        true));
     }
 
     /** Adds the series of one service. */

@@ -57,7 +57,7 @@ final class InstanceSearch {
     CompletionStage<DiscoverResult> byService(
             String service, InstanceStatus status, Where wanted, CallContext context) {
         return status == InstanceStatus.UP
-                ? discovery.instancesOf(List.of(service), wanted, context)
+                ? discovery.instancesOf(service, wanted, context)
                 : collect(Optional.of(new ServiceName(service)), status, context);
     }
 
@@ -73,7 +73,7 @@ final class InstanceSearch {
             conditions.put("service", service);
             Where wanted = new Where(conditions);
             CompletionStage<PeersByTag> byTag = filter.statusOrUp() == InstanceStatus.UP
-                    ? discovery.tagDiscoverAll(tags, wanted, context)
+                    ? discovery.tagDiscoverAll(service, tags, wanted, context)
                     : byTags(tags, filter.statusOrUp(), wanted, context);
             return byTag.exceptionally(Problems.ifNoPeers(new PeersByTag(Map.of(), DegradedReason.NONE)))
                     .thenApply(tagged -> intersection(service, named, tags, tagged));

@@ -7,6 +7,7 @@ import io.tagbahn.model.CatalogPage;
 import io.tagbahn.model.InstanceQuery;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Locality;
+import io.tagbahn.model.Origin;
 import io.tagbahn.model.Selector;
 import io.tagbahn.model.Where;
 import io.tagbahn.semantics.MatchQuery;
@@ -29,6 +30,7 @@ import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 
 /** The routes for watches and the catalog, as a long poll or as server-sent events. */
 final class WatchRoutes {
@@ -116,10 +118,9 @@ final class WatchRoutes {
         JoinedParameters joined = JoinedParameters.of(call);
         boolean takesDelta = call.flag("delta");
         if (call.wantsEvents()) {
-            CallContext streamContext = streamContext(call);
             return stream(
                     call,
-                    (token, wait) -> poll.next(
+                    streamContext -> (token, wait) -> poll.next(
                                     new WatchService.Position(token, takesDelta), Optional.of(wait), streamContext)
                             .thenApply(update -> new Events.Event(
                                     update.token(),
@@ -186,14 +187,21 @@ final class WatchRoutes {
     /** The grouping key of a stream: everything except the token that determines its next event. */
     private record StreamKey(String path, Map<String, List<String>> parameters, String bodyHash, CallContext context) {}
 
-    private static CompletionStage<HttpReply> stream(HttpCall call, Events.Source source) {
+    private static CompletionStage<HttpReply> stream(HttpCall call, Function<CallContext, Events.Source> source) {
         Map<String, List<String>> parameters = new HashMap<>(call.request().parameters());
         parameters.remove("token"); // only the starting position
         ByteBuffer sent = call.request().body();
         byte[] body = new byte[sent.remaining()];
         sent.duplicate().get(body);
         StreamKey key = new StreamKey(call.request().path(), parameters, Sha256.of(body), streamContext(call));
-        return CompletableFuture.completedFuture(new HttpReply.Stream(new Events(key, source)));
+        CallContext named =
+                key.context().withCaller(call.context().caller(), call.context().callerKind());
+        Optional<Origin> origin = call.context().origin();
+        return CompletableFuture.completedFuture(new HttpReply.Stream(new Events(
+                key,
+                source.apply(key.context()),
+                ended -> source.apply(
+                        origin.map(from -> named.withOrigin(from.until(ended))).orElse(named)))));
     }
 
     // ------------------------------------------------------------ catalog
@@ -201,10 +209,9 @@ final class WatchRoutes {
     private CompletionStage<HttpReply> catalog(HttpCall call) {
         OptionalInt limit = call.integer("limit");
         if (call.wantsEvents()) {
-            CallContext streamContext = streamContext(call);
             return stream(
                     call,
-                    (token, wait) -> watches.catalog(token, limit, Optional.of(wait), streamContext)
+                    streamContext -> (token, wait) -> watches.catalog(token, limit, Optional.of(wait), streamContext)
                             .thenApply(page -> new Events.Event(
                                     page.token(),
                                     page.added().isEmpty() && page.removed().isEmpty() && !page.reset()

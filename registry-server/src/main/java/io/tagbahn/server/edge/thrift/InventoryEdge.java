@@ -11,20 +11,22 @@ import io.tagbahn.rpc.RpcService;
 import io.tagbahn.server.edge.ThriftMethods;
 import io.tagbahn.server.service.gateway.RegistrationView;
 import io.tagbahn.server.service.gateway.RegistrationsPage;
+import io.tagbahn.server.service.lookup.CallersService;
 import io.tagbahn.server.service.lookup.RegistrationsService;
 import io.tagbahn.thrift.Discovery;
 import io.tagbahn.thrift.ListInstancesQuery;
+import io.tagbahn.wire.WireCallers;
 import io.tagbahn.wire.WireInventory;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletionStage;
 
-/** The Thrift methods that list services and instances with their health. */
+/** The Thrift methods that list services and instances with their health, and their callers. */
 final class InventoryEdge {
 
     private InventoryEdge() {}
 
-    static RpcService serviceOf(RegistrationsService registrations, ThriftAdmission admission) {
+    static RpcService serviceOf(RegistrationsService registrations, CallersService callers, ThriftAdmission admission) {
         ThriftMethods service = new ThriftMethods();
         service.method(
                 "listServices",
@@ -56,6 +58,15 @@ final class InventoryEdge {
                                 arguments.getQuery().getInstanceIds(),
                                 admission.admitted(arguments.getQuery().getContext(), call))
                         .thenApply(ids -> ids.stream().map(InstanceId::value).toList()));
+        service.method(
+                "listCallers",
+                Discovery.listCallers_args::new,
+                Discovery.listCallers_result::new,
+                Discovery.listCallers_result::setSuccess,
+                (arguments, call) -> callers.list(
+                                WireCallers.fromWire(arguments.getQuery()),
+                                admission.admitted(arguments.getQuery().getContext(), call))
+                        .thenApply(WireCallers::toWire));
         return service.build();
     }
 

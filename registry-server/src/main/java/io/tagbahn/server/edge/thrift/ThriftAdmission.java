@@ -2,6 +2,7 @@
 package io.tagbahn.server.edge.thrift;
 
 import io.tagbahn.model.CallContext;
+import io.tagbahn.model.Origin;
 import io.tagbahn.model.Overloaded;
 import io.tagbahn.net.LoopTimes;
 import io.tagbahn.rpc.AdmissionHook;
@@ -32,7 +33,9 @@ public final class ThriftAdmission implements AdmissionHook {
      * @throws Overloaded see {@link AdmissionController#admitted}
      */
     CallContext admitted(io.tagbahn.thrift.@Nullable CallContext wire, RpcCall call) {
-        return controller.admitted(WireContext.fromWire(wire), call.arrivedNanos(), call.peer());
+        return controller
+                .admitted(WireContext.fromWire(wire), call.arrivedNanos(), call.peer())
+                .withOrigin(Origin.of(Origin.Api.THRIFT, call.peer()));
     }
 
     /** Like {@link #admitted}, and adds the caller's address for the audit log. */

@@ -71,7 +71,7 @@ public final class ThriftEdge {
         edge.addCluster(service);
         service.all(BackupEdge.serviceOf(services.backup(), admission));
         service.all(NamespaceEdge.serviceOf(services.namespaces(), admission));
-        service.all(InventoryEdge.serviceOf(services.registrations(), admission));
+        service.all(InventoryEdge.serviceOf(services.registrations(), services.callers(), admission));
         return service.all(SemanticEdge.serviceOf(services.queries(), services.ontologies(), admission))
                 .all(WatchEdge.serviceOf(services.watches(), admission))
                 .all(AccessEdge.serviceOf(services.access(), admission))

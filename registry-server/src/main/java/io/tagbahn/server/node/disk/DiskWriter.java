@@ -38,6 +38,7 @@ public final class DiskWriter implements AutoCloseable {
         REGISTRATIONS,
         CHECKPOINT,
         TABLES,
+        CALLERS,
         MANIFEST
     }
 

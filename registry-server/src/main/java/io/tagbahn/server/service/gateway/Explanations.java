@@ -167,7 +167,7 @@ public final class Explanations {
 
         private CompletionStage<Void> readRecords(
                 Principal reader, InstanceSelector selector, Optional<String> cursor, int pagesLeft) {
-            return new Records(guard, reader)
+            return new Records(guard, reader, CallContext.NONE)
                     .page(selector, cursor, Records.PAGE_MAX, deadlineNanos)
                     .thenCompose(page -> {
                         page.registrations()
@@ -183,14 +183,16 @@ public final class Explanations {
         }
 
         private CompletionStage<Void> readLost(Principal reader) {
-            return new Records(guard, reader).lost(deadlineNanos).thenAccept(all -> {
-                for (LostInstance lost : all) {
-                    String when = " at " + lost.loss().at().truncatedTo(ChronoUnit.SECONDS);
-                    Fact loss =
-                            new Fact("was lost", () -> when + ": " + lost.loss().cause());
-                    explanation.addLost(candidate(reader, lost.registration(), List.of(loss)));
-                }
-            });
+            return new Records(guard, reader, CallContext.NONE)
+                    .lost(deadlineNanos)
+                    .thenAccept(all -> {
+                        for (LostInstance lost : all) {
+                            String when = " at " + lost.loss().at().truncatedTo(ChronoUnit.SECONDS);
+                            Fact loss = new Fact(
+                                    "was lost", () -> when + ": " + lost.loss().cause());
+                            explanation.addLost(candidate(reader, lost.registration(), List.of(loss)));
+                        }
+                    });
         }
     }
 

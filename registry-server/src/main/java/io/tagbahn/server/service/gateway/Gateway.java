@@ -2,9 +2,17 @@
 package io.tagbahn.server.service.gateway;
 
 import io.tagbahn.model.CallContext;
+import io.tagbahn.model.Instance;
+import io.tagbahn.model.InstanceQuery;
+import io.tagbahn.model.StoreKeys;
 import io.tagbahn.server.access.Permissions;
 import io.tagbahn.server.access.Principal;
+import io.tagbahn.server.callers.Question;
 import io.tagbahn.server.namespace.WriteGate;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * The registry as one authorized request may use it. Immutable.
@@ -30,9 +38,43 @@ public final class Gateway {
         return caller;
     }
 
-    /** Returns the reads of live instances by entry or by meaning. */
-    public Lookups lookups() {
+    /**
+     * Runs a lookup, and records who has asked what.
+     *
+     * @param found returns the instances of a result
+     */
+    public <T> CompletionStage<T> lookUp(
+            Question question, Function<Lookups, CompletionStage<T>> lookup, Function<T, Stream<Instance>> found) {
+        return guard.callers().lookUp(caller, context, question, () -> lookup.apply(lookups()), found);
+    }
+
+    /** Records that the caller reads everything from a copy that it shares with others. */
+    public void readsCopy() {
+        guard.callers().asked(caller, context, Question.Everything.WITH_CONCEPTS);
+    }
+
+    /** Returns true if this node stores the text as an entry, which proves that its spelling is canonical. */
+    public boolean isStored(String text) {
+        return !StoreKeys.isQualified(text) && guard.data().store().hasEntry(StoreKeys.key(caller.namespace(), text));
+    }
+
+    /** See {@link Lookups#checkResolves}. */
+    public void checkResolves(InstanceQuery query) {
+        lookups().checkResolves(query);
+    }
+
+    /** See {@link Lookups#owners}. */
+    public List<String> owners(String entry) {
+        return lookups().owners(entry);
+    }
+
+    private Lookups lookups() {
         return new Lookups(guard, caller, context);
+    }
+
+    /** Returns the reads of the record of lookups. */
+    public Callers callers() {
+        return new Callers(guard, caller);
     }
 
     /** Returns the explanations of the results of lookups. */
@@ -47,7 +89,7 @@ public final class Gateway {
 
     /** Returns the reads of whole registrations, whatever their status. */
     public Records records() {
-        return new Records(guard, caller);
+        return new Records(guard, caller, context);
     }
 
     /** Returns the changes to registrations and to their status. */

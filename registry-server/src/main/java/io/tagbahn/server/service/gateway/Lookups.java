@@ -74,11 +74,6 @@ public final class Lookups {
         return mayBeDead ? DegradedReason.EXPIRY_PAUSED : DegradedReason.NONE;
     }
 
-    /** Returns true if this node stores the text as an entry, which proves that its spelling is canonical. */
-    public boolean isStored(String text) {
-        return !StoreKeys.isQualified(text) && guard.data().store().hasEntry(StoreKeys.key(caller.namespace(), text));
-    }
-
     /**
      * Returns the instances under each entry, from its owners or from the {@link ReadCache}.
      *

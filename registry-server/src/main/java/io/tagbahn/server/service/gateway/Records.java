@@ -1,19 +1,23 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.service.gateway;
 
+import io.tagbahn.model.CallContext;
 import io.tagbahn.model.ConceptInfo;
 import io.tagbahn.model.DegradedReason;
 import io.tagbahn.model.ImportMetadata;
 import io.tagbahn.model.InstanceCounts;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InstanceSelector;
+import io.tagbahn.model.InstanceStatus;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Iri;
+import io.tagbahn.model.Selector;
 import io.tagbahn.model.ServiceSummary;
 import io.tagbahn.model.StoreKeys;
 import io.tagbahn.semantics.Closure;
 import io.tagbahn.server.access.Permissions;
 import io.tagbahn.server.access.Principal;
+import io.tagbahn.server.callers.Question;
 import io.tagbahn.server.cluster.Cluster;
 import io.tagbahn.server.cluster.read.ServiceCensus;
 import io.tagbahn.server.protocol.Change;
@@ -66,8 +70,10 @@ public final class Records {
 
     private final RequestGuard guard;
     private final Principal caller;
+    private final CallContext context;
 
-    Records(RequestGuard guard, Principal caller) {
+    Records(RequestGuard guard, Principal caller, CallContext context) {
+        this.context = context;
         this.guard = guard;
         this.caller = caller;
     }
@@ -87,6 +93,7 @@ public final class Records {
         ScanCursor from = cursor.map(text ->
                         RegistrationsCursor.parse(caller.namespace(), text).position())
                 .orElse(ScanCursor.START);
+        record(selector);
         return RegistrationReader.of(this::cluster, caller.namespace(), selector)
                 .page(guard.visibility(caller), from, size, deadlineNanos)
                 .thenApply(page -> new RegistrationsPage(
@@ -98,9 +105,20 @@ public final class Records {
     /** Passes the selected registrations to a visitor, one at a time. */
     public CompletionStage<DegradedReason> forEach(
             InstanceSelector selector, Consumer<RegistrationView> visitor, long deadlineNanos) {
+        record(selector);
         TokenVisibility visibility = guard.visibility(caller);
         return RegistrationReader.of(this::cluster, caller.namespace(), selector)
                 .forEach(view -> visibility.visible(view).ifPresent(visitor), Runnable::run, deadlineNanos);
+    }
+
+    /** Whoever lists only the instances that are not available is monitoring them, and does not depend on them. */
+    private void record(InstanceSelector selector) {
+        if (!selector.failingOnly() && selector.status().orElse(InstanceStatus.UP) == InstanceStatus.UP) {
+            Question question = selector.service()
+                    .<Question>map(service -> new Question.Service(service.value(), false, Selector.NONE))
+                    .orElse(Question.Everything.INSTANCES);
+            guard.callers().asked(caller, context.withFallback(false), question);
+        }
     }
 
     /** Returns the services that have instances in any status, and the lost ones. */

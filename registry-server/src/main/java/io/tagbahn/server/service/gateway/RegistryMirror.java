@@ -15,6 +15,7 @@ import io.tagbahn.model.StoreKeys;
 import io.tagbahn.semantics.Closure;
 import io.tagbahn.server.access.Permissions;
 import io.tagbahn.server.access.Principal;
+import io.tagbahn.server.callers.Question;
 import io.tagbahn.server.cluster.read.RecordMirror;
 import io.tagbahn.server.protocol.Change;
 import io.tagbahn.server.protocol.MirrorLag;
@@ -32,6 +33,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -153,7 +155,7 @@ public final class RegistryMirror implements AutoCloseable {
     public CompletionStage<Viewer> read(CallContext context) {
         return guard.admitted(
                 context, Permissions.READ, RequestGuard.READ_DEADLINE_DEFAULT, (deadlineNanos, gateway) -> {
-                    Viewer viewer = new Viewer(gateway.caller(), context.fallback());
+                    Viewer viewer = new Viewer(gateway.caller(), context);
                     viewer.checkFallback();
                     return isCurrent()
                             ? CompletableFuture.completedFuture(viewer)
@@ -245,11 +247,34 @@ public final class RegistryMirror implements AutoCloseable {
 
         private final Principal caller;
 
+        private final CallContext context;
         private final boolean fallsBack;
 
-        private Viewer(Principal caller, boolean fallsBack) {
+        private Viewer(Principal caller, CallContext context) {
             this.caller = caller;
-            this.fallsBack = fallsBack;
+            this.context = context;
+            this.fallsBack = context.fallback();
+        }
+
+        /** Runs a lookup, and records it as {@link Gateway#lookUp} does. */
+        public <T> CompletionStage<T> lookUp(
+                Question question, Supplier<CompletionStage<T>> lookup, Function<T, Stream<Instance>> found) {
+            return guard.callers().lookUp(caller, context, question, lookup, found);
+        }
+
+        /** Like {@link #lookUp}, for a long poll. */
+        public <T> CompletionStage<T> watch(
+                Question question, Supplier<CompletionStage<T>> poll, Function<T, Stream<Instance>> found) {
+            return guard.callers().watch(caller, context, question, poll, found);
+        }
+
+        /** Records a lookup whose response may come from a cache. Whoever fills the cache passes the result to {@link #found}. */
+        public void asked(Question question) {
+            guard.callers().asked(caller, context, question);
+        }
+
+        public void found(Question question, Supplier<Stream<Instance>> available) {
+            guard.callers().found(caller, context, question, available);
         }
 
         /** See {@link RecordMirror#refresh}. */

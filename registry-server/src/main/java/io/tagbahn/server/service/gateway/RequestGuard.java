@@ -70,6 +70,7 @@ public final class RequestGuard {
     private final DenialLog denialLog = new DenialLog(this);
     private final OpenPolls polls = new OpenPolls(this::checkStillValid);
     private final LimitedRenewals limitedRenewals;
+    private final CallerRecord callers;
     private final Function<Namespace, ConceptCensus> censuses;
     private volatile Phase phase = Phase.STARTING;
     private volatile Audit audit = Audit.NONE;
@@ -84,6 +85,7 @@ public final class RequestGuard {
         this.closure = new CurrentOntologies(data);
         this.node = node;
         this.ticker = ticker;
+        this.callers = new CallerRecord(access::epochMillis, ticker, data);
         namespaces.onChange(polls::endDenied);
         namespaces.onChange(() -> data.store().leaseEvents().retain(namespaces::exists));
         this.limitedRenewals = new LimitedRenewals(this, data::cluster, closure, ticker);
@@ -173,6 +175,10 @@ public final class RequestGuard {
     /** Like {@link #closure}, for advice that a response can do without. It is empty if the ontologies may be outdated. */
     public Optional<Closure> closureIfCurrent() {
         return closure.ifCurrent();
+    }
+
+    public CallerRecord callers() {
+        return callers;
     }
 
     CurrentOntologies ontologies() {

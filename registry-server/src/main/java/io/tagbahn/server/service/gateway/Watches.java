@@ -12,11 +12,13 @@ import io.tagbahn.semantics.Closure;
 import io.tagbahn.semantics.MatchQuery;
 import io.tagbahn.server.access.Permissions;
 import io.tagbahn.server.access.Principal;
+import io.tagbahn.server.callers.Question;
 import io.tagbahn.server.inference.MeaningSince;
 import io.tagbahn.server.inference.Visibility;
 import io.tagbahn.server.namespace.Namespaces;
 import io.tagbahn.server.watch.DeltaRequest;
 import io.tagbahn.server.watch.MeaningTokens;
+import io.tagbahn.server.watch.WatchAnswer;
 import io.tagbahn.server.watch.WatchHub;
 import io.tagbahn.server.watch.WatchTarget;
 import io.tagbahn.server.watch.Watcher;
@@ -26,6 +28,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /** The part of a {@link Gateway} that serves long polls. A poll ends as soon as its token or namespace does. */
 public final class Watches {
@@ -111,6 +114,26 @@ public final class Watches {
     }
 
     private CompletionStage<WatchHub.Update> watch(WatchTarget target, Poll poll) {
+        return guard.callers()
+                .watch(
+                        caller,
+                        context,
+                        question(target),
+                        () -> poll(target, poll),
+                        update -> update.answer().stream().flatMap(WatchAnswer::instances));
+    }
+
+    private static Question question(WatchTarget target) {
+        if (target instanceof WatchTarget.Query query) {
+            return new Question.Query(query.query());
+        } else if (target instanceof WatchTarget.Semantic semantic) {
+            return new Question.Semantic(semantic.query(), semantic.selector());
+        }
+        WatchTarget.Entries exact = (WatchTarget.Entries) target;
+        return Question.of(exact.entries(), exact.where());
+    }
+
+    private CompletionStage<WatchHub.Update> poll(WatchTarget target, Poll poll) {
         WatchHub hub = guard.data().watches();
         Watcher watcher = new Watcher(context.caller().or(context::from).orElse(Watcher.UNKNOWN.name()), caller.id());
         CompletionStage<WatchHub.Update> polled = guard.whileAllowed(
@@ -141,7 +164,13 @@ public final class Watches {
 
     /** Returns the next page of the namespace's catalog, which cannot be filtered. */
     public CompletionStage<CatalogPage> catalog(int limit, ServiceLimits limits, Poll poll) {
-        return catalog(Optional.of(caller.namespace()), limit, limits, poll);
+        return guard.callers()
+                .watch(
+                        caller,
+                        context,
+                        Question.Everything.WITH_CONCEPTS,
+                        () -> catalog(Optional.of(caller.namespace()), limit, limits, poll),
+                        page -> Stream.empty());
     }
 
     /**

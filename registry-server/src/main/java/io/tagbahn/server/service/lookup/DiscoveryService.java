@@ -3,36 +3,41 @@ package io.tagbahn.server.service.lookup;
 
 import io.tagbahn.model.CallContext;
 import io.tagbahn.model.DegradedReason;
+import io.tagbahn.model.Instance;
+import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.InvalidServiceName;
 import io.tagbahn.model.NamesPage;
 import io.tagbahn.model.NoPeersAvailable;
 import io.tagbahn.model.Overloaded;
+import io.tagbahn.model.Selector;
 import io.tagbahn.model.ServiceName;
 import io.tagbahn.model.Signal;
 import io.tagbahn.model.Tag;
 import io.tagbahn.model.Where;
 import io.tagbahn.server.access.Permission;
 import io.tagbahn.server.access.Permissions;
+import io.tagbahn.server.callers.Question;
 import io.tagbahn.server.cluster.read.LookupResult;
 import io.tagbahn.server.cluster.read.ReadGap;
 import io.tagbahn.server.inference.Fallback;
+import io.tagbahn.server.service.gateway.Gateway;
 import io.tagbahn.server.service.gateway.Lookups;
 import io.tagbahn.server.service.gateway.RequestGuard;
 import io.tagbahn.server.service.gateway.ServiceLimits;
 import io.tagbahn.server.store.InstanceView;
 import io.tagbahn.server.store.Utf8;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.BiFunction;
-import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * Looks up instances by service name or exact tag, and lists entries. Thread-safe; never blocks.
@@ -63,48 +68,82 @@ public final class DiscoveryService {
      */
     public CompletionStage<DiscoverResult> discover(String serviceName, CallContext context) {
         return guard.read(context, Permissions.readName(serviceName), (deadlineNanos, gateway) -> {
-            Lookups lookups = gateway.lookups();
             String name = new ServiceName(serviceName).value();
-            if (lookups.isLocal()) {
-                List<InstanceView> peers = lookups.findLocally(name);
-                return completed(peers(name, peers, lookups.localReason(List.of(peers)), Optional.empty()));
-            }
-            return lookups.find(List.of(name), LookupResult::isEmpty, deadlineNanos)
-                    .thenApply(found -> peers(name, found.peers().get(0), found.degradedReason(), found.gap()));
+            return gateway.lookUp(
+                    new Question.Entries(List.of(name), Where.NONE),
+                    lookups -> discover(name, lookups, deadlineNanos),
+                    DiscoveryService::instances);
         });
+    }
+
+    private CompletionStage<DiscoverResult> discover(String name, Lookups lookups, long deadlineNanos) {
+        if (lookups.isLocal()) {
+            List<InstanceView> peers = lookups.findLocally(name);
+            return completed(peers(name, peers, lookups.localReason(List.of(peers)), Optional.empty()));
+        }
+        return lookups.find(List.of(name), LookupResult::isEmpty, deadlineNanos)
+                .thenApply(found -> peers(name, found.peers().get(0), found.degradedReason(), found.gap()));
+    }
+
+    private static Stream<Instance> instances(DiscoverResult found) {
+        return found.peers().stream().map(InstanceView::instance);
     }
 
     /**
      * Returns the live instances of a service. Instances of other services that have its name as a tag play no part, not even
      * in the choice of a fallback.
      *
-     * @param spellings the service's name; several if the caller ignores letter case
      * @param wanted a namespace without such an instance is left to its fallback; the caller still filters the result
      * @return fails with {@link NoPeersAvailable} or {@link InvalidServiceName}
      */
-    public CompletionStage<DiscoverResult> instancesOf(List<String> spellings, Where wanted, CallContext context) {
+    public CompletionStage<DiscoverResult> instancesOf(String service, Where wanted, CallContext context) {
+        return instancesOf(new Question.Service(service, false, selector(wanted)), List.of(service), context);
+    }
+
+    /**
+     * Like {@link #instancesOf}, for a caller that ignores letter case.
+     *
+     * @param spellings those in which the name may be registered
+     */
+    public CompletionStage<DiscoverResult> instancesInAnyCase(
+            String folded, List<String> spellings, CallContext context) {
+        return instancesOf(new Question.Service(folded, true, Selector.NONE), spellings, context);
+    }
+
+    private static Selector selector(Where wanted) {
+        return wanted.conditions().isEmpty() ? Selector.NONE : new Selector(wanted, List.of());
+    }
+
+    private CompletionStage<DiscoverResult> instancesOf(
+            Question question, List<String> spellings, CallContext context) {
         Permission permission = Permissions.readName(spellings.get(0));
         for (int i = 1; i < spellings.size(); i++) {
             permission = permission.and(Permissions.readName(spellings.get(i)));
         }
         return guard.read(context, permission, (deadlineNanos, gateway) -> {
-            Lookups lookups = gateway.lookups();
             List<String> names = new ArrayList<>(spellings.size());
             for (String spelling : spellings) {
                 names.add(new ServiceName(spelling).value());
             }
-            if (lookups.isLocal()) {
-                List<InstanceView> peers = named(names, i -> lookups.findLocally(names.get(i)));
-                return completed(peers(names.get(0), peers, lookups.localReason(List.of(peers)), Optional.empty()));
-            }
-            return lookups.find(
-                            names,
-                            found -> named(names, found.where(wanted).peers()::get)
-                                    .isEmpty(),
-                            deadlineNanos)
-                    .thenApply(found ->
-                            peers(names.get(0), named(names, found.peers()::get), found.degradedReason(), found.gap()));
+            return gateway.lookUp(
+                    question,
+                    lookups -> instancesOf(names, question.selector().where(), lookups, deadlineNanos),
+                    DiscoveryService::instances);
         });
+    }
+
+    private CompletionStage<DiscoverResult> instancesOf(
+            List<String> names, Where wanted, Lookups lookups, long deadlineNanos) {
+        if (lookups.isLocal()) {
+            List<InstanceView> peers = named(names, i -> lookups.findLocally(names.get(i)));
+            return completed(peers(names.get(0), peers, lookups.localReason(List.of(peers)), Optional.empty()));
+        }
+        return lookups.find(
+                        names,
+                        found -> named(names, found.where(wanted).peers()::get).isEmpty(),
+                        deadlineNanos)
+                .thenApply(found ->
+                        peers(names.get(0), named(names, found.peers()::get), found.degradedReason(), found.gap()));
     }
 
     /** @param under returns the instances under the entry at an index of the names */
@@ -149,59 +188,84 @@ public final class DiscoveryService {
 
     /** Like {@link #tagDiscover(List, CallContext)}; see {@link #instancesOf} for the filter. */
     public CompletionStage<PeersByTag> tagDiscover(List<String> tags, Where wanted, CallContext context) {
-        return lookUpTags(
-                tags,
-                context,
-                (lookups, deadlineNanos) -> lookups.isLocal()
-                        ? completed(lookUpLocally(tags, lookups))
-                        : lookUpInCluster(
-                                tags,
-                                lookups,
-                                entries -> lookups.find(entries, Fallback.lacking(wanted), deadlineNanos)));
+        return lookUpTags(tags, context, (deadlineNanos, gateway) -> {
+            List<String> entries = entries(tags, gateway);
+            return gateway.lookUp(
+                    Question.of(entries, wanted),
+                    lookups -> lookups.isLocal()
+                            ? completed(lookUpLocally(tags, entries, lookups))
+                            : byTag(tags, lookups.find(entries, Fallback.lacking(wanted), deadlineNanos)),
+                    found -> found.peers().values().stream()
+                            .flatMap(List::stream)
+                            .map(InstanceView::instance));
+        });
     }
 
-    /** Like {@link #tagDiscover(List, Where, CallContext)}, for a caller that keeps only the instances with all of the tags. */
-    public CompletionStage<PeersByTag> tagDiscoverAll(List<String> tags, Where wanted, CallContext context) {
-        return lookUpTags(
-                tags,
-                context,
-                (lookups, deadlineNanos) -> lookUpInCluster(
-                        tags, lookups, entries -> lookups.findTogether(entries, wanted, deadlineNanos)));
+    /**
+     * Like {@link #tagDiscover(List, Where, CallContext)}, for a caller that keeps only the service's instances with all of the tags.
+     *
+     * @param wanted includes the condition on the service
+     */
+    public CompletionStage<PeersByTag> tagDiscoverAll(
+            String service, List<String> tags, Where wanted, CallContext context) {
+        return lookUpTags(tags, context, (deadlineNanos, gateway) -> {
+            List<String> entries = entries(tags, gateway);
+            Map<String, String> others = new HashMap<>(wanted.conditions());
+            others.remove("service");
+            Selector selector = new Selector(
+                    new Where(others),
+                    entries.stream().limit(Where.CONDITIONS_MAX).map(Tag::parse).toList());
+            return gateway.lookUp(
+                    new Question.Service(service, false, selector),
+                    lookups -> byTag(tags, lookups.findTogether(entries, wanted, deadlineNanos)),
+                    found -> withAll(tags, found).filter(wanted::accepts));
+        });
+    }
+
+    private static Stream<Instance> withAll(List<String> tags, PeersByTag found) {
+        Map<InstanceId, Integer> counts = new HashMap<>();
+        return tags.stream()
+                .flatMap(tag -> found.peers().getOrDefault(tag, List.of()).stream())
+                .map(InstanceView::instance)
+                .filter(instance -> counts.merge(instance.id(), 1, Integer::sum) == tags.size());
     }
 
     private CompletionStage<PeersByTag> lookUpTags(
-            List<String> tags, CallContext context, BiFunction<Lookups, Long, CompletionStage<PeersByTag>> lookup) {
+            List<String> tags, CallContext context, RequestGuard.GatewayCall<PeersByTag> lookup) {
         return guard.read(context, Permissions.readTags(tags), (deadlineNanos, gateway) -> {
             if (tags.isEmpty() || tags.size() > limits.tagsPerQueryMax()) {
                 throw new InvalidArgument(
                         "serviceTags",
                         "must contain between 1 and " + limits.tagsPerQueryMax() + " tags, got " + tags.size());
             }
-            return lookup.apply(gateway.lookups(), deadlineNanos);
+            return lookup.start(deadlineNanos, gateway);
         });
     }
 
-    private PeersByTag lookUpLocally(List<String> tags, Lookups lookups) {
+    private PeersByTag lookUpLocally(List<String> tags, List<String> entries, Lookups lookups) {
         ResponseSize size = new ResponseSize(limits.answerBytesMax());
         Map<String, List<InstanceView>> found = new LinkedHashMap<>(2 * tags.size());
         for (int i = 0; i < tags.size() && size.fits(); i++) {
             String tag = tags.get(i);
             if (!found.containsKey(tag)) {
-                put(found, tag, peers(lookups, i, tag), size);
+                put(found, tag, lookups.findLocally(entries.get(i)), size);
             }
         }
         return checked(found, tags, size, lookups.localReason(found.values()), Optional.empty());
     }
 
-    private CompletionStage<PeersByTag> lookUpInCluster(
-            List<String> tags, Lookups lookups, Function<List<String>, CompletionStage<LookupResult>> find) {
+    private static List<String> entries(List<String> tags, Gateway gateway) {
         List<String> entries = new ArrayList<>(tags.size());
         for (int i = 0; i < tags.size(); i++) {
             String tag = tags.get(i);
             // Stored entries are canonical, so a tag that equals one needs no parsing.
-            entries.add(lookups.isStored(tag) ? tag : canonical(() -> "serviceTags[" + entries.size() + "]", tag));
+            entries.add(gateway.isStored(tag) ? tag : canonical(() -> "serviceTags[" + entries.size() + "]", tag));
         }
-        return find.apply(entries).thenApply(lookup -> {
+        return entries;
+    }
+
+    private CompletionStage<PeersByTag> byTag(List<String> tags, CompletionStage<LookupResult> result) {
+        return result.thenApply(lookup -> {
             ResponseSize size = new ResponseSize(limits.answerBytesMax());
             Map<String, List<InstanceView>> found = new LinkedHashMap<>(2 * tags.size());
             for (int i = 0; i < tags.size(); i++) {
@@ -246,16 +310,6 @@ public final class DiscoveryService {
         return new PeersByTag(found, reason);
     }
 
-    private static List<InstanceView> peers(Lookups lookups, int index, String tag) {
-        // Fast path: stored entries are canonical, so a tag that equals one needs no parsing.
-        List<InstanceView> peers = lookups.findLocally(tag);
-        if (!peers.isEmpty()) {
-            return peers;
-        }
-        String entry = canonical(() -> "serviceTags[" + index + "]", tag);
-        return entry.equals(tag) ? peers : lookups.findLocally(entry);
-    }
-
     public static String canonical(Supplier<String> field, String tag) {
         try {
             return Tag.parse(tag).spelling();
@@ -281,7 +335,10 @@ public final class DiscoveryService {
                     }
                     // Reserve space for the next cursor, which is one entry in base64.
                     int bytesMax = limits.answerBytesMax() - 2 * Tag.BYTES_MAX;
-                    return gateway.lookups().entries(query.prefix(), query.cursor(), limit, bytesMax, deadlineNanos);
+                    return gateway.lookUp(
+                            Question.Everything.INSTANCES,
+                            lookups -> lookups.entries(query.prefix(), query.cursor(), limit, bytesMax, deadlineNanos),
+                            page -> Stream.empty());
                 });
     }
 

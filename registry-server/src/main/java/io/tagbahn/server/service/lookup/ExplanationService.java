@@ -57,7 +57,7 @@ public final class ExplanationService {
     private CompletionStage<Outcome> run(Lookup lookup, CallContext context) {
         if (lookup instanceof Lookup.ByName byName) {
             return discovery
-                    .instancesOf(List.of(byName.service().value()), Where.NONE, context)
+                    .instancesOf(byName.service().value(), Where.NONE, context)
                     .thenApply(found -> Outcome.of(instances(List.of(found.peers()))));
         } else if (lookup instanceof Lookup.ByTags byTags) {
             return discovery

@@ -2,16 +2,21 @@
 package io.tagbahn.server.service.lookup;
 
 import io.tagbahn.model.CallContext;
+import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceQuery;
 import io.tagbahn.model.Locality;
+import io.tagbahn.model.NotFound;
 import io.tagbahn.model.QueryResult;
+import io.tagbahn.model.RankedInstance;
 import io.tagbahn.model.Selector;
 import io.tagbahn.semantics.Closure;
 import io.tagbahn.semantics.Concepts;
 import io.tagbahn.semantics.MatchQuery;
 import io.tagbahn.server.access.Permission;
 import io.tagbahn.server.access.Permissions;
+import io.tagbahn.server.callers.Question;
 import io.tagbahn.server.inference.SemanticLookupResult;
+import io.tagbahn.server.service.gateway.Lookups;
 import io.tagbahn.server.service.gateway.RequestGuard;
 import io.tagbahn.server.store.InstanceView;
 import java.util.ArrayList;
@@ -20,6 +25,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
 
 /** Runs semantic queries and queries over several terms. */
 public final class QueryService {
@@ -35,7 +41,10 @@ public final class QueryService {
         return guard.read(
                 context,
                 Permissions.readQuery(query),
-                (deadlineNanos, gateway) -> gateway.lookups().query(query, deadlineNanos));
+                (deadlineNanos, gateway) -> gateway.lookUp(
+                        new Question.Query(query),
+                        lookups -> lookups.query(query, deadlineNanos),
+                        found -> found.instances().stream().map(RankedInstance::instance)));
     }
 
     /**
@@ -46,18 +55,57 @@ public final class QueryService {
      */
     public CompletionStage<SemanticDiscoverResult> matches(
             MatchQuery query, Selector selector, Optional<Locality> near, CallContext context) {
-        Permission permission =
-                Permissions.readPattern(query.pattern()).and(Permissions.selectByTags(selector.entries()));
-        return guard.read(context, permission, (deadlineNanos, gateway) -> {
-            Concepts concepts = guard.closure().concepts();
-            concepts.resolveBriefly(query.pattern());
-            return gateway.lookups().match(query, selector, deadlineNanos).thenApply(found -> {
-                if (found.found().isEmpty()) {
-                    // An ambiguous prefix is an error only now, because a tag may have that very spelling.
-                    concepts.find(query.pattern().spelling());
-                }
-                return ordered(found, near);
-            });
+        return matches(new Question.Semantic(query, selector), query, near, context);
+    }
+
+    /**
+     * Like {@link #matches}, for the concept that a DNS label stands for.
+     *
+     * @return fails with {@link NotFound} unless exactly one concept has that name
+     */
+    public CompletionStage<SemanticDiscoverResult> matchesOfLabel(String label, CallContext context) {
+        Question.DnsLabel question = new Question.DnsLabel(label);
+        return concepts(context)
+                .thenCompose(concepts -> question.resolve(concepts)
+                        .map(query -> matches(question, query, Optional.empty(), context))
+                        // The caller may have got instances until the ontologies changed, so it is still recorded.
+                        .orElseGet(() -> guard.read(
+                                context,
+                                Permissions.READ,
+                                (deadlineNanos, gateway) -> gateway.lookUp(
+                                        question,
+                                        lookups -> CompletableFuture.failedFuture(
+                                                new NotFound("no single concept is named " + label)),
+                                        QueryService::instances))));
+    }
+
+    private CompletionStage<SemanticDiscoverResult> matches(
+            Question question, MatchQuery query, Optional<Locality> near, CallContext context) {
+        Permission permission = Permissions.readPattern(query.pattern())
+                .and(Permissions.selectByTags(question.selector().entries()));
+        return guard.read(
+                context,
+                permission,
+                (deadlineNanos, gateway) -> gateway.lookUp(
+                        question,
+                        lookups -> match(query, question.selector(), near, lookups, deadlineNanos),
+                        QueryService::instances));
+    }
+
+    private static Stream<Instance> instances(SemanticDiscoverResult result) {
+        return result.found().stream().flatMap(match -> match.peers().stream()).map(InstanceView::instance);
+    }
+
+    private CompletionStage<SemanticDiscoverResult> match(
+            MatchQuery query, Selector selector, Optional<Locality> near, Lookups lookups, long deadlineNanos) {
+        Concepts concepts = guard.closure().concepts();
+        concepts.resolveBriefly(query.pattern());
+        return lookups.match(query, selector, deadlineNanos).thenApply(found -> {
+            if (found.found().isEmpty()) {
+                // An ambiguous prefix is an error only now, because a tag may have that very spelling.
+                concepts.find(query.pattern().spelling());
+            }
+            return ordered(found, near);
         });
     }
 
@@ -70,12 +118,12 @@ public final class QueryService {
                         CompletableFuture.completedFuture(guard.closure().concepts()));
     }
 
-    /** Returns this node's current closure. Requires a token that may read all entries. */
+    /** Returns this node's current closure, for a reader of a copy of all registrations. Its token must allow that. */
     public CompletionStage<Closure> closure(CallContext context) {
-        return guard.read(
-                context,
-                Permissions.readAll("a copy of the registry"),
-                deadlineNanos -> CompletableFuture.completedFuture(guard.closure()));
+        return guard.read(context, Permissions.readAll("a copy of the registry"), (deadlineNanos, gateway) -> {
+            gateway.readsCopy();
+            return CompletableFuture.completedFuture(guard.closure());
+        });
     }
 
     /** Sorts each match's instances by distance. */

@@ -207,7 +207,7 @@ public final class WatchService {
         Permission permission = Permissions.readQuery(query);
         return guard.admitted(context, permission, time.plus(DEADLINE_MARGIN), (deadlineNanos, gateway) -> {
             if (position.token().isEmpty()) {
-                gateway.lookups().checkResolves(query); // only a running watch outlives an ambiguity
+                gateway.checkResolves(query); // only a running watch outlives an ambiguity
             }
             return gateway.watches()
                     .query(query, position.poll(Optional.empty(), time, deadlineNanos))

@@ -298,8 +298,7 @@ public final class RegistryService {
         return guard.read(
                 context,
                 Permissions.ANY_TOKEN,
-                (deadlineNanos, gateway) ->
-                        completed(gateway.lookups().owners(DiscoveryService.canonical(() -> "tag", tag))));
+                (deadlineNanos, gateway) -> completed(gateway.owners(DiscoveryService.canonical(() -> "tag", tag))));
     }
 
     private static <T> CompletionStage<T> completed(T value) {

@@ -6,6 +6,7 @@ import io.netty.handler.codec.dns.DnsRecordType;
 import io.tagbahn.concurrent.Scheduler;
 import io.tagbahn.model.CallContext;
 import io.tagbahn.model.HostPort;
+import io.tagbahn.model.Origin;
 import io.tagbahn.server.service.Services;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -47,7 +48,10 @@ public final class SimulatedDns {
      */
     public CompletionStage<Optional<List<Integer>>> ports(String name) {
         Question question = new Question(DomainName.parse(name + ".tagbahn"), DnsRecordType.SRV, DnsRecord.CLASS_IN);
-        return resolver.resolve(question, Responder.tcpBytesMax())
+        return resolver.resolve(
+                        question,
+                        new Origin(Origin.Api.DNS, Optional.empty(), Optional.empty()),
+                        Responder.tcpBytesMax())
                 .thenApply(found -> found.isNegative() || found.ttlSeconds() > 0
                         ? Optional.of(
                                 found.answers().stream().map(SimulatedDns::port).toList())

@@ -4,6 +4,7 @@ package io.tagbahn.server.edge.peer;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tagbahn.thrift.peer.Gossip;
+import io.tagbahn.thrift.peer.Lookups;
 import io.tagbahn.thrift.peer.Peer;
 import java.io.IOException;
 import java.io.InputStream;
@@ -36,7 +37,7 @@ class FrozenPeerMessagesTest {
     /** The messages by class name and variant. A class has several variants only if they differ. */
     static Map<String, Class<?>> messages() {
         Map<String, Class<?>> messages = new LinkedHashMap<>();
-        Stream.of(Peer.class, Gossip.class)
+        Stream.of(Peer.class, Gossip.class, Lookups.class)
                 .flatMap(service -> Arrays.stream(service.getDeclaredClasses()))
                 .filter(each -> TBase.class.isAssignableFrom(each)
                         && (each.getSimpleName().endsWith("_args")

@@ -1,0 +1,63 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.server.callers;
+
+import io.tagbahn.model.Selector;
+import io.tagbahn.model.TagPattern;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+
+/** Estimates the heap that the parts of a row take, with compressed references. Each includes its entry in a hash table. */
+public final class Footprint {
+
+    private static final int ENTRY = 44;
+
+    static final int ROW = ENTRY + 48;
+    static final int ADDRESS = 56;
+
+    private Footprint() {}
+
+    /** Returns the size of a row that shares nothing with others. */
+    public static long of(RecordedLookup lookup) {
+        return ROW + of(lookup.asker()) + of(lookup.question()) + of(lookup.lastFound());
+    }
+
+    static long of(Asker asker) {
+        return ENTRY + 40 + of(asker.name()) + (asker.address() == null ? 0 : ADDRESS);
+    }
+
+    /** Includes the {@link Topic}. */
+    static long of(Question question) {
+        long bytes = ENTRY + 40 + 24 + texts(question.terms());
+        Selector selector = question.selector();
+        if (question instanceof Question.Query) {
+            bytes += 320;
+        } else if (question instanceof Question.Semantic semantic) {
+            bytes += semantic.query().pattern() instanceof TagPattern.Name ? 24 : 240;
+        } else if (question instanceof Question.ConsulName consul) {
+            bytes += texts(consul.tags());
+        }
+        if (!selector.isNone()) {
+            Map<String, String> conditions = selector.where().conditions();
+            bytes += 200
+                    + 40L * conditions.size()
+                    + texts(conditions.keySet())
+                    + texts(conditions.values())
+                    + 2 * texts(selector.entries());
+        }
+        return bytes;
+    }
+
+    static long of(List<String> services) {
+        return ENTRY + texts(services);
+    }
+
+    private static long texts(Collection<String> texts) {
+        return 20 + texts.stream().mapToLong(text -> 4 + of(text)).sum();
+    }
+
+    private static long of(String text) {
+        int bytesPerChar = text.chars().allMatch(c -> c <= 0xFF) ? 1 : 2;
+        return text.isEmpty() ? 0 : 40 + ((long) bytesPerChar * text.length() + 7) / 8 * 8;
+    }
+}

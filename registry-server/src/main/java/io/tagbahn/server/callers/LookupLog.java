@@ -1,0 +1,429 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.server.callers;
+
+import io.tagbahn.model.Instance;
+import io.tagbahn.model.Namespace;
+import io.tagbahn.model.Where;
+import java.net.InetAddress;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/**
+ * This node's part of the record. Thread-safe. Requests take no lock of its own: a known caller costs one read of a hash table, and
+ * expiry and eviction are left to {@link #sweep}, which one background thread runs.
+ */
+public final class LookupLog {
+
+    public static final Duration RETENTION = Duration.ofDays(35);
+
+    /** An address stands for the service that is registered there now only if it has asked within this time. */
+    public static final Duration ADDRESS_TRUST = Duration.ofMinutes(10);
+
+    private static final long BYTES_MAX = 32 << 20;
+    private static final int HEAP_SHARE = 16;
+
+    /** The most services that a question remembers having found. */
+    private static final int FOUND_MAX = 8;
+
+    /** The services of a question's results are extracted at most this often, because a result may be large. */
+    private static final long FOUND_INTERVAL_MILLIS = 1_000;
+
+    private static final int ROWS_PER_PAGE = 4_000;
+    private static final long PAGE_BYTES = 2 << 20;
+
+    /** How much has changed since the log was last saved. */
+    public enum Change {
+        NONE,
+        /** Known callers have asked again. */
+        TIMES,
+        ROWS
+    }
+
+    /** The one service at each address from which callers without a name have asked. */
+    private record Names(Map<InetAddress, String> byAddress, long validUntilMillis) {}
+
+    private final LongSupplier clock;
+    private final long bytesMax;
+    /** A sweep is due at this size. The rest is for what arrives until it has run. */
+    private final long fullBytes;
+
+    private final Map<Row, Row> rows = new ConcurrentHashMap<>();
+    /** One copy of each caller, topic and list of services. */
+    private final Map<Object, Object> parts = new ConcurrentHashMap<>();
+
+    private final AtomicLong bytes = new AtomicLong();
+    private final Map<Namespace, Long> bytesByNamespace = new ConcurrentHashMap<>();
+    private final Map<Namespace, Long> droppedUntilMillis = new ConcurrentHashMap<>();
+    private final Map<Namespace, Names> names = new ConcurrentHashMap<>();
+    private final Set<Namespace> withNameless = ConcurrentHashMap.newKeySet();
+    private final AtomicBoolean hasNewRows = new AtomicBoolean();
+    private final AtomicBoolean hasNewTimes = new AtomicBoolean();
+    private volatile Runnable onFull = () -> {};
+
+    /** @param clock in milliseconds since the epoch */
+    public LookupLog(LongSupplier clock, long heapBytes) {
+        this.clock = clock;
+        this.bytesMax = Math.min(BYTES_MAX, heapBytes / HEAP_SHARE);
+        this.fullBytes = bytesMax / 16 * 15;
+    }
+
+    public long nowMillis() {
+        return clock.getAsLong();
+    }
+
+    public long bytesMax() {
+        return bytesMax;
+    }
+
+    /** Sets the listener that schedules a {@link #sweep}. It runs on the threads of requests. */
+    public void onFull(Runnable listener) {
+        onFull = listener;
+    }
+
+    // ------------------------------------------------------------ requests
+
+    /**
+     * Records a lookup.
+     *
+     * @param network see {@link RecordedLookup#network}
+     * @param result returns the instances that it has found; called only now and then
+     */
+    public void lookedUp(Asker asker, Question question, int network, Supplier<Stream<Instance>> result) {
+        long nowMillis = nowMillis();
+        Row key = key(asker, question, network, nowMillis);
+        Row row = rows.get(key);
+        if (row == null) {
+            key.topic.found = services(question, result);
+            key.topic.foundMillis = nowMillis;
+            add(key, nowMillis, key.isMiss(nowMillis));
+        } else {
+            seen(row, nowMillis);
+            found(row.topic, result, nowMillis);
+        }
+    }
+
+    /** Records a question whose result is reported later, to {@link #found}. */
+    public void asked(Asker asker, Question question, int network) {
+        row(asker, question, network);
+    }
+
+    /** Records a long poll or a stream, which is open until the returned task has run. */
+    public Runnable watching(Asker asker, Question question, int network) {
+        Row row = row(asker, question, network);
+        row.pollStarted();
+        return () -> row.pollEnded(nowMillis());
+    }
+
+    /** Notes the result of a recorded question, which any number of callers may share. */
+    public void found(Namespace namespace, boolean fallback, Question question, Supplier<Stream<Instance>> result) {
+        if (parts.get(new Topic(namespace, fallback, question)) instanceof Topic topic) {
+            found(topic, result, nowMillis());
+        }
+    }
+
+    private Row row(Asker asker, Question question, int network) {
+        long nowMillis = nowMillis();
+        Row key = key(asker, question, network, nowMillis);
+        Row row = rows.get(key);
+        if (row == null) {
+            return add(key, nowMillis, false);
+        }
+        seen(row, nowMillis);
+        return row;
+    }
+
+    private Row key(Asker asker, Question question, int network, long nowMillis) {
+        return new Row(
+                named(asker, nowMillis), new Topic(asker.namespace(), asker.fallback(), question), network, nowMillis);
+    }
+
+    private Asker named(Asker asker, long nowMillis) {
+        InetAddress address = asker.address();
+        if (address == null) {
+            return asker;
+        }
+        if (!withNameless.contains(asker.namespace())) {
+            withNameless.add(asker.namespace());
+        }
+        Names known = names.get(asker.namespace());
+        String service = known == null || nowMillis > known.validUntilMillis()
+                ? null
+                : known.byAddress().get(address);
+        return service == null ? asker : asker.as(service);
+    }
+
+    private void seen(Row row, long nowMillis) {
+        row.seen(nowMillis);
+        if (!hasNewTimes.get()) {
+            hasNewTimes.set(true);
+        }
+    }
+
+    private void found(Topic topic, Supplier<Stream<Instance>> result, long nowMillis) {
+        if (topic.found.isEmpty() || Math.abs(nowMillis - topic.foundMillis) >= FOUND_INTERVAL_MILLIS) {
+            found(topic, services(topic.question, result), nowMillis);
+        }
+    }
+
+    private void found(Topic topic, List<String> services, long atMillis) {
+        if (services.isEmpty()) {
+            return;
+        }
+        topic.foundMillis = atMillis;
+        if (!services.equals(topic.found) && (topic.found.isEmpty() || bytes.get() < bytesMax)) {
+            topic.found = shared(services, topic.namespace, () -> Footprint.of(services));
+            hasNewRows.set(true);
+        }
+    }
+
+    private static List<String> services(Question question, Supplier<Stream<Instance>> result) {
+        if (question instanceof Question.Everything) {
+            return List.of();
+        }
+        Where where = question.selector().where();
+        TreeSet<String> services = new TreeSet<>();
+        result.get().forEach(instance -> {
+            if (where.accepts(instance)
+                    && services.add(instance.serviceName().value())
+                    && services.size() > FOUND_MAX) {
+                services.pollLast();
+            }
+        });
+        return List.copyOf(services);
+    }
+
+    /** Adds a row if there is room. Otherwise it returns one that is not in the log. */
+    private Row add(Row key, long lastSeenMillis, boolean isMiss) {
+        Namespace namespace = key.topic.namespace;
+        if (!hasRoom(namespace, isMiss && !(parts.get(key.topic) instanceof Topic known && !known.found.isEmpty()))) {
+            if (!isMiss) {
+                dropped(namespace, lastSeenMillis);
+            }
+            return key;
+        }
+        Topic topic = shared(
+                new Topic(namespace, key.topic.fallback, key.topic.question),
+                namespace,
+                () -> Footprint.of(key.topic.question));
+        if (topic.found.isEmpty() || key.topic.foundMillis > topic.foundMillis) {
+            found(topic, key.topic.found, key.topic.foundMillis);
+        }
+        Row added = new Row(
+                shared(key.asker, namespace, () -> Footprint.of(key.asker)), topic, key.network, key.firstSeenMillis);
+        added.seen(lastSeenMillis);
+        Row earlier = rows.putIfAbsent(added, added);
+        hasNewRows.set(true);
+        if (earlier != null) {
+            earlier.seen(lastSeenMillis);
+            return earlier;
+        }
+        charge(namespace, Footprint.ROW);
+        return added;
+    }
+
+    /** Half of the reserve above {@link #fullBytes} is for the namespaces that have less than an equal share. */
+    private boolean hasRoom(Namespace namespace, boolean isMiss) {
+        long used = bytes.get();
+        if (used <= fullBytes) {
+            return true;
+        }
+        onFull.run();
+        boolean isSmall =
+                bytesByNamespace.getOrDefault(namespace, 0L) < fullBytes / Math.max(1, bytesByNamespace.size());
+        return !isMiss && used < (isSmall ? bytesMax : (fullBytes + bytesMax) / 2);
+    }
+
+    @SuppressWarnings("unchecked") // equal parts have the same type
+    private <T> T shared(T part, Namespace namespace, LongSupplier size) {
+        Object known = parts.putIfAbsent(part, part);
+        if (known != null) {
+            return (T) known;
+        }
+        charge(namespace, size.getAsLong());
+        return part;
+    }
+
+    private void charge(Namespace namespace, long more) {
+        bytes.addAndGet(more);
+        bytesByNamespace.merge(namespace, more, Long::sum);
+    }
+
+    private void dropped(Namespace namespace, long lastSeenMillis) {
+        droppedUntilMillis.merge(namespace, lastSeenMillis, Math::max);
+    }
+
+    // ------------------------------------------------------------ upkeep, on one thread
+
+    /** Adds rows from the disk or from a node that leaves. */
+    public void merge(List<RecordedLookup> lookups) {
+        for (RecordedLookup lookup : lookups) {
+            if (isFull()) {
+                sweep(namespace -> true);
+            }
+            Asker asker = lookup.asker();
+            Topic topic = new Topic(asker.namespace(), asker.fallback(), lookup.question());
+            topic.found = lookup.lastFound();
+            topic.foundMillis = lookup.lastSeenMillis();
+            Row key = new Row(asker, topic, lookup.network(), lookup.firstSeenMillis());
+            add(key, lookup.lastSeenMillis(), key.isMiss(nowMillis()));
+        }
+    }
+
+    public boolean isFull() {
+        return bytes.get() > fullBytes;
+    }
+
+    /** Drops the rows that have expired, those of deleted namespaces, and those for which there is no room. */
+    public void sweep(Predicate<Namespace> exists) {
+        long nowMillis = nowMillis();
+        long bytesBefore = bytes.get();
+        boolean hasExpired = rows.keySet()
+                .removeIf(row -> nowMillis - row.lastSeenMillis(nowMillis) > RETENTION.toMillis()
+                        || !exists.test(row.topic.namespace));
+        names.values().removeIf(known -> known.validUntilMillis() < nowMillis - ADDRESS_TRUST.toMillis());
+        long namesBytes = names.values().stream().mapToLong(LookupLog::bytesOf).sum();
+        Eviction eviction = Eviction.of(List.copyOf(rows.keySet()), fullBytes - namesBytes, nowMillis);
+        for (Row row : eviction.lost) {
+            dropped(row.topic.namespace, row.lastSeenMillis(nowMillis));
+            rows.remove(row);
+        }
+        eviction.misses.forEach(rows::remove);
+        parts.keySet().removeIf(part -> !eviction.parts.contains(part));
+        // A row that was added meanwhile may have lost its parts, without which it would not learn of shared results.
+        rows.keySet().forEach(row -> parts.putIfAbsent(row.topic, row.topic));
+        bytes.addAndGet(eviction.bytes + namesBytes - bytesBefore);
+        bytesByNamespace.keySet().retainAll(eviction.bytesByNamespace.keySet());
+        bytesByNamespace.putAll(eviction.bytesByNamespace);
+        if (hasExpired || !eviction.lost.isEmpty() || !eviction.misses.isEmpty()) {
+            hasNewRows.set(true);
+        }
+    }
+
+    private static long bytesOf(Names known) {
+        return 2L * Footprint.ADDRESS * known.byAddress().size();
+    }
+
+    /** Returns the namespaces in which callers without a name have asked since the last call. */
+    public List<Namespace> takeNamespacesToName() {
+        List<Namespace> taken = List.copyOf(withNameless);
+        taken.forEach(withNameless::remove);
+        return taken;
+    }
+
+    /** Moves the recent rows of addresses to their services, and records further lookups under those for some time. */
+    public void name(Namespace namespace, ServicesByAddress services, Duration validity) {
+        long nowMillis = nowMillis();
+        Names before = names.getOrDefault(namespace, new Names(Map.of(), 0));
+        Map<InetAddress, String> byAddress = new HashMap<>();
+        before.byAddress()
+                .keySet()
+                .forEach(address -> services.at(address).ifPresent(service -> byAddress.put(address, service)));
+        for (Row row : List.copyOf(rows.keySet())) {
+            InetAddress address = row.asker.address();
+            if (address == null || !row.topic.namespace.equals(namespace)) {
+                continue;
+            }
+            RecordedLookup lookup = services.named(row.snapshot(nowMillis), nowMillis);
+            if (lookup.asker().isInferred()) {
+                byAddress.put(address, lookup.asker().name());
+                if (!lookup.watching()) {
+                    merge(List.of(lookup));
+                    rows.remove(row);
+                }
+            }
+        }
+        Names after = new Names(byAddress, nowMillis + validity.toMillis());
+        long others = names.values().stream().mapToLong(LookupLog::bytesOf).sum() - bytesOf(before);
+        if (others + bytesOf(after) > bytesMax / 4) {
+            after = new Names(Map.of(), 0); // the next call moves the rows again
+        }
+        names.put(namespace, after);
+        bytes.addAndGet(bytesOf(after) - bytesOf(before));
+    }
+
+    /** Returns how much has changed since {@link #markSaved}. */
+    public Change change() {
+        if (hasNewRows.get()) {
+            return Change.ROWS;
+        }
+        return hasNewTimes.get() ? Change.TIMES : Change.NONE;
+    }
+
+    /** Call before reading the rows that are saved. */
+    public void markSaved() {
+        hasNewRows.set(false);
+        hasNewTimes.set(false);
+    }
+
+    // ------------------------------------------------------------ reading
+
+    /** Returns, for each namespace that has lost rows for lack of room, when the last of them was seen. */
+    public Map<Namespace, Long> droppedUntilMillis() {
+        return Map.copyOf(droppedUntilMillis);
+    }
+
+    /** Returns all rows, in batches that each fit into a message. */
+    public Iterator<List<RecordedLookup>> batches() {
+        Iterator<Row> each = rows.keySet().iterator();
+        return Stream.generate(() -> batch(each))
+                .takeWhile(batch -> !batch.isEmpty())
+                .iterator();
+    }
+
+    private List<RecordedLookup> batch(Iterator<Row> each) {
+        long nowMillis = nowMillis();
+        List<RecordedLookup> batch = new ArrayList<>();
+        for (long size = 0; size < PAGE_BYTES && batch.size() < ROWS_PER_PAGE && each.hasNext(); ) {
+            RecordedLookup lookup = each.next().snapshot(nowMillis);
+            batch.add(lookup);
+            size += Footprint.of(lookup);
+        }
+        return batch;
+    }
+
+    /**
+     * Returns a page of the selected rows, in the order of their hash codes. A row that exists throughout is on exactly one page.
+     *
+     * @param after the {@link LookupPage#next} of the previous page
+     */
+    public LookupPage page(LookupSelection selection, OptionalLong after, Ledger ledger) {
+        record Hashed(int hash, Row row) {}
+        long nowMillis = nowMillis();
+        long from = after.orElse(Long.MIN_VALUE);
+        List<Hashed> selected = new ArrayList<>();
+        for (Row row : rows.keySet()) {
+            if (selection.accepts(row.topic.namespace, row.lastSeenMillis(nowMillis), nowMillis)
+                    && row.hashCode() > from) {
+                selected.add(new Hashed(row.hashCode(), row));
+            }
+        }
+        selected.sort(Comparator.comparingInt(Hashed::hash));
+        List<RecordedLookup> page = new ArrayList<>();
+        long size = 0;
+        for (int i = 0; i < selected.size(); i++) {
+            if (size > 2 * PAGE_BYTES
+                    && selected.get(i).hash() != selected.get(i - 1).hash()) {
+                return new LookupPage(
+                        page, ledger, OptionalLong.of(selected.get(i - 1).hash()));
+            }
+            page.add(selected.get(i).row().snapshot(nowMillis));
+            size += Footprint.of(page.get(i));
+        }
+        return new LookupPage(page, ledger, OptionalLong.empty());
+    }
+}

@@ -1,0 +1,17 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.server.callers;
+
+import java.util.List;
+import java.util.OptionalLong;
+
+/**
+ * Some rows of one node, with its ledger.
+ *
+ * @param next present if more rows follow
+ */
+public record LookupPage(List<RecordedLookup> lookups, Ledger ledger, OptionalLong next) {
+
+    public LookupPage {
+        lookups = List.copyOf(lookups);
+    }
+}

@@ -1,0 +1,84 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.server.callers;
+
+import java.util.concurrent.atomic.AtomicIntegerFieldUpdater;
+import org.jspecify.annotations.Nullable;
+
+/** The changing state of a {@link RecordedLookup}. It is its own key, which consists of the caller and the question. Thread-safe. */
+final class Row {
+
+    /** A watch consists of long polls, and still counts as open for this long after one has ended. */
+    private static final long POLL_GAP_MILLIS = 3_000;
+
+    private static final AtomicIntegerFieldUpdater<Row> POLLS =
+            AtomicIntegerFieldUpdater.newUpdater(Row.class, "polls");
+
+    final Asker asker;
+    final Topic topic;
+    final int network;
+    final long firstSeenMillis;
+
+    private volatile long lastSeenMillis;
+    private volatile boolean isWatch;
+    private volatile int polls;
+
+    Row(Asker asker, Topic topic, int network, long firstSeenMillis) {
+        this.asker = asker;
+        this.topic = topic;
+        this.network = network;
+        this.firstSeenMillis = firstSeenMillis;
+    }
+
+    /** Racing threads may leave the time a moment behind, which is cheaper than making them agree. */
+    void seen(long nowMillis) {
+        if (nowMillis > lastSeenMillis) {
+            lastSeenMillis = nowMillis;
+            isWatch = false;
+        }
+    }
+
+    void pollStarted() {
+        POLLS.incrementAndGet(this);
+    }
+
+    void pollEnded(long nowMillis) {
+        seen(nowMillis);
+        isWatch = true;
+        POLLS.decrementAndGet(this);
+    }
+
+    boolean isWatching(long nowMillis) {
+        return polls > 0 || (isWatch && nowMillis - lastSeenMillis < POLL_GAP_MILLIS);
+    }
+
+    long lastSeenMillis(long nowMillis) {
+        return polls > 0 ? nowMillis : lastSeenMillis;
+    }
+
+    /** Returns true if nothing shows that the caller has ever got an instance. */
+    boolean isMiss(long nowMillis) {
+        return topic.found.isEmpty() && !(topic.question instanceof Question.Everything) && !isWatching(nowMillis);
+    }
+
+    RecordedLookup snapshot(long nowMillis) {
+        return new RecordedLookup(
+                asker,
+                topic.question,
+                network,
+                firstSeenMillis,
+                lastSeenMillis(nowMillis),
+                isWatching(nowMillis),
+                topic.found);
+    }
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof Row that && asker.equals(that.asker) && topic.question.equals(that.topic.question);
+    }
+
+    @Override
+    public int hashCode() {
+        // Names such as "caller-17" and "service-4" have close hash codes, which a small multiplier would make collide.
+        return 0x9E3779B1 * asker.hashCode() + topic.question.hashCode();
+    }
+}

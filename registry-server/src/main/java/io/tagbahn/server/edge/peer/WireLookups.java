@@ -1,0 +1,248 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.server.edge.peer;
+
+import io.tagbahn.model.InvalidArgument;
+import io.tagbahn.model.Namespace;
+import io.tagbahn.model.Origin;
+import io.tagbahn.model.Selector;
+import io.tagbahn.model.Tag;
+import io.tagbahn.model.Where;
+import io.tagbahn.server.callers.Asker;
+import io.tagbahn.server.callers.Ledger;
+import io.tagbahn.server.callers.LookupPage;
+import io.tagbahn.server.callers.LookupSelection;
+import io.tagbahn.server.callers.Question;
+import io.tagbahn.server.callers.RecordedLookup;
+import io.tagbahn.thrift.peer.LookupFilter;
+import io.tagbahn.thrift.peer.LookupLedger;
+import io.tagbahn.thrift.peer.LookupPart;
+import io.tagbahn.thrift.peer.LookupQuestion;
+import io.tagbahn.thrift.peer.LookupRow;
+import io.tagbahn.thrift.peer.LookupRows;
+import io.tagbahn.wire.WireQuery;
+import io.tagbahn.wire.WireSemantics;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import org.apache.thrift.TDeserializer;
+import org.apache.thrift.TException;
+import org.apache.thrift.TSerializer;
+import org.apache.thrift.protocol.TCompactProtocol;
+import org.jspecify.annotations.Nullable;
+
+/** Maps the record of lookups to and from its Thrift types. */
+public final class WireLookups {
+
+    private static final String EVERYTHING = "everything";
+    private static final String CONCEPTS = "concepts";
+    private static final String ENTRIES = "entries";
+    private static final String SERVICE = "service";
+    private static final String FOLDED_SERVICE = "folded-service";
+    private static final String SEMANTIC = "semantic";
+    private static final String QUERY = "query";
+    private static final String DNS_LABEL = "dns-label";
+    private static final String CONSUL_NAME = "consul-name";
+    private static final String EUREKA_VIP = "eureka-vip";
+
+    private WireLookups() {}
+
+    /** Encodes a page for the data directory. */
+    public static byte[] toBytes(LookupPage page) throws IOException {
+        try {
+            return new TSerializer(new TCompactProtocol.Factory()).serialize(toWire(page));
+        } catch (TException e) {
+            throw new IOException(e);
+        }
+    }
+
+    /** @throws IOException if the bytes are not a result of {@link #toBytes} */
+    public static LookupPage fromBytes(byte[] bytes) throws IOException {
+        try {
+            LookupRows wire = new LookupRows();
+            // No list or string can be longer than the input.
+            new TDeserializer(new TCompactProtocol.Factory(bytes.length, bytes.length)).deserialize(wire, bytes);
+            return fromWire(wire);
+        } catch (TException | RuntimeException e) {
+            throw new IOException("it is damaged", e);
+        }
+    }
+
+    static LookupFilter toWire(LookupSelection selection, OptionalLong after) {
+        LookupFilter wire = new LookupFilter(
+                selection.namespaces().stream().map(Namespace::name).toList());
+        selection.sinceMillis().ifPresent(wire::setSinceMillis);
+        after.ifPresent(wire::setAfter);
+        return wire;
+    }
+
+    static LookupSelection fromWire(LookupFilter wire) {
+        return new LookupSelection(
+                wire.getNamespaces().stream().map(Namespace::new).collect(Collectors.toSet()),
+                wire.isSetSinceMillis() ? OptionalLong.of(wire.getSinceMillis()) : OptionalLong.empty());
+    }
+
+    static LookupRows toWire(LookupPage page) {
+        LookupRows wire =
+                new LookupRows(page.lookups().stream().map(WireLookups::toWire).toList(), toWire(page.ledger()));
+        page.next().ifPresent(wire::setNext);
+        return wire;
+    }
+
+    static LookupPage fromWire(LookupRows wire) {
+        // The rows are kept for a long time, and most of them have the same namespace and token.
+        Map<String, Namespace> namespaces = new HashMap<>();
+        return new LookupPage(
+                wire.getRows().stream()
+                        .map(row -> fromWire(row, namespaces.computeIfAbsent(row.getNs(), Namespace::new)))
+                        .toList(),
+                fromWire(wire.getLedger()),
+                wire.isSetNext() ? OptionalLong.of(wire.getNext()) : OptionalLong.empty());
+    }
+
+    static LookupLedger toWire(Ledger ledger) {
+        Map<String, Long> dropped = new TreeMap<>();
+        ledger.droppedUntilMillis().forEach((namespace, millis) -> dropped.put(namespace.name(), millis));
+        return new LookupLedger(
+                ledger.startMillis(),
+                ledger.parts().stream()
+                        .map(part -> new LookupPart(
+                                part.node(), part.run(), part.state().name(), part.atMillis()))
+                        .toList(),
+                dropped);
+    }
+
+    static Ledger fromWire(LookupLedger wire) {
+        Map<Namespace, Long> dropped = new HashMap<>();
+        wire.getDroppedUntilMillis().forEach((name, millis) -> dropped.put(new Namespace(name), millis));
+        return new Ledger(
+                wire.getStartMillis(),
+                wire.getParts().stream()
+                        .map(part -> new Ledger.Part(
+                                part.getNode(),
+                                part.getRun(),
+                                constant(Ledger.State.class, "state", part.getState()),
+                                part.getAtMillis()))
+                        .toList(),
+                dropped);
+    }
+
+    private static LookupRow toWire(RecordedLookup lookup) {
+        Asker asker = lookup.asker();
+        InetAddress address = asker.address();
+        return new LookupRow()
+                .setName(asker.name())
+                .setInferred(asker.isInferred())
+                .setAddress(address == null ? new byte[0] : address.getAddress())
+                .setTokenId(asker.tokenId())
+                .setApi(asker.api().name())
+                .setNs(asker.namespace().name())
+                .setFallback(asker.fallback())
+                .setInteractive(asker.interactive())
+                .setQuestion(toWire(lookup.question()))
+                .setNetwork(lookup.network())
+                .setFirstSeenMillis(lookup.firstSeenMillis())
+                .setLastSeenMillis(lookup.lastSeenMillis())
+                .setWatching(lookup.watching())
+                .setLastFound(lookup.lastFound());
+    }
+
+    private static RecordedLookup fromWire(LookupRow wire, Namespace namespace) {
+        Asker asker = new Asker(
+                wire.getName().isEmpty() ? "" : wire.getName(),
+                wire.isInferred(),
+                address(wire.getAddress()),
+                wire.getTokenId().intern(),
+                constant(Origin.Api.class, "api", wire.getApi()),
+                namespace,
+                wire.isFallback(),
+                wire.isInteractive());
+        return new RecordedLookup(
+                asker,
+                fromWire(wire.getQuestion()),
+                wire.getNetwork(),
+                wire.getFirstSeenMillis(),
+                wire.getLastSeenMillis(),
+                wire.isWatching(),
+                wire.getLastFound());
+    }
+
+    private static @Nullable InetAddress address(byte[] bytes) {
+        try {
+            return bytes.length == 0 ? null : InetAddress.getByAddress(bytes);
+        } catch (UnknownHostException e) {
+            throw new InvalidArgument("address", "must have 4 or 16 bytes, got " + bytes.length);
+        }
+    }
+
+    private static <E extends Enum<E>> E constant(Class<E> type, String field, String name) {
+        try {
+            return Enum.valueOf(type, name);
+        } catch (IllegalArgumentException e) {
+            throw new InvalidArgument(field, "is unknown: " + name);
+        }
+    }
+
+    private static LookupQuestion toWire(Question question) {
+        if (question instanceof Question.Query query) {
+            return new LookupQuestion(QUERY, List.of(), Map.of(), List.of()).setQuery(WireQuery.toWire(query.query()));
+        }
+        Selector selector = question.selector();
+        LookupQuestion wire = new LookupQuestion()
+                .setNames(question.terms())
+                .setConditions(selector.where().conditions())
+                .setTags(selector.tags().stream().map(Tag::spelling).toList());
+        if (question instanceof Question.Everything listing) {
+            return wire.setKind(listing.withConcepts() ? CONCEPTS : EVERYTHING);
+        } else if (question instanceof Question.Service service) {
+            return wire.setKind(service.anyCase() ? FOLDED_SERVICE : SERVICE);
+        } else if (question instanceof Question.Semantic semantic) {
+            return wire.setKind(SEMANTIC).setNames(List.of()).setSemantic(WireSemantics.toWire(semantic.query()));
+        } else if (question instanceof Question.ConsulName consul) {
+            return wire.setKind(CONSUL_NAME).setTags(consul.tags());
+        } else if (question instanceof Question.DnsLabel) {
+            return wire.setKind(DNS_LABEL);
+        }
+        return wire.setKind(question instanceof Question.EurekaVip ? EUREKA_VIP : ENTRIES);
+    }
+
+    private static Question fromWire(LookupQuestion wire) {
+        String kind = wire.getKind();
+        if (kind.equals(QUERY) && wire.isSetQuery()) {
+            return new Question.Query(WireQuery.fromWire(wire.getQuery()));
+        }
+        if (kind.equals(SEMANTIC) && wire.isSetSemantic()) {
+            return new Question.Semantic(WireSemantics.fromWire(wire.getSemantic()), selector(wire));
+        }
+        return switch (kind) {
+            case EVERYTHING -> Question.Everything.INSTANCES;
+            case CONCEPTS -> Question.Everything.WITH_CONCEPTS;
+            case ENTRIES -> new Question.Entries(wire.getNames(), selector(wire).where());
+            case SERVICE, FOLDED_SERVICE ->
+                new Question.Service(name(wire), kind.equals(FOLDED_SERVICE), selector(wire));
+            case DNS_LABEL -> new Question.DnsLabel(name(wire));
+            case CONSUL_NAME -> new Question.ConsulName(name(wire), wire.getTags());
+            case EUREKA_VIP -> new Question.EurekaVip(name(wire));
+            default -> throw new InvalidArgument("kind", "is unknown, or lacks its query: " + kind);
+        };
+    }
+
+    private static Selector selector(LookupQuestion wire) {
+        return wire.getConditions().isEmpty() && wire.getTags().isEmpty()
+                ? Selector.NONE
+                : new Selector(new Where(wire.getConditions()), Tag.parseAll("tags", wire.getTags()));
+    }
+
+    private static String name(LookupQuestion wire) {
+        if (wire.getNames().size() != 1) {
+            throw new InvalidArgument(
+                    "names", "must have one name, got " + wire.getNames().size());
+        }
+        return wire.getNames().get(0);
+    }
+}

@@ -1,0 +1,82 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.server.edge.rest;
+
+import com.fasterxml.jackson.core.JsonGenerator;
+import io.tagbahn.model.CallerRow;
+import io.tagbahn.model.CallersQuery;
+import io.tagbahn.model.InstanceId;
+import io.tagbahn.model.InvalidArgument;
+import io.tagbahn.server.edge.Operation;
+import io.tagbahn.server.edge.http.HttpCall;
+import io.tagbahn.server.edge.http.HttpReply;
+import io.tagbahn.server.edge.http.Route;
+import io.tagbahn.server.service.lookup.CallersService;
+import java.io.IOException;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+
+/** The route that lists who has asked for what. */
+final class CallerRoutes {
+
+    private final CallersService callers;
+
+    CallerRoutes(CallersService callers) {
+        this.callers = callers;
+    }
+
+    List<Route> routes() {
+        return List.of(new Route(
+                "GET",
+                "/v1/callers",
+                Set.of("service", "concept", "sinceMillis", "unmet", "without", "limit"),
+                Operation.LIST_CALLERS,
+                this::list));
+    }
+
+    private CompletionStage<HttpReply> list(HttpCall call) {
+        CallersQuery query = new CallersQuery(
+                call.parameter("service"),
+                call.parameter("concept"),
+                call.parameter("sinceMillis").isPresent()
+                        ? OptionalLong.of(call.number("sinceMillis"))
+                        : OptionalLong.empty(),
+                call.flag("unmet"),
+                call.parameters("without").stream().map(CallerRoutes::id).toList(),
+                call.integer("limit").orElse(CallersQuery.LIMIT_DEFAULT));
+        return callers.list(query, call.context())
+                .thenApply(list -> HttpReply.json(json -> {
+                    json.writeStartObject();
+                    json.writeNumberField("knownSinceMillis", list.knownSinceMillis());
+                    JsonViews.texts(json, "incomplete", list.incomplete());
+                    json.writeNumberField("total", list.total());
+                    JsonViews.list(json, "callers", list.callers(), CallerRoutes::row);
+                    json.writeEndObject();
+                }));
+    }
+
+    private static InstanceId id(String text) {
+        try {
+            return new InstanceId(text);
+        } catch (InvalidArgument e) {
+            throw e.at("without");
+        }
+    }
+
+    private static void row(JsonGenerator json, CallerRow row) throws IOException {
+        json.writeStartObject();
+        json.writeStringField("caller", row.caller());
+        json.writeStringField("namespace", row.namespace().name());
+        json.writeStringField("interface", row.api());
+        json.writeStringField("query", row.query());
+        JsonViews.texts(json, "services", row.services());
+        JsonViews.texts(json, "unavailableServices", row.unavailableServices());
+        json.writeNumberField("servicesOmitted", row.servicesOmitted());
+        json.writeNumberField("lastSeenMillis", row.lastSeenMillis());
+        json.writeBooleanField("watching", row.watching());
+        json.writeBooleanField("unmet", row.unmet());
+        json.writeBooleanField("interactive", row.interactive());
+        json.writeEndObject();
+    }
+}

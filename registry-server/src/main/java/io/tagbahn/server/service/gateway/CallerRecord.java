@@ -1,0 +1,222 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.server.service.gateway;
+
+import io.tagbahn.concurrent.Scheduler;
+import io.tagbahn.model.CallContext;
+import io.tagbahn.model.CallerKind;
+import io.tagbahn.model.DegradedReason;
+import io.tagbahn.model.Instance;
+import io.tagbahn.model.InstanceSelector;
+import io.tagbahn.model.Namespace;
+import io.tagbahn.model.Origin;
+import io.tagbahn.model.Overloaded;
+import io.tagbahn.model.RegistryException;
+import io.tagbahn.model.Signal;
+import io.tagbahn.server.access.Principal;
+import io.tagbahn.server.callers.Asker;
+import io.tagbahn.server.callers.ClusterLookups;
+import io.tagbahn.server.callers.LookupLog;
+import io.tagbahn.server.callers.LookupSelection;
+import io.tagbahn.server.callers.Question;
+import io.tagbahn.server.callers.ServicesByAddress;
+import io.tagbahn.server.callers.cluster.ClusterRecord;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Semaphore;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The record of lookups and watches. Every read of instances through a {@link Gateway} or the {@link RegistryMirror} passes it, including those
+ * that a cache answers. A request without an {@link Origin} is the node's own, and is not recorded. Thread-safe.
+ */
+public final class CallerRecord {
+
+    private static final Logger log = LoggerFactory.getLogger(CallerRecord.class);
+
+    /** Naming callers by their addresses takes a scan, which gets at most a hundredth of the time. */
+    private static final int REST_PER_NAMING = 100;
+
+    private static final Duration NAMING_REST_MIN = Duration.ofSeconds(10);
+    private static final Duration NAMING_REST_MAX = LookupLog.ADDRESS_TRUST.dividedBy(2);
+
+    /** The most listings of callers at once, because each merges the record in memory. */
+    private static final int LISTINGS_MAX = 4;
+
+    private final LookupLog lookups;
+    private final NodeData data;
+    private final LongSupplier ticker;
+    private final Semaphore listings = new Semaphore(LISTINGS_MAX);
+    private volatile @Nullable ClusterRecord cluster;
+
+    CallerRecord(LongSupplier clock, LongSupplier ticker, NodeData data) {
+        this.ticker = ticker;
+        this.lookups = new LookupLog(clock, Runtime.getRuntime().maxMemory());
+        this.data = data;
+    }
+
+    /** Returns this node's part, for the composition root. */
+    public LookupLog local() {
+        return lookups;
+    }
+
+    /**
+     * Joins the parts of the other nodes, and starts to name callers.
+     *
+     * @param thread the one that sweeps the {@link #local} part
+     */
+    public void start(ClusterRecord record, Scheduler thread) {
+        cluster = record;
+        thread.after(NAMING_REST_MIN, () -> nameCallers(thread, NAMING_REST_MIN));
+    }
+
+    // ------------------------------------------------------------ recording
+
+    /** Runs and records a lookup, whether or not it succeeds. */
+    <T> CompletionStage<T> lookUp(
+            Principal caller,
+            CallContext context,
+            Question question,
+            Supplier<CompletionStage<T>> lookup,
+            Function<T, Stream<Instance>> found) {
+        if (context.origin().isEmpty()) {
+            return lookup.get();
+        }
+        Origin origin = context.origin().get();
+        Asker asker = asker(caller, context, origin);
+        CompletionStage<T> result;
+        try {
+            result = lookup.get();
+        } catch (RegistryException e) {
+            lookups.lookedUp(asker, question, network(origin), Stream::empty);
+            throw e;
+        }
+        return result.whenComplete((value, error) -> lookups.lookedUp(
+                asker, question, network(origin), () -> error == null ? found.apply(value) : Stream.empty()));
+    }
+
+    /** Runs and records a long poll. One without an origin serves event streams, whose callers were recorded when they opened them. */
+    <T> CompletionStage<T> watch(
+            Principal caller,
+            CallContext context,
+            Question question,
+            Supplier<CompletionStage<T>> poll,
+            Function<T, Stream<Instance>> found) {
+        Runnable end = context.origin()
+                .map(origin -> lookups.watching(asker(caller, context, origin), question, network(origin)))
+                .orElse(() -> {});
+        CompletionStage<T> result;
+        try {
+            result = poll.get();
+        } catch (RuntimeException e) {
+            end.run();
+            throw e;
+        }
+        return result.whenComplete((value, error) -> {
+            Optional<CompletionStage<?>> stream = context.origin().flatMap(Origin::stream);
+            if (error == null && stream.isPresent()) {
+                stream.get().thenRun(end);
+            } else {
+                end.run();
+            }
+            if (error == null) {
+                found(caller, context, question, () -> found.apply(value));
+            }
+        });
+    }
+
+    /** Records a question whose result is either irrelevant or passed to {@link #found}. */
+    void asked(Principal caller, CallContext context, Question question) {
+        context.origin().ifPresent(origin -> lookups.asked(asker(caller, context, origin), question, network(origin)));
+    }
+
+    void found(Principal caller, CallContext context, Question question, Supplier<Stream<Instance>> found) {
+        lookups.found(caller.namespace(), context.fallback(), question, found);
+    }
+
+    private static Asker asker(Principal caller, CallContext context, Origin origin) {
+        return new Asker(
+                context.caller().orElse(""),
+                false,
+                context.caller().isPresent() ? null : origin.address().orElse(null),
+                caller.id(),
+                origin.api(),
+                caller.namespace(),
+                context.fallback(),
+                context.callerKind() == CallerKind.PERSON);
+    }
+
+    private static int network(Origin origin) {
+        return origin.address().hashCode();
+    }
+
+    // ------------------------------------------------------------ naming
+
+    private void nameCallers(Scheduler thread, Duration lastRest) {
+
+        long beganNanos = ticker.getAsLong();
+        CompletionStage<Void> all = CompletableFuture.completedFuture(null);
+        for (Namespace namespace : lookups.takeNamespacesToName()) {
+            ServicesByAddress services = new ServicesByAddress();
+            all = all.thenCompose(before -> RegistrationReader.of(data::cluster, namespace, InstanceSelector.ALL)
+                            .forEach(
+                                    each -> services.add(each.instance()),
+                                    thread,
+                                    ticker.getAsLong() + RegistrationReader.ALL_PAGES_TIMEOUT.toNanos()))
+                    .thenAcceptAsync(
+                            reason -> {
+                                if (reason != DegradedReason.INCOMPLETE) {
+                                    lookups.name(namespace, services, lastRest.multipliedBy(2));
+                                }
+                            },
+                            thread);
+        }
+        all.whenComplete((done, error) -> {
+            if (error != null) {
+                log.debug("cannot name callers by their addresses", error);
+            }
+            Duration due = Duration.ofNanos(ticker.getAsLong() - beganNanos).multipliedBy(REST_PER_NAMING);
+            Duration rest = Collections.max(List.of(NAMING_REST_MIN, Collections.min(List.of(due, NAMING_REST_MAX))));
+            thread.after(rest, () -> nameCallers(thread, rest));
+        });
+    }
+
+    // ------------------------------------------------------------ reading
+
+    /**
+     * Merges the rows of all nodes. Never fails.
+     *
+     * @param namespaces empty for all
+     */
+    CompletionStage<ClusterLookups> collect(Set<Namespace> namespaces, OptionalLong sinceMillis, long deadlineNanos) {
+        ClusterRecord record = cluster;
+        // A node starts the record before it serves its first request, so until then nobody has asked.
+        return record == null
+                ? CompletableFuture.completedFuture(new ClusterLookups(List.of(), lookups.nowMillis(), List.of()))
+                : record.collect(new LookupSelection(namespaces, sinceMillis), deadlineNanos);
+    }
+
+    /** @throws Overloaded if too many listings are in progress */
+    <T> CompletionStage<T> limited(Supplier<CompletionStage<T>> listing) {
+        if (!listings.tryAcquire()) {
+            throw new Overloaded(
+                    "too many concurrent listings of callers (limit " + LISTINGS_MAX + ")",
+                    Signal.RETRY_AFTER,
+                    Optional.of(Duration.ofMillis(200)));
+        }
+        return CompletableFuture.completedFuture(listing)
+                .thenCompose(Supplier::get)
+                .whenComplete((result, error) -> listings.release());
+    }
+}

@@ -1,0 +1,401 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.server.service.gateway;
+
+import io.tagbahn.model.CallerList;
+import io.tagbahn.model.CallerRow;
+import io.tagbahn.model.CallersQuery;
+import io.tagbahn.model.DegradedReason;
+import io.tagbahn.model.Instance;
+import io.tagbahn.model.InstanceId;
+import io.tagbahn.model.InstanceStatus;
+import io.tagbahn.model.InvalidArgument;
+import io.tagbahn.model.InvalidServiceName;
+import io.tagbahn.model.Iri;
+import io.tagbahn.model.Namespace;
+import io.tagbahn.model.Origin;
+import io.tagbahn.model.Scope;
+import io.tagbahn.model.Tag;
+import io.tagbahn.semantics.Closure;
+import io.tagbahn.semantics.Concepts;
+import io.tagbahn.server.access.Access;
+import io.tagbahn.server.access.Permissions;
+import io.tagbahn.server.access.Principal;
+import io.tagbahn.server.callers.Asker;
+import io.tagbahn.server.callers.ClusterLookups;
+import io.tagbahn.server.callers.Question;
+import io.tagbahn.server.callers.QuestionText;
+import io.tagbahn.server.callers.RecordedLookup;
+import io.tagbahn.server.callers.Replay;
+import io.tagbahn.server.callers.Replay.Group;
+import io.tagbahn.server.callers.Replay.Standing;
+import io.tagbahn.server.callers.ServicesByAddress;
+import io.tagbahn.server.store.Utf8;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Builds one listing of callers: asks each recorded question again, and keeps what the reader has selected and may see. Its methods are called in
+ * order, one at a time.
+ */
+final class CallerReport {
+
+    /** Stands for a caller whose name would tell the reader of a service or a namespace that it may not read. */
+    private static final String HIDDEN = "(hidden)";
+
+    private static final Principal UNLIMITED = Access.open().caller(Optional.empty());
+    private static final Set<Standing> AVAILABLE = Set.of(Standing.AVAILABLE, Standing.LEAVING);
+    private static final Set<Standing> STAYING = Set.of(Standing.AVAILABLE);
+    private static final Set<Standing> ALL = Set.of(Standing.values());
+
+    /** The encoded size of a row or a name, without its text. */
+    private static final int ROW_BYTES = 256;
+
+    private static final int NAME_BYTES = 8;
+
+    /** A question with the namespaces that may answer it, in order. */
+    private record Topic(Question question, List<Namespace> namespaces) {}
+
+    private record Asked(Topic topic, String tokenId) {}
+
+    /** What the reader is shown of a question's result. */
+    private record Answer(String query, Set<String> services, Set<String> unavailable, boolean unmet) {}
+
+    private record RowKey(String caller, String query, Origin.Api api, Namespace namespace, boolean interactive) {}
+
+    private record Line(RowKey key, Answer answer, RecordedLookup lookup) {
+
+        Line merge(Line other) {
+            Answer both = answer.equals(other.answer)
+                    ? answer
+                    : new Answer(
+                            answer.query(),
+                            union(answer.services(), other.answer.services()),
+                            union(answer.unavailable(), other.answer.unavailable()),
+                            answer.unmet() || other.answer.unmet());
+            return new Line(key, both, lookup.merge(other.lookup));
+        }
+    }
+
+    private final RequestGuard guard;
+    private final Principal reader;
+    private final CallersQuery query;
+    private final long bytesMax;
+    private final Closure closure;
+    private final Optional<Iri> concept;
+    private final Set<InstanceId> without;
+    private final Map<Namespace, ServicesByAddress> addresses = new HashMap<>();
+    private final Map<Topic, Set<String>> lastFound = new HashMap<>();
+    private final IdentityHashMap<Group, Boolean> visible = new IdentityHashMap<>();
+    private final IdentityHashMap<Group, Boolean> offering = new IdentityHashMap<>();
+
+    private ClusterLookups recorded = new ClusterLookups(List.of(), 0, List.of());
+    private Replay replay = new Replay(List.of());
+
+    /** @throws InvalidArgument if the query's concept is unknown or ambiguous */
+    CallerReport(RequestGuard guard, Principal reader, CallersQuery query, long bytesMax) {
+        this.guard = guard;
+        this.reader = reader;
+        this.query = query;
+        this.bytesMax = bytesMax;
+        this.closure = guard.closure();
+        this.without = Set.copyOf(query.without());
+        try {
+            this.concept = query.concept().map(closure.concepts()::require);
+        } catch (InvalidArgument e) {
+            throw e.at("concept");
+        }
+    }
+
+    /** Takes the rows, and returns the namespaces whose registrations it needs. */
+    Set<Namespace> begin(ClusterLookups lookups) {
+        recorded = lookups;
+        for (RecordedLookup lookup : lookups.lookups()) {
+            lastFound.merge(topic(lookup), Set.copyOf(lookup.lastFound()), CallerReport::union);
+        }
+        replay = new Replay(lastFound.keySet().stream().map(Topic::question).toList());
+        return lastFound.keySet().stream()
+                .flatMap(topic -> topic.namespaces().stream())
+                .collect(Collectors.toSet());
+    }
+
+    private Topic topic(RecordedLookup lookup) {
+        Asker asker = lookup.asker();
+        List<Namespace> namespaces = new ArrayList<>(List.of(asker.namespace()));
+        if (asker.fallback() && !(lookup.question() instanceof Question.Everything)) {
+            namespaces.addAll(guard.namespaces().fallback(asker.namespace()));
+        }
+        return new Topic(lookup.question(), namespaces);
+    }
+
+    void add(RegistrationView registration) {
+        Instance instance = registration.instance();
+        addresses
+                .computeIfAbsent(instance.namespace(), first -> new ServicesByAddress())
+                .add(instance);
+        Standing standing = Standing.UNAVAILABLE;
+        if (registration.status() == InstanceStatus.UP) {
+            boolean isLeaving = without.contains(instance.id())
+                    && instance.namespace().equals(reader.namespace())
+                    && guard.visibility(reader).visible(registration).isPresent();
+            standing = isLeaving ? Standing.LEAVING : Standing.AVAILABLE;
+        }
+        replay.add(instance, registration.tags(), standing);
+    }
+
+    /** @param scanned the worst reason of the scans */
+    CallerList finish(DegradedReason scanned, Runnable checkDeadline) {
+        long nowMillis = guard.epochMillis();
+        Map<Asked, Optional<Answer>> answers = new HashMap<>();
+        Map<RowKey, Line> lines = new HashMap<>();
+        ServicesByAddress none = new ServicesByAddress();
+        for (RecordedLookup lookup : recorded.lookups()) {
+            checkDeadline.run();
+            answers.computeIfAbsent(new Asked(topic(lookup), lookup.asker().tokenId()), this::answer)
+                    .ifPresent(answer -> {
+                        Asker asker = addresses
+                                .getOrDefault(lookup.asker().namespace(), none)
+                                .named(lookup, nowMillis)
+                                .asker();
+                        RowKey key = key(asker, answer.query());
+                        lines.merge(key, new Line(key, answer, lookup), Line::merge);
+                    });
+        }
+        List<CallerRow> rows = firstRows(lines.values());
+        List<String> incomplete = new ArrayList<>(recorded.incomplete());
+        if (scanned == DegradedReason.INCOMPLETE) {
+            incomplete.add("Some registrations may be missing, because nodes are unreachable or still joining.");
+        }
+        if (rows.size() < lines.size()) {
+            incomplete.add("Only " + rows.size() + " of " + lines.size()
+                    + " rows are listed; select a service or raise the limit.");
+        }
+        return new CallerList(rows, lines.size(), recorded.knownSinceMillis(), incomplete);
+    }
+
+    private RowKey key(Asker asker, String text) {
+        Principal there = reader.in(asker.namespace());
+        if (!there.has(Scope.READ)) {
+            return new RowKey(HIDDEN, text, asker.api(), reader.namespace(), asker.interactive());
+        }
+        String name = asker.isInferred() && !showsService(there, asker.name()) ? HIDDEN : asker.label();
+        return new RowKey(name, text, asker.api(), asker.namespace(), asker.interactive());
+    }
+
+    /** The oldest rows that concern a service go first, so that a flood does not push them beyond the limit. */
+    private List<CallerRow> firstRows(Collection<Line> lines) {
+        List<Line> ordered = new ArrayList<>(lines);
+        ordered.sort(
+                Comparator.comparing((Line line) -> line.answer().services().isEmpty()
+                                && line.answer().unavailable().isEmpty())
+                        .thenComparingLong(line -> line.lookup().firstSeenMillis()));
+        List<CallerRow> rows = new ArrayList<>();
+        long bytes = 0;
+        for (Line line : ordered.subList(0, Math.min(query.limit(), ordered.size()))) {
+            CallerRow row = row(line);
+            bytes += ROW_BYTES
+                    + Stream.of(List.of(row.caller(), row.query()), row.services(), row.unavailableServices())
+                            .flatMap(List::stream)
+                            .mapToLong(text -> NAME_BYTES + Utf8.length(text))
+                            .sum();
+            if (bytes > bytesMax) {
+                break;
+            }
+            rows.add(row);
+        }
+        rows.sort(Comparator.comparing(CallerRow::caller)
+                .thenComparing(CallerRow::query)
+                .thenComparing(CallerRow::api)
+                .thenComparing(CallerRow::namespace)
+                .thenComparing(CallerRow::interactive));
+        return rows;
+    }
+
+    private CallerRow row(Line line) {
+        Answer answer = line.answer();
+        List<String> services = first(answer.services());
+        List<String> unavailable = first(answer.unavailable());
+        return new CallerRow(
+                line.key().caller(),
+                line.key().namespace(),
+                line.key().api().toString(),
+                answer.query(),
+                services,
+                unavailable,
+                answer.services().size() + answer.unavailable().size() - services.size() - unavailable.size(),
+                line.lookup().lastSeenMillis(),
+                line.lookup().watching(),
+                answer.unmet(),
+                line.key().interactive());
+    }
+
+    /** Shortens a sorted set, but keeps the service that the reader has asked about. */
+    private List<String> first(Set<String> services) {
+        Optional<String> wanted = query.service().filter(services::contains);
+        return Stream.concat(wanted.stream(), services.stream())
+                .distinct()
+                .limit(CallerRow.SERVICES_MAX)
+                .sorted()
+                .toList();
+    }
+
+    // ------------------------------------------------------------ asking again
+
+    /** Returns empty if the question is not selected, or the reader may not see it. */
+    private Optional<Answer> answer(Asked asked) {
+        Topic topic = asked.topic();
+        Question question = topic.question();
+        // The rows of a token that has ended still say what its holder depends on.
+        Principal holder = guard.access().byId(asked.tokenId()).orElse(UNLIMITED);
+        List<Group> found = find(topic, holder, AVAILABLE);
+        if (!without.isEmpty()
+                && (found.isEmpty()
+                        || question instanceof Question.Everything
+                        || !find(topic, holder, STAYING).isEmpty())) {
+            return Optional.empty();
+        }
+        List<Group> matched = new ArrayList<>(found);
+        for (Namespace namespace : topic.namespaces()) {
+            matched.addAll(matches(topic, namespace, holder, ALL));
+            if (!found.isEmpty() && found.get(0).namespace().equals(namespace)) {
+                break;
+            }
+        }
+        Set<String> before = lastFound.getOrDefault(topic, Set.of());
+        // Other callers share the memory of earlier results, so what only this token's limits hide is not unmet.
+        boolean unmet = found.isEmpty()
+                && !(question instanceof Question.Everything)
+                && !(before.isEmpty() && matched.isEmpty())
+                && find(topic, UNLIMITED, AVAILABLE).isEmpty();
+        if (query.unmet() && !unmet) {
+            return Optional.empty();
+        }
+        return shown(topic, found, matched, unmet);
+    }
+
+    private List<Group> find(Topic topic, Principal holder, Set<Standing> standings) {
+        return topic.namespaces().stream()
+                .map(namespace -> matches(topic, namespace, holder, standings))
+                .filter(groups -> !groups.isEmpty())
+                .findFirst()
+                .orElse(List.of());
+    }
+
+    private List<Group> matches(Topic topic, Namespace namespace, Principal holder, Set<Standing> standings) {
+        Principal asking = holder.in(topic.namespaces().get(0)).inFallback(namespace);
+        try {
+            return replay.matches(topic.question(), namespace, closure, asking, standings).stream()
+                    .mapToObj(replay::group)
+                    .toList();
+        } catch (InvalidArgument | InvalidServiceName e) {
+            return List.of(); // the lookup fails too
+        }
+    }
+
+    // ------------------------------------------------------------ what the reader sees
+
+    private Optional<Answer> shown(Topic topic, List<Group> found, List<Group> matched, boolean unmet) {
+        Question question = topic.question();
+        Principal there = reader.in(topic.namespaces().get(0));
+        boolean isOwn = there.namespace().equals(reader.namespace());
+        Predicate<Group> isShown = group -> (isOwn || group.namespace().equals(reader.namespace()))
+                && visible.computeIfAbsent(group, first -> Replay.isVisible(group, closure, reader));
+        List<Group> groups = matched.stream().filter(isShown).toList();
+        Set<String> services = new TreeSet<>();
+        found.stream().filter(isShown).forEach(group -> services.add(group.service()));
+        Set<String> unavailable = new TreeSet<>();
+        groups.forEach(group -> unavailable.add(group.service()));
+        if (unmet && topic.namespaces().contains(reader.namespace())) {
+            lastFound.getOrDefault(topic, Set.of()).stream()
+                    .filter(service -> showsService(there, service))
+                    .forEach(unavailable::add);
+        }
+        unavailable.removeAll(services);
+        Set<String> concerned = union(services, unavailable);
+        Predicate<String> showsTerm = term -> (isOwn ? reader : there).isUnlimited(Scope.READ)
+                || concerned.stream().anyMatch(term::equalsIgnoreCase)
+                || !concepts(term).isEmpty()
+                || (isOwn && showsEntry(term));
+        boolean isVisible = !concerned.isEmpty()
+                || (isOwn
+                        && (reader.isUnlimited(Scope.READ)
+                                || (question.terms().size() == 1
+                                        && showsEntry(question.terms().get(0)))));
+        boolean isOfService = query.service()
+                .map(service -> concerned.contains(service)
+                        || (isOwn
+                                && (question instanceof Question.Everything
+                                        || (showsTerm.test(service) && namesService(question, service)))))
+                .orElse(true);
+        return isVisible
+                        && isOfService
+                        && concept.map(wanted -> isOfConcept(question, groups, wanted))
+                                .orElse(true)
+                ? Optional.of(new Answer(
+                        new QuestionText(closure.concepts(), showsTerm).of(question), services, unavailable, unmet))
+                : Optional.empty();
+    }
+
+    private static boolean namesService(Question question, String service) {
+        if (question instanceof Question.Query several) {
+            return several.query().all().contains(service)
+                    || several.query().any().contains(service);
+        }
+        boolean isExact = question instanceof Question.Entries
+                || (question instanceof Question.Service named && !named.anyCase());
+        return !(question instanceof Question.Semantic || question instanceof Question.DnsLabel)
+                && question.terms().stream().anyMatch(isExact ? service::equals : service::equalsIgnoreCase);
+    }
+
+    /** A former name selects only the questions that still use it, so that one can wait until there are none. */
+    private boolean isOfConcept(Question question, List<Group> groups, Iri wanted) {
+        Concepts concepts = closure.concepts();
+        return question.terms().stream().anyMatch(term -> concepts(term).contains(wanted))
+                || (concepts.renamedTo(wanted).isEmpty()
+                        && groups.stream()
+                                .anyMatch(group -> offering.computeIfAbsent(
+                                        group,
+                                        first -> concepts.offeredThrough(concepts.advertisedTerms(
+                                                        group.service(), Replay.visibleTags(group, closure, reader)))
+                                                .contains(wanted))));
+    }
+
+    /** Returns the concepts that a term may name. Every reader may see the ontologies. */
+    private List<Iri> concepts(String term) {
+        try {
+            return Tag.parse(term) instanceof Iri iri && closure.knows(iri)
+                    ? List.of(iri)
+                    : closure.concepts().candidates(term);
+        } catch (InvalidArgument | InvalidServiceName e) {
+            return List.of();
+        }
+    }
+
+    private boolean showsEntry(String entry) {
+        try {
+            return Permissions.mayRead(reader, entry, () -> closure);
+        } catch (InvalidArgument | InvalidServiceName e) {
+            return false;
+        }
+    }
+
+    private boolean showsService(Principal viewer, String service) {
+        return Permissions.mayReadOn(viewer, service, closure).test(service);
+    }
+
+    private static Set<String> union(Set<String> some, Set<String> others) {
+        Set<String> all = new TreeSet<>(some);
+        all.addAll(others);
+        return all;
+    }
+}

@@ -1,0 +1,47 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.server.service.lookup;
+
+import io.tagbahn.model.CallContext;
+import io.tagbahn.model.CallerList;
+import io.tagbahn.model.CallerRow;
+import io.tagbahn.model.CallersQuery;
+import io.tagbahn.server.access.Permissions;
+import io.tagbahn.server.service.gateway.RequestGuard;
+import io.tagbahn.server.service.gateway.ServiceLimits;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+
+/** Says who has asked for what. */
+public final class CallersService {
+
+    private final RequestGuard guard;
+    private final ServiceLimits limits;
+
+    public CallersService(RequestGuard guard, ServiceLimits limits) {
+        this.guard = guard;
+        this.limits = limits;
+    }
+
+    /** @return fails with {@link io.tagbahn.model.InvalidArgument} if the concept is unknown or ambiguous */
+    public CompletionStage<CallerList> list(CallersQuery query, CallContext context) {
+        return guard.admitted(
+                context,
+                Permissions.READ,
+                RequestGuard.SCAN_DEADLINE_DEFAULT,
+                (deadlineNanos, gateway) -> gateway.callers().list(query, limits.answerBytesMax(), deadlineNanos));
+    }
+
+    /**
+     * Returns the recent rows of a namespace's programs that no longer find an instance.
+     *
+     * @param executor does the work
+     */
+    public CompletionStage<List<CallerRow>> unmet(Executor executor, CallContext context) {
+        return guard.admitted(
+                context,
+                Permissions.READ,
+                RequestGuard.SCAN_DEADLINE_DEFAULT,
+                (deadlineNanos, gateway) -> gateway.callers().unmet(executor, deadlineNanos));
+    }
+}

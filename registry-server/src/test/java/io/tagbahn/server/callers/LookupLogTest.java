@@ -1,0 +1,223 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.server.callers;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tagbahn.model.HostPort;
+import io.tagbahn.model.Instance;
+import io.tagbahn.model.InstanceQuery;
+import io.tagbahn.model.Namespace;
+import io.tagbahn.model.Origin;
+import io.tagbahn.model.Selector;
+import io.tagbahn.model.ServiceName;
+import io.tagbahn.model.Where;
+import io.tagbahn.semantics.MatchQuery;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+final class LookupLogTest {
+
+    private static final long MIB = 1 << 20;
+    private static final Namespace PROD = new Namespace("prod");
+    private static final Namespace TEST = new Namespace("test");
+
+    private long nowMillis = 1_800_000_000_000L;
+    private LookupLog log = new LookupLog(() -> nowMillis, 16 * MIB);
+
+    private static Asker asker(String name, Namespace namespace) {
+        return new Asker(name, false, null, "open", Origin.Api.HTTP, namespace, true, false);
+    }
+
+    private static Instance instance(String service) {
+        return Instance.of(new ServiceName(service), HostPort.parse("127.0.0.7:80"));
+    }
+
+    private void find(Asker asker, String service, int network) {
+        log.lookedUp(asker, Question.of(List.of(service), Where.NONE), network, () -> Stream.of(instance(service)));
+        sweepIfFull();
+    }
+
+    private void sweepIfFull() {
+        if (log.isFull()) {
+            log.sweep(namespace -> true);
+        }
+    }
+
+    private List<RecordedLookup> rows() {
+        List<RecordedLookup> rows = new ArrayList<>();
+        OptionalLong after = OptionalLong.empty();
+        do {
+            LookupPage page = log.page(new LookupSelection(Set.of(), OptionalLong.empty()), after, Ledger.EMPTY);
+            rows.addAll(page.lookups());
+            after = page.next();
+        } while (after.isPresent());
+        return rows;
+    }
+
+    private List<String> callers() {
+        return rows().stream().map(row -> row.asker().label()).toList();
+    }
+
+    private List<String> realCallers(Namespace namespace, int count) {
+        List<String> names = IntStream.range(0, count)
+                .mapToObj(i -> namespace + "-real-" + i)
+                .toList();
+        names.forEach(name -> find(asker(name, namespace), "cards", 1));
+        nowMillis++;
+        return names;
+    }
+
+    @Test
+    void aFloodOfUnknownNamesPushesOutNoCallerAndLosesNothingThatMatters() {
+        List<String> real = realCallers(PROD, 2_000);
+        for (int i = 0; i < 20_000; i++) {
+            log.lookedUp(asker("flood", PROD), Question.of(List.of("name-" + i), Where.NONE), 1, Stream::empty);
+            sweepIfFull();
+        }
+        find(asker("late", PROD), "cards", 1);
+
+        assertThat(Set.copyOf(callers()).containsAll(real)).isTrue();
+        assertThat(callers()).contains("late").hasSizeLessThan(6_000);
+        assertThat(log.droppedUntilMillis()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 20_000})
+    void aFloodOfCallerNamesPushesOutNoEarlierCallerAndCrowdsOutNoNamespace(int networks) {
+        List<String> real = new ArrayList<>(realCallers(PROD, 100));
+        for (int i = 0; i < 20_000; i++) {
+            nowMillis++;
+            find(asker("flood-" + i, PROD), "cards", 1 + i % networks);
+            if (i == 10_000) {
+                real.addAll(realCallers(TEST, 900));
+            }
+        }
+
+        assertThat(Set.copyOf(callers()).containsAll(real)).isTrue();
+        assertThat(log.droppedUntilMillis()).containsOnlyKeys(PROD);
+    }
+
+    @Test
+    void aFloodIsRefusedWhileTheSweepIsLateButAnotherNamespaceIsNot() {
+        for (int i = 0; i < 20_000; i++) {
+            log.asked(asker("flood-" + i, PROD), Question.Everything.INSTANCES, 1);
+        }
+        log.asked(asker("real", TEST), Question.Everything.INSTANCES, 1);
+
+        assertThat(callers()).contains("real").hasSizeLessThan(5_000);
+        assertThat(log.droppedUntilMillis()).containsOnlyKeys(PROD);
+    }
+
+    @Test
+    void rowsLastFor35DaysUnlessTheyAreWatching() {
+        find(asker("monthly", PROD), "cards", 1);
+        Runnable end = log.watching(asker("stream", PROD), Question.Everything.INSTANCES, 1);
+        nowMillis += Duration.ofDays(35).toMillis();
+        log.sweep(namespace -> true);
+        assertThat(callers()).containsExactlyInAnyOrder("monthly", "stream");
+
+        nowMillis++;
+        log.sweep(namespace -> true);
+        end.run();
+        assertThat(log.batches().next()).singleElement().matches(RecordedLookup::watching);
+        nowMillis += 60_000;
+        assertThat(rows()).singleElement().matches(row -> !row.watching());
+    }
+
+    @Test
+    void nothingIsLeftToSaveUntilSomebodyAsks() {
+        find(asker("checkout", PROD), "cards", 1);
+        assertThat(log.change()).isEqualTo(LookupLog.Change.ROWS);
+        log.markSaved();
+        nowMillis += 60_000;
+        log.sweep(namespace -> true);
+        assertThat(log.change()).isEqualTo(LookupLog.Change.NONE);
+        find(asker("checkout", PROD), "cards", 1);
+        assertThat(log.change()).isEqualTo(LookupLog.Change.TIMES);
+    }
+
+    @Test
+    void aCallerKeepsTheNameOfItsServiceWhenItsAddressChangesHands() {
+        Asker nameless = new Asker(
+                "", false, instance("any").host().address().orElseThrow(), "open", Origin.Api.DNS, PROD, true, false);
+        find(nameless, "cards", 1);
+        assertThat(callers()).containsExactly("127.0.0.7");
+        assertThat(log.takeNamespacesToName()).containsExactly(PROD);
+        log.name(PROD, at("checkout"), Duration.ofSeconds(20));
+        find(nameless, "cards", 1);
+        assertThat(callers()).containsExactly("checkout");
+
+        nowMillis += 21_000;
+        find(nameless, "ledger", 1);
+        log.name(PROD, at("billing"), Duration.ofSeconds(20));
+        assertThat(rows())
+                .extracting(row -> row.asker().label() + " " + row.lastFound())
+                .containsExactlyInAnyOrder("checkout [cards]", "billing [ledger]");
+    }
+
+    private static ServicesByAddress at(String service) {
+        ServicesByAddress services = new ServicesByAddress();
+        services.add(instance(service));
+        return services;
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1_000, 100_000})
+    void aHundredThousandRowsFitInto32MiB(int callers) {
+        log = new LookupLog(() -> nowMillis, 1_024 * MIB);
+        for (int i = 0; i < 100_000; i++) {
+            find(
+                    asker("checkout-service-" + i % callers, PROD),
+                    "payment-service-" + (callers > 1_000 ? i % 500 : i / callers),
+                    i % callers);
+        }
+
+        assertThat(rows()).hasSize(100_000);
+        assertThat(heapOfLog()).isBetween(MIB, 32 * MIB);
+    }
+
+    @Test
+    void aSmallHeapGivesTheRecordASixteenth() {
+        log = new LookupLog(() -> nowMillis, 128 * MIB);
+        for (int i = 0; i < 30_000; i++) {
+            InstanceQuery query = InstanceQuery.builder()
+                    .all("payment-" + i)
+                    .not("deprecated-" + i)
+                    .where("zone", "eu-" + i)
+                    .build();
+            log.asked(
+                    asker("caller-" + i, PROD),
+                    i % 2 == 0
+                            ? new Question.Query(query)
+                            : new Question.Semantic(
+                                    MatchQuery.parse("https://shop.example/ns#payment-" + i), Selector.NONE),
+                    i);
+        }
+
+        assertThat(heapOfLog()).isBetween(MIB, 8 * MIB);
+    }
+
+    /** Returns what dropping the log frees. */
+    private long heapOfLog() {
+        long with = usedHeap();
+        log = new LookupLog(() -> nowMillis, MIB);
+        long bytes = with - usedHeap();
+        System.out.printf("the record took %.1f MiB%n", (double) bytes / MIB);
+        return bytes;
+    }
+
+    private static long usedHeap() {
+        for (int i = 0; i < 4; i++) {
+            System.gc(); // the serial collector leaves some garbage in place, except in every fourth collection
+        }
+        return Runtime.getRuntime().totalMemory() - Runtime.getRuntime().freeMemory();
+    }
+}

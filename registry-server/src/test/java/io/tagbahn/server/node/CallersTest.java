@@ -1,0 +1,321 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.server.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The listing of callers and its metrics, on real nodes. */
+final class CallersTest {
+
+    private static final String TAXONOMY = """
+            ontology: https://shop.example/ns
+            concepts:
+              payment: {services: [cards, wallet]}
+            """;
+
+    @TempDir
+    Path folder;
+
+    private GossipingNodes nodes;
+    private final Map<Node, TestingWeb> webs = new HashMap<>();
+
+    @BeforeEach
+    void createNodes() {
+        nodes = new GossipingNodes(folder);
+    }
+
+    @AfterEach
+    void stop() {
+        nodes.close();
+    }
+
+    private TestingWeb start(String id, String... seeds) {
+        String addresses = Stream.of(seeds).map(nodes::address).collect(Collectors.joining(","));
+        nodes.start(
+                id,
+                "127.0.0.1:0",
+                Map.of(
+                        "cluster.seeds",
+                        addresses,
+                        "admission.mode",
+                        "observe",
+                        "lease.default",
+                        "1h",
+                        "compat.consul",
+                        "true",
+                        "compat.eureka",
+                        "true"));
+        nodes.awaitAgreement();
+        return web(id);
+    }
+
+    private TestingWeb web(String id) {
+        return webs.computeIfAbsent(
+                nodes.node(id),
+                node -> new TestingWeb(node.httpAddress().orElseThrow(), Optional.of(Duration.ofSeconds(20))));
+    }
+
+    private TestingWeb shop() {
+        TestingWeb web = start("a");
+        ok(web.send(web.request("/v1/ontologies/" + TestingWeb.encoded("https://shop.example/ns"))
+                .header("content-type", "application/yaml")
+                .PUT(TestingWeb.body(TAXONOMY))));
+        register(web, "cards");
+        register(web, "wallet");
+        return web;
+    }
+
+    private static void register(TestingWeb web, String service) {
+        ok(web.put("/v1/instances/" + service + "-1", "{'service':'" + service + "','host':'127.0.0.9','port':80}"));
+    }
+
+    private static TestingWeb.Answer ok(TestingWeb.Answer answer) {
+        assertThat(answer.status()).as(answer.response().body()).isBetween(200, 204);
+        return answer;
+    }
+
+    private static TestingWeb.Answer ask(TestingWeb web, String caller, String path) {
+        return web.send(web.request("/v1/" + path).header("tagbahn-caller", caller));
+    }
+
+    private static JsonNode callers(TestingWeb web, String parameters) {
+        return ok(web.get("/v1/callers?" + parameters)).json();
+    }
+
+    private static List<String> rows(TestingWeb web, String parameters) {
+        List<String> rows = new ArrayList<>();
+        callers(web, parameters)
+                .get("callers")
+                .forEach(row -> rows.add(
+                        row.get("caller").asText() + ": " + row.get("query").asText()));
+        return rows;
+    }
+
+    private static String incomplete(TestingWeb web, String parameters) {
+        return callers(web, parameters).get("incomplete").toString();
+    }
+
+    private static List<String> unmetSeries(TestingWeb web) {
+        return ok(web.get("/metrics/services"))
+                .response()
+                .body()
+                .lines()
+                .filter(line -> line.matches("tagbahn_\\w*unmet_callers.*"))
+                .toList();
+    }
+
+    @Test
+    void aServiceIsCalledByThoseWhoNameItAndByThoseWhoFindIt() {
+        TestingWeb web = shop();
+        ask(web, "checkout", "matches?concept=" + TestingWeb.encoded("https://shop.example/ns#payment"));
+        ask(web, "refunds", "services/cards/instances");
+        ask(web, "gifts", "query?all=payment&not=cards");
+        ask(web, "picky", "services/cards/instances?zone=eu-1");
+        ask(web, "<b>\"x\"</b>", "services/typo/instances");
+
+        assertThat(rows(web, "service=cards"))
+                .containsExactly("checkout: payment", "picky: cards --where zone=eu-1", "refunds: cards");
+        assertThat(rows(web, "service=wallet"))
+                .containsExactly("checkout: payment", "gifts: --all payment --not cards");
+        assertThat(rows(web, "concept=payment"))
+                .containsExactly("checkout: payment", "gifts: --all payment --not cards", "refunds: cards");
+        assertThat(rows(web, "service=typo")).containsExactly("<b>\"x\"</b>: typo");
+        assertThat(rows(web, "unmet=true")).isEmpty();
+        assertThat(rows(web, "without=cards-1")).containsExactly("refunds: cards");
+        assertThat(rows(web, "without=cards-1&without=wallet-1")).hasSize(3);
+        assertThat(rows(web, "sinceMillis=" + (System.currentTimeMillis() + 60_000)))
+                .isEmpty();
+        assertThat(callers(web, "").get("callers").get(1).get("services")).hasToString("[\"cards\",\"wallet\"]");
+        assertThat(incomplete(web, "sinceMillis=0")).isEqualTo("[]");
+        assertThat(incomplete(web, "limit=2")).contains("Only 2 of 5 rows");
+        for (String bad : List.of(
+                "concept=unknown", "limit=0", "sinceMillis=-1", "service=", "without=", "unmet=true&without=a")) {
+            assertThat(web.get("/v1/callers?" + bad).json().path("field").asText())
+                    .isEqualTo(bad.substring(0, bad.indexOf('=')));
+        }
+    }
+
+    @Test
+    void aQueryIsUnmetHoweverItsInstancesWentAndAfterARestart() {
+        TestingWeb web = shop();
+        ask(web, "checkout", "matches?concept=payment");
+        ask(web, "legacy", "health/service/CARDS");
+        await().until(() -> web.send(web.request("/eureka/vips/cards").header("tagbahn-caller", "spring"))
+                .response()
+                .body()
+                .contains("127.0.0.9"));
+        web.send(web.request("/v1/services/cards/instances")
+                .header("tagbahn-caller", "alice")
+                .header("tagbahn-caller-kind", "person"));
+        ok(web.put("/v1/instances/wallet-1/status", "{'status':'draining'}"));
+        assertThat(unmetSeries(web)).isEmpty();
+        assertThat(rows(web, "service=wallet")).containsExactly("checkout: payment");
+
+        ok(web.delete("/v1/instances/cards-1"));
+        ask(web, "newcomer", "health/service/cards");
+        List<String> series = List.of(
+                "tagbahn_service_unmet_callers{namespace=\"default\",service=\"cards\"} 4",
+                "tagbahn_service_unmet_callers{namespace=\"default\",service=\"wallet\"} 1",
+                "tagbahn_unmet_callers{namespace=\"default\",query=\"cards\"} 3",
+                "tagbahn_unmet_callers{namespace=\"default\",query=\"payment\"} 1");
+        assertThat(unmetSeries(web)).isEqualTo(series);
+        ok(web.delete("/v1/instances/wallet-1"));
+        nodes.leave("a");
+        TestingWeb restarted = start("a");
+
+        assertThat(unmetSeries(restarted)).isEqualTo(series);
+        assertThat(rows(restarted, "unmet=true&service=cards")).hasSize(5).contains("alice: cards");
+        assertThat(incomplete(restarted, "")).isEqualTo("[]");
+        register(restarted, "cards");
+        assertThat(unmetSeries(restarted)).isEmpty();
+    }
+
+    @Test
+    void callersThatReachANamespaceByFallbackAreListedThere() {
+        TestingWeb web = shop();
+        ok(web.put("/v1/namespaces/staging", "{'fallback':['default']}"));
+        ask(web, "checkout", "services/cards/instances?ns=staging");
+        ask(web, "strict", "services/cards/instances?ns=staging&fallback=false");
+        assertThat(rows(web, "without=cards-1")).containsExactly("checkout: cards");
+        assertThat(callers(web, "service=cards").findValuesAsText("namespace")).containsExactly("staging");
+
+        ok(web.put("/v1/instances/cards-2?ns=staging", "{'service':'cards','host':'127.0.0.9','port':81}"));
+        assertThat(rows(web, "service=cards")).isEmpty();
+        assertThat(rows(web, "ns=staging&without=cards-2")).containsExactly("strict: cards");
+
+        ok(web.delete("/v1/namespaces/staging?force=true"));
+        ok(web.put("/v1/namespaces/staging", "{}"));
+        await().until(() -> rows(web, "ns=staging").isEmpty());
+    }
+
+    @Test
+    void streamsThatShareTheirPollsAndBlockingQueriesAreWatching() throws IOException {
+        TestingWeb web = shop();
+        String index = ok(web.get("/v1/health/service/wallet?consistent")).header("x-consul-index");
+        try (Socket first = open("first", "watch?tag=late", "text/event-stream");
+                Socket second = open("second", "watch?tag=late", "text/event-stream");
+                Socket blocking = open("legacy", "health/service/wallet?index=" + index, "*/*")) {
+            await().until(() -> watching(web).equals(List.of("first", "legacy", "second")));
+            register(web, "late");
+            readUntil(first, "late-1");
+            readUntil(second, "late-1");
+            ok(web.delete("/v1/instances/late-1"));
+            assertThat(rows(web, "unmet=true")).containsExactly("first: late", "second: late");
+            assertThat(blocking.getInputStream().available()).isZero();
+            first.shutdownOutput();
+            await().until(() -> watching(web).equals(List.of("legacy", "second")));
+        }
+    }
+
+    private Socket open(String caller, String path, String accept) throws IOException {
+        Socket socket = new Socket(
+                InetAddress.getLoopbackAddress(),
+                nodes.node("a").httpAddress().orElseThrow().getPort());
+        socket.setSoTimeout(60_000);
+        String request = "GET /v1/%s HTTP/1.1\r\nhost: localhost\r\naccept: %s\r\ntagbahn-caller: %s\r\n\r\n";
+        socket.getOutputStream().write(request.formatted(path, accept, caller).getBytes(StandardCharsets.UTF_8));
+        return socket;
+    }
+
+    private static void readUntil(Socket socket, String text) throws IOException {
+        for (StringBuilder read = new StringBuilder(); read.indexOf(text) < 0; ) {
+            int next = socket.getInputStream().read();
+            assertThat(next).isNotNegative();
+            read.append((char) next);
+        }
+    }
+
+    private static List<String> watching(TestingWeb web) {
+        return callers(web, "").findParents("watching").stream()
+                .filter(row -> row.get("watching").asBoolean())
+                .map(row -> row.get("caller").asText())
+                .toList();
+    }
+
+    @Test
+    void everyNodeListsAllCallersAfterARollingRestartAndAReplacement() {
+        shop();
+        start("b", "a");
+        start("c", "a");
+        List.of("a", "b", "c").forEach(id -> ok(ask(web(id), "at-" + id, "services/cards/instances")));
+        long knownSinceMillis = callers(web("c"), "").get("knownSinceMillis").asLong();
+
+        nodes.leave("a");
+        assertListsAll("b", knownSinceMillis);
+        start("a", "b");
+        nodes.leave("b");
+        start("b", "a");
+        nodes.leave("c");
+        start("d", "a");
+
+        List.of("a", "b", "d").forEach(id -> assertListsAll(id, knownSinceMillis));
+    }
+
+    private void assertListsAll(String id, long knownSinceMillis) {
+        await().untilAsserted(() -> assertThat(incomplete(web(id), "")).isEqualTo("[]"));
+        assertThat(rows(web(id), "service=cards")).containsExactly("at-a: cards", "at-b: cards", "at-c: cards");
+        assertThat(callers(web(id), "").get("knownSinceMillis").asLong()).isEqualTo(knownSinceMillis);
+    }
+
+    @Test
+    void aPartThatIsLostWithItsDiskIsReportedForTheTimeBeforeTheLoss() throws IOException {
+        TestingWeb web = shop();
+        start("b", "a");
+        ok(ask(start("c", "a"), "only-at-c", "services/cards/instances"));
+        assertThat(rows(web, "")).containsExactly("only-at-c: cards");
+
+        nodes.kill("c");
+        await().untilAsserted(() -> assertThat(incomplete(web, "")).contains("node c"));
+        Files.move(folder.resolve("c"), folder.resolve("broken-disk"));
+        start("c", "a");
+
+        for (String id : List.of("a", "b", "c")) {
+            assertThat(rows(web(id), "")).isEmpty();
+            assertThat(incomplete(web(id), "")).contains("The lookups that node c served before");
+            await().until(() -> incomplete(web(id), "sinceMillis=" + System.currentTimeMillis())
+                    .equals("[]"));
+        }
+    }
+
+    @Test
+    void aCrashOrADamagedFileIsReportedAndWhatWasSavedStays() throws IOException {
+        ask(shop(), "checkout", "services/cards/instances");
+        Path file = folder.resolve("a").resolve("callers");
+        await().until(() -> Files.exists(file)
+                && Files.readString(file, StandardCharsets.ISO_8859_1).contains("checkout"));
+        nodes.kill("a");
+        assertThat(incomplete(start("a"), "")).contains("Node a crashed");
+        assertThat(rows(web("a"), "")).containsExactly("checkout: cards");
+
+        nodes.leave("a");
+        byte[] whole = Files.readAllBytes(file);
+        Files.write(file, Arrays.copyOf(whole, whole.length - 1));
+        assertThat(incomplete(start("a"), "")).contains("has lost its record");
+        assertThat(rows(web("a"), "")).containsExactly("checkout: cards");
+
+        nodes.leave("a");
+        Files.delete(file);
+        assertThat(incomplete(start("a"), "")).contains("ran an earlier release");
+    }
+}
