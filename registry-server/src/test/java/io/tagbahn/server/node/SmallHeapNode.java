@@ -97,6 +97,12 @@ final class SmallHeapNode implements AutoCloseable {
         assertThat(process.isAlive()).as(after).isTrue();
     }
 
+    /** Shuts the node down gracefully. */
+    void stop() throws IOException {
+        process.getOutputStream().close();
+        assertThat(process.onExit().join().exitValue()).as(log()).isZero();
+    }
+
     @Override
     public void close() {
         process.destroyForcibly().onExit().join();
