@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.node;
 
+import io.tagbahn.concurrent.Threads;
 import io.tagbahn.concurrent.Watchdog;
 import io.tagbahn.model.HostPort;
 import io.tagbahn.model.NodeStatus;
@@ -147,6 +148,7 @@ public final class Node implements AutoCloseable {
             PersistentLog registrations = opened.add(new PersistentLog(directory));
             LeaseEventFile leaseEvents = opened.add(new LeaseEventFile(directory));
             CheckpointFile checkpoint = opened.add(new CheckpointFile(directory, sources.clock()));
+            CompletableFuture<Optional<Checkpoint>> loaded = load(config, checkpoint);
             LocalStore store = opened.add(new LocalStore(
                     config.limits().store(),
                     config.lease(),
@@ -172,7 +174,6 @@ public final class Node implements AutoCloseable {
             store.restorePersistent(registrations.load(), registrations);
             store.leaseEvents()
                     .restore(leaseEvents.load(), leaseEvents, sources.ticker().getAsLong());
-            keepCheckpoint(config, store, checkpoint);
             inference.start();
             store.start();
             this.guard = new RequestGuard(access.access(), data(store), id, sources.ticker());
@@ -238,6 +239,7 @@ public final class Node implements AutoCloseable {
             Runnable evicted = () -> guard.phase(Phase.STOPPING);
             LoopLoad rpcLoad = loops.load();
             Optional<LoopLoad> httpLoad = http.map(HttpPort::load);
+            keepCheckpoint(config, store, checkpoint, loaded.join());
             new ClusterStartup(
                             resources,
                             advertised,
@@ -270,15 +272,25 @@ public final class Node implements AutoCloseable {
         }
     }
 
-    private void keepCheckpoint(NodeConfig config, LocalStore store, CheckpointFile file) {
-        Optional<Checkpoint> loaded = Optional.empty();
-        if (config.lease().checkpoint()) {
-            Duration ageMax = config.lease().tombstone();
-            StoreLimits limits = config.limits().store();
-            loaded = file.load(ageMax, (long) limits.instancesMax() + limits.tombstonesMax());
-            store.keepCheckpoint(loaded, file, ageMax);
-        } else {
+    /** Reads the checkpoint on another thread, while this one builds the rest of the node. */
+    private CompletableFuture<Optional<Checkpoint>> load(NodeConfig config, CheckpointFile file) {
+        if (!config.lease().checkpoint()) {
             file.remove();
+            return CompletableFuture.completedFuture(Optional.empty());
+        }
+        StoreLimits limits = config.limits().store();
+        CompletableFuture<Optional<Checkpoint>> loaded = CompletableFuture.supplyAsync(
+                () -> file.load(config.lease().tombstone(), (long) limits.instancesMax() + limits.tombstonesMax()),
+                task -> Threads.daemon("checkpoint-reader", task).start());
+        // A start that fails must not unlock the directory before that thread has ended.
+        CompletableFuture<Void> ended = loaded.handle((checkpoint, error) -> null);
+        opened.add((AutoCloseable) ended::join);
+        return loaded;
+    }
+
+    private void keepCheckpoint(NodeConfig config, LocalStore store, CheckpointFile file, Optional<Checkpoint> loaded) {
+        if (config.lease().checkpoint()) {
+            store.keepCheckpoint(loaded, file, config.lease().tombstone());
         }
         if (loaded.isEmpty() && resources.directory().lastUse().isPresent()) {
             store.restartedWithoutCheckpoint();

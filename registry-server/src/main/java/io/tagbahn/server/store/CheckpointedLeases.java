@@ -27,19 +27,44 @@ public final class CheckpointedLeases {
     /** The number of restored leases in each namespace that has any. */
     private final Map<Namespace, Integer> restored = new ConcurrentHashMap<>();
 
-    private Consumer<InstanceId> changeListener = id -> {};
+    /** The instances that have changed in this round. Some may be there twice. */
+    private List<InstanceId> changed = new ArrayList<>();
+
+    private int round = 1;
+    private int changedMax;
 
     CheckpointedLeases(StoreState state) {
         this.state = state;
     }
 
-    /** Sets the listener for the instances whose {@link #latest} state may have changed. A heartbeat is not a change. */
-    public void onChange(Consumer<InstanceId> listener) {
-        changeListener = listener;
+    /** Starts noting the instances whose {@link #latest} state changes, up to this many in a round. A heartbeat is not a change. */
+    public void noteChanges(int max) {
+        changedMax = max;
+    }
+
+    void changed(StoredInstance stored) {
+        if (stored.changesIn(round)) {
+            changed(stored.id());
+        }
     }
 
     void changed(InstanceId id) {
-        changeListener.accept(id);
+        if (changed.size() < changedMax) {
+            changed.add(id);
+        }
+    }
+
+    /** Returns the number of changes in this round. At the maximum, further ones have been omitted. */
+    public int changeCount() {
+        return changed.size();
+    }
+
+    /** Returns the instances that have changed, and begins the next round. */
+    public List<InstanceId> takeChanged() {
+        List<InstanceId> taken = changed;
+        changed = new ArrayList<>();
+        round++;
+        return taken;
     }
 
     /** Returns an instance's leased record or its deregistration. If it has neither, returns the end of a lease. */

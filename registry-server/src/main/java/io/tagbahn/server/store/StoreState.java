@@ -95,7 +95,7 @@ final class StoreState {
         stored.changedAt(++changesByBucket[Buckets.of(stored.id())]);
         postings.listener().recordChanged(stored.id());
         if (stored.hasLease()) {
-            checkpointed.changed(stored.id());
+            checkpointed.changed(stored);
         }
     }
 
@@ -353,7 +353,7 @@ final class StoreState {
             leases.of(stored).renew(stored, expiresNanos, now.nanos());
         } else {
             leases.of(stored).add(stored, expiresNanos, now.nanos());
-            checkpointed.changed(stored.id());
+            checkpointed.changed(stored);
         }
         if (!stored.isHome()) {
             stored.home(true);

@@ -66,6 +66,9 @@ final class StoredInstance implements Posting {
     /** The store's confirmation epoch in which the instance was last confirmed. */
     private int confirmedAt;
 
+    /** The round of {@link CheckpointedLeases} in which the instance last changed. */
+    private int changedInRound;
+
     /** The lease's index in {@link LeaseHeap}. */
     private int leasePosition;
 
@@ -249,6 +252,13 @@ final class StoredInstance implements Posting {
     /** Returns how long self-preservation may retain the lease beyond its expiry; not positive if it may not. */
     long holdLeftNanos() {
         return holdEndsNanos - expiresNanos;
+    }
+
+    /** Notes a change, and returns true if it is the first one in this round. */
+    boolean changesIn(int round) {
+        boolean first = changedInRound != round;
+        changedInRound = round;
+        return first;
     }
 
     int confirmedAt() {

@@ -9,6 +9,7 @@ import io.tagbahn.server.cluster.replica.LocalStore;
 import io.tagbahn.server.protocol.Change;
 import io.tagbahn.server.protocol.Checkpoint;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -16,6 +17,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 
 /** The checkpoints on the disks of simulated nodes. Nodes keep none unless a test {@linkplain #enable enables} them. */
 final class SimulatedCheckpoints {
@@ -97,18 +100,26 @@ final class SimulatedCheckpoints {
             }
         }
 
-        @Override
-        public void replace(List<Change> changes, Map<Namespace, Long> epochs) {
-            write(() -> {
-                disk.changes.clear();
-                disk.epochs = epochs;
-                add(changes);
+        private CompletionStage<List<Change>> readAll(Pages pages, int from, List<Change> read) {
+            busy = true;
+            return pages.read(from).thenCompose(page -> {
+                read.addAll(page.changes());
+                return page.next().isPresent() ? readAll(pages, page.next().getAsInt(), read) : CompletableFuture.completedFuture(read);
             });
         }
 
         @Override
-        public void append(List<Change> changes) {
-            write(() -> add(changes));
+        public void replace(Pages pages, Map<Namespace, Long> epochs) {
+            readAll(pages, 0, new ArrayList<>()).thenAccept(changes -> write(() -> {
+                disk.changes.clear();
+                disk.epochs = epochs;
+                add(changes);
+            }));
+        }
+
+        @Override
+        public void append(Pages pages) {
+            readAll(pages, 0, new ArrayList<>()).thenAccept(changes -> write(() -> add(changes)));
         }
 
         @Override

@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.cluster.replica;
 
+import io.tagbahn.concurrent.Futures;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.Namespace;
+import io.tagbahn.model.NotReady;
 import io.tagbahn.server.protocol.Change;
 import io.tagbahn.server.protocol.Checkpoint;
 import io.tagbahn.server.store.Buckets;
@@ -15,10 +17,12 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,12 +32,16 @@ import org.jspecify.annotations.Nullable;
 public final class LeaseCheckpoint {
 
     /** The shortest time between two writes. */
-    public static final Duration INTERVAL = Duration.ofSeconds(1);
+    private static final Duration INTERVAL = Duration.ofSeconds(1);
 
-    /** If more instances change between two writes, the whole checkpoint is replaced. */
-    static final int CHANGED_MAX = 200_000;
+    /** If this many instances change between two writes, the whole checkpoint is replaced. */
+    private static final int CHANGED_MAX = 500_000;
 
-    private static final int READ_PER_TURN = 250;
+    /** From this many changes on, the interval is {@link #BUSY_INTERVAL}, so that more of them share a write. */
+    private static final int MANY_CHANGES = 10_000;
+
+    private static final Duration BUSY_INTERVAL = Duration.ofSeconds(3);
+    private static final int PAGE_SIZE = 250;
     private static final Duration READ_DEADLINE = Duration.ofMinutes(1);
 
     /** A checkpoint without changes is touched this often within the age at which it would be discarded. */
@@ -45,13 +53,15 @@ public final class LeaseCheckpoint {
     private final long touchNanos;
     private final AtomicReference<@Nullable Checkpoint> loaded;
 
+    /** Completes with the time of the last tick, once the store's writer has stopped. */
+    private final CompletableFuture<Now> closed = new CompletableFuture<>();
+
     private volatile Map<Namespace, Long> epochs = Map.of();
     private volatile boolean saving;
-    private volatile boolean reading;
-    private volatile boolean mustReplace;
+    private volatile long tickedNanos;
     private volatile Stop stop = Stop.CRASH;
 
-    private Set<InstanceId> changed = new HashSet<>();
+    private boolean mustReplace;
     private Map<Namespace, Long> savedEpochs = Map.of();
     private long savedNanos;
 
@@ -80,7 +90,7 @@ public final class LeaseCheckpoint {
         this.saving = loaded.isEmpty();
         this.mustReplace = loaded.isPresent();
         this.savedNanos = now.nanos();
-        leases.onChange(this::changed);
+        leases.noteChanges(CHANGED_MAX);
     }
 
     /** Hands out the checkpoint of the last run, once. It stays on disk until {@link #resume}. Thread-safe. */
@@ -108,86 +118,79 @@ public final class LeaseCheckpoint {
         stop = how;
     }
 
-    private void changed(InstanceId id) {
-        if (changed.add(id) && changed.size() > CHANGED_MAX) {
-            changed = new HashSet<>();
-            mustReplace = true;
-        }
-    }
-
     void tick(Now now) {
+        tickedNanos = now.nanos();
         long elapsedNanos = now.nanos() - savedNanos;
-        if (!saving || reading || elapsedNanos < Math.min(INTERVAL.toNanos(), touchNanos) || disk.isBusy()) {
+        Duration interval = leases.changeCount() < MANY_CHANGES ? INTERVAL : BUSY_INTERVAL;
+        if (!saving || elapsedNanos < Math.min(interval.toNanos(), touchNanos) || disk.isBusy()) {
             return;
         }
-        long deadlineNanos = now.nanos() + READ_DEADLINE.toNanos();
-        List<Change> changes = new ArrayList<>();
-        if (isReplacementDue()) {
-            Map<Namespace, Long> current = epochs;
-            savedEpochs = current;
-            mustReplace = false;
-            begin(now);
-            end(
-                    local.walk(deadlineNanos, (store, bucket, then) -> leases.forEach(bucket, then, changes::add)),
-                    () -> disk.replace(changes, current));
-        } else if (!changed.isEmpty()) {
-            end(read(begin(now).iterator(), changes, deadlineNanos), () -> disk.append(changes));
+        if (leases.changeCount() > 0 || isReplacementDue()) {
+            savedNanos = now.nanos();
+            save();
         } else if (elapsedNanos >= touchNanos && local.leaseCount() > 0) {
             savedNanos = now.nanos();
             disk.touch();
         }
     }
 
+    /** A replacement is also cheaper than adding most of the records again, because the file then needs no compaction. */
     private boolean isReplacementDue() {
-        return mustReplace || disk.needsReplacing() || !epochs.equals(savedEpochs);
+        int changes = leases.changeCount();
+        return mustReplace
+                || disk.needsReplacing()
+                || !epochs.equals(savedEpochs)
+                || changes == CHANGED_MAX
+                || (changes >= MANY_CHANGES && changes > local.leaseCount() / 2);
     }
 
-    /** Returns the instances that have changed. Those that change from now on go into the next write. */
-    private Set<InstanceId> begin(Now now) {
-        Set<InstanceId> taken = changed;
-        changed = new HashSet<>();
-        savedNanos = now.nanos();
-        reading = true;
-        return taken;
+    /** An instance that changes while the pages are read goes into the next write too. */
+    private void save() {
+        boolean replace = isReplacementDue();
+        List<InstanceId> changed = leases.takeChanged();
+        if (replace) {
+            mustReplace = false;
+            savedEpochs = epochs;
+            disk.replace(from -> read(now -> buckets(from, now)), savedEpochs);
+        } else {
+            disk.append(from -> read(now -> instances(changed, from, now)));
+        }
     }
 
-    private CompletionStage<Void> read(Iterator<InstanceId> ids, List<Change> changes, long deadlineNanos) {
-        return local.write(deadlineNanos, (store, now) -> {
-                    for (int i = 0; i < READ_PER_TURN && ids.hasNext(); i++) {
-                        changes.add(leases.latest(ids.next(), now));
-                    }
-                    return ids.hasNext();
-                })
-                .thenCompose(
-                        more -> more ? read(ids, changes, deadlineNanos) : CompletableFuture.completedFuture(null));
+    private CheckpointStore.Page buckets(int from, Now now) {
+        List<Change> changes = new ArrayList<>();
+        int bucket = from;
+        while (bucket < Buckets.COUNT && changes.size() < PAGE_SIZE) {
+            leases.forEach(bucket++, now, changes::add);
+        }
+        return page(changes, bucket, Buckets.COUNT);
     }
 
-    private void end(CompletionStage<Void> read, Runnable write) {
-        read.whenComplete((done, error) -> {
-            if (error == null) {
-                write.run();
-            } else {
-                mustReplace = true;
-            }
-            reading = false;
-        });
+    private CheckpointStore.Page instances(List<InstanceId> ids, int from, Now now) {
+        int to = Math.min(ids.size(), from + PAGE_SIZE);
+        return page(ids.subList(from, to).stream().map(id -> leases.latest(id, now)).toList(), to, ids.size());
+    }
+
+    private static CheckpointStore.Page page(List<Change> changes, int next, int end) {
+        return new CheckpointStore.Page(changes, next < end ? OptionalInt.of(next) : OptionalInt.empty());
+    }
+
+    /** Reads on the store's writer. Once that has stopped, nothing changes the store, and any thread may read. */
+    private CompletionStage<CheckpointStore.Page> read(Function<Now, CheckpointStore.Page> page) {
+        return local.write(tickedNanos + READ_DEADLINE.toNanos(), (store, now) -> page.apply(now))
+                .exceptionallyCompose(error -> Futures.cause(error) instanceof NotReady
+                        ? closed.thenApply(page)
+                        : CompletableFuture.failedFuture(error));
     }
 
     /** Writes what is left. Call once the writer has stopped. */
     void flush(Now now) {
-        if (!saving || stop == Stop.CRASH) {
-            return;
+        if (saving && stop != Stop.CRASH) {
+            save();
+            if (stop == Stop.COMPLETE && leases.restoredIn().isEmpty()) {
+                disk.markComplete();
+            }
         }
-        List<Change> changes = new ArrayList<>();
-        if (reading || isReplacementDue()) {
-            Buckets.ALL.forEach(bucket -> leases.forEach(bucket, now, changes::add));
-            disk.replace(changes, epochs);
-        } else {
-            changed.forEach(id -> changes.add(leases.latest(id, now)));
-            disk.append(changes);
-        }
-        if (stop == Stop.COMPLETE && leases.restoredIn().isEmpty()) {
-            disk.markComplete();
-        }
+        closed.complete(now);
     }
 }

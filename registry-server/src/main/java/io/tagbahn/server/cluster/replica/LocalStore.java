@@ -142,7 +142,7 @@ public final class LocalStore implements AutoCloseable {
     }
 
     /**
-     * Keeps a checkpoint of the leases on a disk. Call before {@link #start}.
+     * Keeps a checkpoint of the leases on a disk. Call before the cluster is built, and thus before the first lease is stored.
      *
      * @param loaded the checkpoint of the last run; the cluster decides whether to restore it
      * @param ageMax the age at which a starting node discards a checkpoint
@@ -151,7 +151,7 @@ public final class LocalStore implements AutoCloseable {
         checkpoint = Optional.of(new LeaseCheckpoint(this, store.checkpointed(), loaded, disk, ageMax, ticked));
     }
 
-    /** Notes that this node has run before, and has no checkpoint of that run. Call before {@link #start}. */
+    /** Notes that this node has run before, and has no checkpoint of that run. Call before the cluster is built. */
     public void restartedWithoutCheckpoint() {
         forgotLeases = true;
     }

@@ -28,28 +28,6 @@ public final class WireChange {
 
     private WireChange() {}
 
-    /** Encodes a change for the data directory. */
-    public static byte[] encode(Change change) throws IOException {
-        try {
-            return new TSerializer(new TCompactProtocol.Factory()).serialize(toWire(change));
-        } catch (TException e) {
-            throw new IOException("cannot encode the registration of " + change.id() + ": " + e.getMessage(), e);
-        }
-    }
-
-    /** @throws IOException if the bytes from this offset on are not a result of {@link #encode} */
-    public static Change decode(byte[] bytes, int offset) throws IOException {
-        try {
-            var wire = new io.tagbahn.thrift.peer.Change();
-            // No list or string can be longer than the input.
-            new TDeserializer(new TCompactProtocol.Factory(bytes.length, bytes.length))
-                    .deserialize(wire, bytes, offset, bytes.length - offset);
-            return fromWire(wire);
-        } catch (TException | RuntimeException | StackOverflowError e) {
-            throw new IOException("a registration is invalid", e);
-        }
-    }
-
     public static List<io.tagbahn.thrift.peer.Change> toWire(List<Change> changes) {
         List<io.tagbahn.thrift.peer.Change> wire = new ArrayList<>(changes.size());
         changes.forEach(change -> wire.add(toWire(change)));
@@ -94,7 +72,7 @@ public final class WireChange {
         return changes;
     }
 
-    private static Change fromWire(io.tagbahn.thrift.peer.Change wire) {
+    static Change fromWire(io.tagbahn.thrift.peer.Change wire) {
         if (wire.isSetRecord()) {
             return record(wire.getRecord());
         } else if (wire.isSetPosted()) {

@@ -22,8 +22,13 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -45,6 +50,10 @@ public final class CheckpointFile implements CheckpointStore, AutoCloseable {
 
     /** The free space that the checkpoint leaves to the files that hold acknowledged changes. */
     private static final long RESERVE_BYTES = 1 << 20;
+
+    private static final Duration PAGE_TIMEOUT = Duration.ofSeconds(10);
+
+    private static final Pages NOTHING = from -> CompletableFuture.completedFuture(new Page(List.of(), OptionalInt.empty()));
 
     private static final Logger log = LoggerFactory.getLogger(CheckpointFile.class);
 
@@ -105,7 +114,7 @@ public final class CheckpointFile implements CheckpointStore, AutoCloseable {
             log.info("starting without {}: the last run kept no checkpoint", file);
         }
         if (loaded.isEmpty()) {
-            writes.add(() -> writeBase(List.of(), Map.of()));
+            writes.add(() -> writeBase(NOTHING, Map.of()));
             directory.writer().writeOrRetry(DiskWriter.Content.CHECKPOINT, file, this::writeQueued);
         }
         directory.watch(depth -> noticeAlteration());
@@ -140,18 +149,18 @@ public final class CheckpointFile implements CheckpointStore, AutoCloseable {
     }
 
     @Override
-    public void replace(List<Change> changes, Map<Namespace, Long> epochs) {
+    public void replace(Pages changes, Map<Namespace, Long> epochs) {
         request(() -> writeBase(changes, epochs));
     }
 
     @Override
-    public void append(List<Change> changes) {
+    public void append(Pages changes) {
         request(() -> writeMore(changes, false));
     }
 
     @Override
     public void markComplete() {
-        request(() -> writeMore(List.of(), true));
+        request(() -> writeMore(NOTHING, true));
     }
 
     @Override
@@ -186,10 +195,9 @@ public final class CheckpointFile implements CheckpointStore, AutoCloseable {
         }
     }
 
-    private void writeBase(List<Change> changes, Map<Namespace, Long> epochs) throws IOException {
-        checkSpace(changes);
+    private void writeBase(Pages changes, Map<Namespace, Long> epochs) throws IOException {
         Instant now = clock.instant();
-        DurableFiles.replace(file, channel -> CheckpointFormat.writeBase(channel, changes, epochs, now.toEpochMilli()));
+        DurableFiles.replace(file, channel -> CheckpointFormat.writeBase(channel, new PageReader(changes), epochs, now.toEpochMilli()));
         stamp(FileTime.from(now));
         directory.manifest().confirm(NAME, Fingerprint.of(CheckpointFormat.HEADER));
         validBytes = state.bytes();
@@ -198,20 +206,47 @@ public final class CheckpointFile implements CheckpointStore, AutoCloseable {
     }
 
     /** Writes nothing to a file that has been altered. Its replacement will have the changes. */
-    private void writeMore(List<Change> changes, boolean complete) throws IOException {
+    private void writeMore(Pages changes, boolean complete) throws IOException {
         if (!isIntact()) {
             return;
         }
-        checkSpace(changes);
         FileTime current = state.modified();
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
             Instant now = clock.instant();
             channel.truncate(validBytes).position(validBytes);
-            CheckpointFormat.append(channel, changes, complete, now.toEpochMilli());
+            CheckpointFormat.append(channel, new PageReader(changes), complete, now.toEpochMilli());
             validBytes = channel.position();
             current = FileTime.from(now);
         } finally {
             stamp(current); // A failed write must not make the checkpoint look younger.
+        }
+    }
+
+    /** Waits for each page, and checks that the disk has room for it. */
+    private final class PageReader implements CheckpointFormat.Changes {
+        private final Pages pages;
+        private OptionalInt next = OptionalInt.of(0);
+
+        PageReader(Pages pages) {
+            this.pages = pages;
+        }
+
+        @Override
+        public Optional<List<Change>> next() throws IOException {
+            if (next.isEmpty()) {
+                return Optional.empty();
+            }
+            try {
+                Page page = pages.read(next.getAsInt()).toCompletableFuture().get(PAGE_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+                next = page.next();
+                checkSpace(page.changes());
+                return Optional.of(page.changes());
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+                throw new IOException("interrupted", e);
+            } catch (ExecutionException | TimeoutException e) {
+                throw new IOException("the store is too busy to be read", e);
+            }
         }
     }
 

@@ -4,6 +4,7 @@ package io.tagbahn.server.node.disk;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Namespace;
+import io.tagbahn.server.edge.peer.ChangeCodec;
 import io.tagbahn.server.edge.peer.WireChange;
 import io.tagbahn.server.protocol.Change;
 import io.tagbahn.server.protocol.Checkpoint;
@@ -20,6 +21,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
@@ -38,9 +40,6 @@ final class CheckpointFormat {
 
     static final byte[] HEADER = "tagbahn lease checkpoint 1\n".getBytes(StandardCharsets.US_ASCII);
 
-    /** Above the largest valid record. It bounds the memory that a damaged length can claim. */
-    private static final int PAYLOAD_BYTES_MAX = 64 << 20;
-
     /** Far above the limit on namespaces. */
     private static final int NAMESPACES_MAX = 100_000;
 
@@ -58,9 +57,15 @@ final class CheckpointFormat {
      */
     record Contents(Checkpoint checkpoint, long writtenMillis, long openBytes) {}
 
+    /** The changes of one write. */
+    interface Changes {
+        /** Returns the next few, or empty at the end. */
+        Optional<List<Change>> next() throws IOException;
+    }
+
     private CheckpointFormat() {}
 
-    static void writeBase(FileChannel channel, List<Change> changes, Map<Namespace, Long> epochs, long nowMillis)
+    static void writeBase(FileChannel channel, Changes changes, Map<Namespace, Long> epochs, long nowMillis)
             throws IOException {
         DataOutputStream out = output(channel);
         out.write(HEADER);
@@ -79,7 +84,7 @@ final class CheckpointFormat {
     }
 
     /** Appends at the channel's position, and syncs. */
-    static void append(FileChannel channel, List<Change> changes, boolean complete, long nowMillis) throws IOException {
+    static void append(FileChannel channel, Changes changes, boolean complete, long nowMillis) throws IOException {
         DataOutputStream out = output(channel);
         writeChanges(out, changes, nowMillis);
         if (complete) {
@@ -96,12 +101,13 @@ final class CheckpointFormat {
                 new BufferedOutputStream(Channels.newOutputStream(channel), LogFormat.BUFFER_BYTES));
     }
 
-    private static void writeChanges(DataOutputStream out, List<Change> changes, long nowMillis) throws IOException {
+    private static void writeChanges(DataOutputStream out, Changes changes, long nowMillis) throws IOException {
         LogFormat.writeRecord(out, payload(TIME, Long.BYTES).putLong(nowMillis).array());
-        for (Change change : changes) {
-            byte[] encoded = WireChange.encode(change);
-            LogFormat.writeRecord(
-                    out, payload(CHANGE, encoded.length).put(encoded).array());
+        ChangeCodec codec = new ChangeCodec();
+        for (Optional<List<Change>> page = changes.next(); page.isPresent(); page = changes.next()) {
+            for (Change change : page.get()) {
+                LogFormat.writeRecord(out, codec.encode(CHANGE, change));
+            }
         }
     }
 
@@ -120,7 +126,7 @@ final class CheckpointFormat {
             throw new IOException("it is damaged, or was written by a later release");
         }
         Reader reader = new Reader(changesMax, nowMillis);
-        long end = LogFormat.readFrames(channel, HEADER.length, PAYLOAD_BYTES_MAX, reader::accept);
+        long end = LogFormat.readFrames(channel, HEADER.length, ChangeCodec.BYTES_MAX, reader::accept);
         if (!reader.hasBase || LogFormat.hasCommitAfter(channel, end)) {
             throw damaged(end);
         }
@@ -139,6 +145,7 @@ final class CheckpointFormat {
         private final long nowMillis;
         private final Map<InstanceId, Change> changes = new LinkedHashMap<>();
         private final Map<Namespace, Long> epochs = new HashMap<>();
+        private final ChangeCodec codec = new ChangeCodec();
         private long writtenMillis;
         private boolean hasBase;
         private OptionalLong stopOffset = OptionalLong.empty();
@@ -163,7 +170,7 @@ final class CheckpointFormat {
                                         StandardCharsets.UTF_8.decode(fields).toString()),
                                 epoch);
                     }
-                    case CHANGE -> add(WireChange.decode(payload, 1));
+                    case CHANGE -> add(codec.decode(payload));
                     case BASE_END -> hasBase = true;
                     case STOP -> stopOffset = OptionalLong.of(offset);
                     default -> throw damaged(offset);

@@ -10,7 +10,8 @@ import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.Namespace;
 import io.tagbahn.model.ServiceName;
-import io.tagbahn.server.edge.peer.WireChange;
+import io.tagbahn.server.cluster.replica.CheckpointStore;
+import io.tagbahn.server.edge.peer.ChangeCodec;
 import io.tagbahn.server.protocol.Change;
 import io.tagbahn.server.protocol.Checkpoint;
 import io.tagbahn.server.protocol.StatusOverride;
@@ -28,7 +29,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -48,6 +51,14 @@ class CheckpointFileTest {
         Instance instance = Instance.of(new ServiceName("cards"), HostPort.parse("10.0.0.1:80"))
                 .withId(new InstanceId(id));
         return new Change.RecordCopy(instance, List.of("cards"), generation, 30_000, 30_000, StatusOverride.NONE, 5);
+    }
+
+    private static CheckpointStore.Pages paged(List<Change> changes) {
+        return from -> {
+            int to = Math.min(changes.size(), from + 2);
+            return CompletableFuture.completedFuture(new CheckpointStore.Page(
+                    changes.subList(from, to), to < changes.size() ? OptionalInt.of(to) : OptionalInt.empty()));
+        };
     }
 
     private Path file() {
@@ -70,9 +81,9 @@ class CheckpointFileTest {
 
     private byte[] writeComplete() throws IOException {
         run(file -> {
-            file.replace(List.of(record("a", 1), record("b", 1), record("c", 1)), EPOCHS);
-            file.append(List.of(record("a", 2), new Change.Removal(new InstanceId("b"), 1, false, 100_000)));
-            file.append(List.of(new Change.Removal(new InstanceId("c"), 1, true)));
+            file.replace(paged(List.of(record("a", 1), record("b", 1), record("c", 1))), EPOCHS);
+            file.append(paged(List.of(record("a", 2), new Change.Removal(new InstanceId("b"), 1, false, 100_000))));
+            file.append(paged(List.of(new Change.Removal(new InstanceId("c"), 1, true))));
             file.markComplete();
         });
         return Files.readAllBytes(file());
@@ -137,11 +148,11 @@ class CheckpointFileTest {
     void fileThatHasGrownAsksForItsReplacement() {
         run(file -> {
             int records = (int) (CheckpointFile.COMPACTION_SLACK_BYTES / 200);
-            file.append(Collections.nCopies(records, record("a".repeat(200), 1)));
+            file.append(paged(Collections.nCopies(records, record("a".repeat(200), 1))));
             await().until(() -> !file.isBusy());
             assertThat(file.needsReplacing()).isTrue();
 
-            file.replace(List.of(record("a", 1)), Map.of());
+            file.replace(paged(List.of(record("a", 1))), Map.of());
             await().until(() -> !file.isBusy());
             assertThat(file.needsReplacing()).isFalse();
         });
@@ -180,12 +191,11 @@ class CheckpointFileTest {
     @Test
     void randomRecordsAreReadOrRefusedAsDamaged() throws IOException {
         SplittableRandom random = new SplittableRandom(SEED);
-        byte[] valid = WireChange.encode(record("cards-1", 3));
+        byte[] valid = new ChangeCodec().encode((byte) 'C', record("cards-1", 3));
         int refused = 0;
         int rounds = 3_000;
         for (int round = 0; round < rounds; round++) {
-            byte[] payload = new byte[1 + (random.nextInt(4) == 0 ? random.nextInt(20) : valid.length)];
-            System.arraycopy(valid, 0, payload, 1, payload.length - 1);
+            byte[] payload = Arrays.copyOf(valid, random.nextInt(4) == 0 ? 1 + random.nextInt(20) : valid.length);
             payload[0] = (byte) "CCCCCCTNBSX".charAt(random.nextInt(11));
             for (int i = 1 + random.nextInt(3); i > 0; i--) {
                 int at = random.nextInt(payload.length);
