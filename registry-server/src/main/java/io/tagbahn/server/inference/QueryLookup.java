@@ -296,7 +296,7 @@ final class QueryLookup {
         if (rows.isEmpty()) {
             checkNothingIsHidden();
         }
-        if (exclusionReads.degradedReason() == DegradedReason.INCOMPLETE) {
+        if (exclusionReads.degradedReason() == DegradedReason.INCOMPLETE && !records.isRecovering()) {
             throw exclusionReads.incomplete("cannot tell which instances the not terms exclude");
         }
         int total = rows.size();

@@ -46,6 +46,7 @@ final class RecordCheck {
     private final Visibility visibility;
     private final long deadlineNanos;
     private final long writesAtStart;
+    private final boolean recovering;
     private final long startNanos;
     private final Set<InstanceId> judged = ConcurrentHashMap.newKeySet();
     private volatile boolean incomplete;
@@ -63,6 +64,7 @@ final class RecordCheck {
         this.visibility = visibility;
         this.deadlineNanos = deadlineNanos;
         this.writesAtStart = context.local().completedWrites();
+        this.recovering = context.ownership().checkpointMark() == DegradedReason.INCOMPLETE;
         this.startNanos = context.nowNanos();
     }
 
@@ -73,7 +75,8 @@ final class RecordCheck {
      * @param by the nodes that supplied the reads
      */
     Predicate<InstanceView> unchanged(Set<String> by) {
-        return isLocal(by) ? view -> view.isUnchangedSince(writesAtStart) : view -> false;
+        boolean hasWholeRecords = !recovering || context.view().isAlone();
+        return isLocal(by) && hasWholeRecords ? view -> view.isUnchangedSince(writesAtStart) : view -> false;
     }
 
     private boolean isLocal(Set<String> by) {
@@ -124,6 +127,14 @@ final class RecordCheck {
         missed.removeAll(judged);
         found.forEach(view -> missed.remove(StoreKeys.plain(view.instance().id())));
         return List.copyOf(missed);
+    }
+
+    /**
+     * Returns true if every read is incomplete, because the cluster has restarted from its checkpoints. Only whole records are then
+     * trusted, so an incomplete read of the excluded terms lets no excluded instance pass.
+     */
+    boolean isRecovering() {
+        return recovering;
     }
 
     /** Returns true if an instance may have been left out, because its homes did not respond. */

@@ -104,17 +104,20 @@ final class SimulatedCheckpoints {
             busy = true;
             return pages.read(from).thenCompose(page -> {
                 read.addAll(page.changes());
-                return page.next().isPresent() ? readAll(pages, page.next().getAsInt(), read) : CompletableFuture.completedFuture(read);
+                return page.next().isPresent()
+                        ? readAll(pages, page.next().getAsInt(), read)
+                        : CompletableFuture.completedFuture(read);
             });
         }
 
         @Override
         public void replace(Pages pages, Map<Namespace, Long> epochs) {
-            readAll(pages, 0, new ArrayList<>()).thenAccept(changes -> write(() -> {
-                disk.changes.clear();
-                disk.epochs = epochs;
-                add(changes);
-            }));
+            readAll(pages, 0, new ArrayList<>())
+                    .thenAccept(changes -> write(() -> {
+                        disk.changes.clear();
+                        disk.epochs = epochs;
+                        add(changes);
+                    }));
         }
 
         @Override

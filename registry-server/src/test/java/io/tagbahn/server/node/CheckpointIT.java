@@ -8,7 +8,6 @@ import static org.awaitility.Awaitility.await;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.tagbahn.thrift.HeartbeatQuery;
 import io.tagbahn.thrift.LeaseRef;
-import io.tagbahn.thrift.RegisterQuery;
 import io.tagbahn.thrift.ServicePeer;
 import io.tagbahn.thrift.TagDiscoveryQuery;
 import io.tagbahn.thrift.TagDiscoveryResult;
@@ -43,7 +42,8 @@ class CheckpointIT {
     private record Answer(String via, List<Integer> ports, boolean marked) {}
 
     private SmallHeapNode start() throws IOException {
-        return new SmallHeapNode(folder, 256, "compat.consul=true", "dns.listen=127.0.0.1:0", "node.drain=0s", "lease.default=10m");
+        return new SmallHeapNode(
+                folder, 256, "compat.consul=true", "dns.listen=127.0.0.1:0", "node.drain=0s", "lease.default=10m");
     }
 
     private static String service(int number) {
@@ -52,7 +52,8 @@ class CheckpointIT {
 
     private void register(TestingCaller caller, int number) {
         String id = "instance-" + number;
-        long generation = caller.register(instance(id, service(number), "10.0.0.1", number)).getGeneration();
+        long generation = caller.register(instance(id, service(number), "10.0.0.1", number))
+                .getGeneration();
         live.put(number, new LeaseRef(id, generation));
     }
 
@@ -77,7 +78,8 @@ class CheckpointIT {
 
             register(caller, INSTANCES + 1);
             Path checkpoint = folder.resolve("data/lease-checkpoint");
-            await().until(() -> Files.readString(checkpoint, StandardCharsets.ISO_8859_1).contains("instance-" + (INSTANCES + 1)));
+            await().until(() ->
+                    Files.readString(checkpoint, StandardCharsets.ISO_8859_1).contains("instance-" + (INSTANCES + 1)));
             deregister(caller, 1 + SERVICES);
         } // kill -9
         try (SmallHeapNode node = start();
@@ -90,13 +92,17 @@ class CheckpointIT {
         try (TestingDns dns = new TestingDns(node.dnsAddress())) {
             for (int i = 0; i < SERVICES; i++) {
                 String service = service(i);
-                List<Integer> expected = live.keySet().stream().filter(number -> service(number).equals(service)).toList();
+                List<Integer> expected = live.keySet().stream()
+                        .filter(number -> service(number).equals(service))
+                        .toList();
                 for (Answer answer : List.of(
                         overThrift(caller, service),
                         overHttp(node.web(), service),
                         overDns(dns, service + ".service.tagbahn."),
                         overConsul(node.web(), service))) {
-                    assertThat(answer.marked()).as("%s of %s is marked", answer.via(), service).isEqualTo(crashed);
+                    assertThat(answer.marked())
+                            .as("%s of %s is marked", answer.via(), service)
+                            .isEqualTo(crashed);
                     assertThat(answer.ports()).as(answer.via()).containsAll(expected);
                     if (!answer.marked()) {
                         assertThat(answer.ports()).as(answer.via()).hasSameSizeAs(expected);
@@ -106,7 +112,9 @@ class CheckpointIT {
                 assertThat(overDns(dns, service + ".service.consul.").ports()).containsAll(expected);
             }
         }
-        assertThat(caller.heartbeat(new HeartbeatQuery(List.copyOf(live.values()))).getUnknown()).isEmpty();
+        assertThat(caller.heartbeat(new HeartbeatQuery(List.copyOf(live.values())))
+                        .getUnknown())
+                .isEmpty();
     }
 
     private static Answer overThrift(TestingCaller caller, String service) {
@@ -117,18 +125,30 @@ class CheckpointIT {
 
     private static Answer overHttp(TestingWeb web, String service) {
         JsonNode result = web.get("/v1/services/" + service + "/instances").json();
-        return new Answer("HTTP", ports(result.findValues("port")), result.path("degraded").asBoolean());
+        return new Answer(
+                "HTTP",
+                ports(result.findValues("port")),
+                result.path("degraded").asBoolean());
     }
 
     /** Consul's API refuses reads until the node has listed its records. */
     private static Answer overConsul(TestingWeb web, String service) {
-        TestingWeb.Answer answer = await().pollDelay(Duration.ZERO).until(() -> web.get("/v1/health/service/" + service), each -> each.status() != 503);
-        return new Answer("Consul", ports(answer.json().findValues("Port")), answer.header("x-consul-knownleader").equals("false"));
+        TestingWeb.Answer answer = await().pollDelay(Duration.ZERO)
+                .until(() -> web.get("/v1/health/service/" + service), each -> each.status() != 503);
+        return new Answer(
+                "Consul",
+                ports(answer.json().findValues("Port")),
+                answer.header("x-consul-knownleader").equals("false"));
     }
 
     private static Answer overDns(TestingDns dns, String name) {
-        List<SRVRecord> records = dns.tcp(name, Type.SRV).answers().stream().map(SRVRecord.class::cast).toList();
-        return new Answer(name, records.stream().map(SRVRecord::getPort).toList(), records.stream().allMatch(record -> record.getTTL() == 0));
+        List<SRVRecord> records = dns.tcp(name, Type.SRV).answers().stream()
+                .map(SRVRecord.class::cast)
+                .toList();
+        return new Answer(
+                name,
+                records.stream().map(SRVRecord::getPort).toList(),
+                records.stream().allMatch(record -> record.getTTL() == 0));
     }
 
     private static List<Integer> ports(List<JsonNode> values) {

@@ -185,6 +185,20 @@ class CheckpointTest {
     }
 
     @Test
+    void queryWithAnExclusionIsAnsweredAfterACrash() {
+        register("stable");
+        web.put("/v1/instances/preview", "{'service': 'cards', 'host': '10.0.0.2', 'port': 80, 'tags': ['canary']}");
+        awaitSaved("canary");
+        node.kill();
+
+        start();
+
+        JsonNode result = web.get("/v1/query?all=cards&not=canary").json();
+        assertThat(result.findValuesAsText("id")).as(result.toString()).containsExactly("stable");
+        assertThat(result.path("degradedReason").asText()).isEqualTo("INCOMPLETE");
+    }
+
+    @Test
     void gracefulRestartDoesNotEndTheMarkOfACrash() {
         node.kill();
         start();

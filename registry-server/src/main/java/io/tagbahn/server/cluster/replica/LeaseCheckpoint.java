@@ -12,13 +12,10 @@ import io.tagbahn.server.store.CheckpointedLeases;
 import io.tagbahn.server.store.Now;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashSet;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicReference;
@@ -168,7 +165,8 @@ public final class LeaseCheckpoint {
 
     private CheckpointStore.Page instances(List<InstanceId> ids, int from, Now now) {
         int to = Math.min(ids.size(), from + PAGE_SIZE);
-        return page(ids.subList(from, to).stream().map(id -> leases.latest(id, now)).toList(), to, ids.size());
+        return page(
+                ids.subList(from, to).stream().map(id -> leases.latest(id, now)).toList(), to, ids.size());
     }
 
     private static CheckpointStore.Page page(List<Change> changes, int next, int end) {

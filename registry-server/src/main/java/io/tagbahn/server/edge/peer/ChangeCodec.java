@@ -17,7 +17,8 @@ public final class ChangeCodec {
 
     private static final int DEPTH_MAX = 16;
 
-    private final BufferProtocol protocol = BufferProtocol.of(true, new MessageLimits(BYTES_MAX, BYTES_MAX, BYTES_MAX, DEPTH_MAX));
+    private final BufferProtocol protocol =
+            BufferProtocol.of(true, new MessageLimits(BYTES_MAX, BYTES_MAX, BYTES_MAX, DEPTH_MAX));
     private final ByteBuf buffer = Unpooled.buffer();
 
     /** Returns a leading byte, followed by the change. */

@@ -14,13 +14,8 @@ import io.tagbahn.thrift.peer.PostedCopy;
 import io.tagbahn.thrift.peer.RecordCopy;
 import io.tagbahn.thrift.peer.Removal;
 import io.tagbahn.wire.WireInstance;
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import org.apache.thrift.TDeserializer;
-import org.apache.thrift.TException;
-import org.apache.thrift.TSerializer;
-import org.apache.thrift.protocol.TCompactProtocol;
 import org.jspecify.annotations.Nullable;
 
 /** Maps replicated {@link Change}s to and from their Thrift types. */

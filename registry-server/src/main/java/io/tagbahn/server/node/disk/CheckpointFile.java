@@ -53,7 +53,8 @@ public final class CheckpointFile implements CheckpointStore, AutoCloseable {
 
     private static final Duration PAGE_TIMEOUT = Duration.ofSeconds(10);
 
-    private static final Pages NOTHING = from -> CompletableFuture.completedFuture(new Page(List.of(), OptionalInt.empty()));
+    private static final Pages NOTHING =
+            from -> CompletableFuture.completedFuture(new Page(List.of(), OptionalInt.empty()));
 
     private static final Logger log = LoggerFactory.getLogger(CheckpointFile.class);
 
@@ -197,7 +198,9 @@ public final class CheckpointFile implements CheckpointStore, AutoCloseable {
 
     private void writeBase(Pages changes, Map<Namespace, Long> epochs) throws IOException {
         Instant now = clock.instant();
-        DurableFiles.replace(file, channel -> CheckpointFormat.writeBase(channel, new PageReader(changes), epochs, now.toEpochMilli()));
+        DurableFiles.replace(
+                file,
+                channel -> CheckpointFormat.writeBase(channel, new PageReader(changes), epochs, now.toEpochMilli()));
         stamp(FileTime.from(now));
         directory.manifest().confirm(NAME, Fingerprint.of(CheckpointFormat.HEADER));
         validBytes = state.bytes();
@@ -237,7 +240,9 @@ public final class CheckpointFile implements CheckpointStore, AutoCloseable {
                 return Optional.empty();
             }
             try {
-                Page page = pages.read(next.getAsInt()).toCompletableFuture().get(PAGE_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+                Page page = pages.read(next.getAsInt())
+                        .toCompletableFuture()
+                        .get(PAGE_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
                 next = page.next();
                 checkSpace(page.changes());
                 return Optional.of(page.changes());

@@ -5,7 +5,6 @@ import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Namespace;
 import io.tagbahn.server.edge.peer.ChangeCodec;
-import io.tagbahn.server.edge.peer.WireChange;
 import io.tagbahn.server.protocol.Change;
 import io.tagbahn.server.protocol.Checkpoint;
 import java.io.BufferedOutputStream;
