@@ -34,9 +34,11 @@ final class Fleet {
     }
 
     private final List<FleetMember> members = new ArrayList<>();
+    private final int watches;
     private volatile FleetClient.Release release = FleetClient.Release.CURRENT;
 
     Fleet(int clients, int javaClients, List<HostPort> nodes) {
+        watches = (clients - javaClients) * FleetMember.WATCHES + javaClients * JavaFleetClient.WATCHES;
         EventLoops loops = EventLoops.start("fleet", 1, System::nanoTime);
         for (int i = 0; i < clients; i++) {
             FleetMember member = new FleetMember(i, clients);
@@ -48,6 +50,10 @@ final class Fleet {
                 loops.group().execute(() -> new FleetClient(member, nodes, loops, () -> release).start());
             }
         }
+    }
+
+    int watches() {
+        return watches;
     }
 
     /** Changes the behaviour of the modelled clients. */

@@ -21,7 +21,6 @@ final class FleetFailover {
     /** Longer than a lease, so that a lease that is no longer renewed expires meanwhile. */
     private static final Duration OUTAGE = Duration.ofSeconds(35);
 
-    private static final Duration CONFIRM_MAX = Duration.ofMinutes(1);
     private static final Duration SPREAD_MAX = Duration.ofMinutes(2);
     private static final Duration SPREAD_INTERVAL = Duration.ofSeconds(3);
 
@@ -62,10 +61,6 @@ final class FleetFailover {
         }
         sinceNanos = System.nanoTime();
         awaitSpread(sinceNanos);
-        if (!fleet.awaitComplete(
-                sinceNanos, Duration.ofNanos(System.nanoTime() - sinceNanos).plus(CONFIRM_MAX))) {
-            failures.add("some watches have not had a complete result since the last restart");
-        }
         Waiting.pause(OUTAGE.minusNanos(System.nanoTime() - sinceNanos));
         report("the end", sinceNanos);
         return failures;
@@ -99,13 +94,14 @@ final class FleetFailover {
         }
         System.out.printf("watches per node %.0f s later: %s%n", (System.nanoTime() - sinceNanos) / 1e9, watches);
         if (!isEven(watches)) {
-            failures.add("the watches have not spread over the nodes");
+            failures.add("the watches have not all returned, or have not spread over the nodes");
         }
     }
 
-    private static boolean isEven(List<Long> watches) {
+    /** A few watches are always between two polls. */
+    private boolean isEven(List<Long> watches) {
         double mean = watches.stream().mapToLong(Long::longValue).average().orElseThrow();
-        return watches.stream().allMatch(count -> Math.abs(count - mean) < SPREAD_TOLERANCE * mean);
+        return mean * watches.size() >= 0.98 * fleet.watches() && watches.stream().allMatch(count -> Math.abs(count - mean) < SPREAD_TOLERANCE * mean);
     }
 
     private List<Long> watchesPerNode() throws IOException {
