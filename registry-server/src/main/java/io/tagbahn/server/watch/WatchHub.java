@@ -531,7 +531,7 @@ public final class WatchHub implements WatchPeer, AutoCloseable {
     private void onResult(Subscription subscription, WatchAnswer result, long nowNanos) {
         subscription.failure = null;
         // The mark of a restored checkpoint lasts for a whole lease, so waiting for it to pass is pointless.
-        DegradedReason restored = cluster.ownership().checkpointMark();
+        DegradedReason restored = cluster.checkpointMark();
         boolean mayPass = result.mayBeIncomplete() && restored != DegradedReason.INCOMPLETE;
         subscription.stale = mayPass && isHeldBack(subscription, nowNanos);
         subscription.incomplete = mayPass;

@@ -101,7 +101,8 @@ final class FleetFailover {
     /** A few watches are always between two polls. */
     private boolean isEven(List<Long> watches) {
         double mean = watches.stream().mapToLong(Long::longValue).average().orElseThrow();
-        return mean * watches.size() >= 0.98 * fleet.watches() && watches.stream().allMatch(count -> Math.abs(count - mean) < SPREAD_TOLERANCE * mean);
+        return mean * watches.size() >= 0.98 * fleet.watches()
+                && watches.stream().allMatch(count -> Math.abs(count - mean) < SPREAD_TOLERANCE * mean);
     }
 
     private List<Long> watchesPerNode() throws IOException {
