@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 # shellcheck shell=bash
 #
-# Starts a node that requires tokens, for following a guide. From the root of a checkout or of the archive, run:
+# Starts a node that requires tokens, for following a guide. From the root of a source tree or of the archive, run:
 #
 #   source examples/shop/start-node.sh
 #
