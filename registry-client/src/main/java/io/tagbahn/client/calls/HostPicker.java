@@ -241,7 +241,7 @@ final class HostPicker {
          * times slower keeps {@code (2 / n)²} of its turns, and its recovery is noticed.
          */
         private boolean isSlow(TrackedHost host, HostSet.Tier tier) {
-            double latencyNanos = host.meanLatency().decayedNanos(now);
+            double latencyNanos = host.meanLatency().sustainedNanos(now);
             if (latencyNanos <= SLACK_NANOS) {
                 return false;
             }

@@ -241,7 +241,8 @@ final class TrackedHost {
             calls++;
             if (outcome == Outcome.ANSWER || timedOut) {
                 boolean afresh = recovering || !answered;
-                meanLatency = (afresh ? MeanLatency.UNKNOWN : meanLatency).with(nowNanos - sentNanos, nowNanos);
+                meanLatency =
+                        (afresh ? MeanLatency.UNKNOWN : meanLatency).with((double) (nowNanos - sentNanos), nowNanos);
                 PeakEwma before = afresh ? new PeakEwma(0, nowNanos) : latency;
                 latency = before.with(nowNanos - sentNanos, nowNanos, LATENCY_DECAY);
                 answered = true;

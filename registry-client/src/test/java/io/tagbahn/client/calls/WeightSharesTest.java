@@ -88,6 +88,14 @@ final class WeightSharesTest {
     }
 
     @Test
+    void singleSlowResponseCostsACanaryNothing() {
+        int[] responses = {0};
+        millisOf = host -> host == 0 && responses[0]++ % 50 == 0 ? 200 : 1;
+
+        assertThat(shares(withCanary(10, 3), 1, CONFIG, 5_000, 20)[0]).isBetween(0.08, 0.12);
+    }
+
+    @Test
     void manyFastCanariesDoNotMakeTheStableHostsOutliers() {
         millisOf = host -> host < 4 ? 4 : STABLE_MILLIS;
 
@@ -162,8 +170,12 @@ final class WeightSharesTest {
                 .toList();
     }
 
-    /** Makes 1,000 calls a second, at random times, and returns the part of them that each host served. */
     private double[] shares(List<Instance> hosts, int callerCount, CallerConfig config, int calls) {
+        return shares(hosts, callerCount, config, calls, 1_000);
+    }
+
+    /** Makes calls at random times, and returns the part of them that each host served. */
+    private double[] shares(List<Instance> hosts, int callerCount, CallerConfig config, int calls, int perSecond) {
         List<Caller> callers = IntStream.range(0, callerCount)
                 .mapToObj(i -> list.caller(config, time, random.split()))
                 .toList();
@@ -171,7 +183,7 @@ final class WeightSharesTest {
         int[] served = new int[hosts.size()];
         for (int i = 0; i < calls; i++) {
             callers.get(random.nextInt(callerCount)).callAsync(Idempotency.IDEMPOTENT, host -> serve(host, served));
-            time.pass(Duration.ofNanos((long) (random.nextExponential() * 1e6)));
+            time.pass(Duration.ofNanos((long) (random.nextExponential() * 1e9 / perSecond)));
         }
         time.pass(Duration.ofSeconds(10));
         assertThat(IntStream.of(served).sum()).isEqualTo(calls);
