@@ -137,6 +137,10 @@ final class ClientRuntime implements AutoCloseable {
         return whileOpen(() -> shared.cache.lookup(scoped(query)));
     }
 
+    void clearCache() {
+        shared.cache.clear();
+    }
+
     /** Returns what {@link #lookup} has cached for a query. */
     <A> Optional<DiscoveryCache.CachedResult<A>> cached(LookupQuery<A> query) {
         return shared.cache.cached(scoped(query));

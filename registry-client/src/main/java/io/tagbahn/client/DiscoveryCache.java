@@ -518,6 +518,11 @@ final class DiscoveryCache {
         }
     }
 
+    synchronized void clear() {
+        List.copyOf(entries.values()).forEach(this::evict);
+        version++;
+    }
+
     synchronized int size() {
         return entries.size();
     }

@@ -18,6 +18,8 @@ import org.junit.jupiter.api.extension.BeforeEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.ParameterContext;
 import org.junit.jupiter.api.extension.ParameterResolver;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.platform.commons.support.AnnotationSupport;
 
 /**
  * Runs a real node in the test's JVM, on free loopback ports, and connects a client to it.
@@ -33,9 +35,14 @@ import org.junit.jupiter.api.extension.ParameterResolver;
  * }
  * }</pre>
  *
- * <p>In a static field, or with {@code @ExtendWith} on the class, the tests of the class share one node, and a node that
- * one test leaves stopped is started for the next. In an instance field, each test gets a new node. A test can also
- * declare parameters of the types {@code TagbahnExtension} and {@link RegistryClient}.
+ * <p>In a static field, or with {@code @ExtendWith} on the class, the tests of the class share one node. In a static field
+ * of a base class, the node runs until the last test has ended, so an application that a framework caches between classes
+ * stays connected. In an instance field, each test gets a new node. A test can also declare parameters of the types
+ * {@code TagbahnExtension} and {@link RegistryClient}.
+ *
+ * <p>After each test on a shared node, the extension starts the node if it is stopped, and closes the registrations that the
+ * test made through {@link #client()}. It also removes new persistent registrations and status overrides from the client's
+ * namespace. What {@code @BeforeAll} adds lasts until the end of the class. Taxonomies and other clients' leases remain.
  *
  * <p>The node has its own class loader, so it does not depend on the application's libraries. It logs through the
  * application's SLF4J. Thread-safe.
@@ -51,6 +58,11 @@ public final class TagbahnExtension
     private final Map<String, String> settings;
     private final List<Path> taxonomies;
     private final UnaryOperator<RegistryClientConfig> clientConfig;
+
+    /** The classes and tests that are running, by their unique ids. */
+    private final Map<String, Baseline> running = new HashMap<>();
+    /** The listen addresses of the previous node, which the next one takes again. */
+    private Map<String, String> addresses = Map.of();
 
     private @Nullable TestRegistry registry;
     /** The unique id of the class or test whose end closes the registry. */
@@ -117,7 +129,8 @@ public final class TagbahnExtension
      */
     public synchronized void start() {
         if (registry == null) {
-            registry = new TestRegistry(settings, taxonomies, clientConfig);
+            registry = new TestRegistry(settings, addresses, taxonomies, clientConfig);
+            addresses = registry.addresses();
         } else {
             registry.start();
         }
@@ -143,6 +156,7 @@ public final class TagbahnExtension
         TestRegistry open = registry;
         registry = null;
         owner = null;
+        running.clear();
         if (open != null) {
             open.close();
         }
@@ -178,14 +192,43 @@ public final class TagbahnExtension
 
     private synchronized void enter(ExtensionContext context) {
         if (owner == null) {
-            owner = context.getUniqueId();
+            ExtensionContext scope = isInherited(context.getRequiredTestClass()) ? context.getRoot() : context;
+            owner = scope.getUniqueId();
+            if (scope.getParent().isEmpty()) {
+                scope.getStore(ExtensionContext.Namespace.create(this)).put(new Object(), new EndOfRun(this));
+            }
         }
         start();
+        running.put(context.getUniqueId(), Baseline.of(client()));
+    }
+
+    /** Returns whether a base class of the test holds this extension in a static field. */
+    private boolean isInherited(Class<?> testClass) {
+        Class<?> base = testClass.getSuperclass();
+        return base != null
+                && AnnotationSupport.findAnnotatedFieldValues(base, RegisterExtension.class)
+                        .contains(this);
     }
 
     private synchronized void leave(ExtensionContext context) {
-        if (context.getUniqueId().equals(owner)) {
+        String id = context.getUniqueId();
+        Baseline baseline = running.remove(id);
+        if (id.equals(owner)) {
             close();
+        } else if (baseline != null && running.keySet().stream().allMatch(other -> id.startsWith(other + "/"))) {
+            // Only the enclosing classes are running. A test that runs in parallel would lose its registrations.
+            start();
+            baseline.restore(client());
+        }
+    }
+
+    /** JUnit closes the values in its store. Before version 5.13, it does so only for a {@code CloseableResource}. */
+    @SuppressWarnings("deprecation")
+    private record EndOfRun(TagbahnExtension extension)
+            implements AutoCloseable, ExtensionContext.Store.CloseableResource {
+        @Override
+        public void close() {
+            extension.close();
         }
     }
 

@@ -4,12 +4,16 @@ package io.tagbahn.junit;
 import io.tagbahn.client.OntologyFile;
 import io.tagbahn.client.RegistryClient;
 import io.tagbahn.client.RegistryClientConfig;
+import io.tagbahn.model.HostPort;
 import io.tagbahn.model.NotReady;
 import io.tagbahn.model.OutcomeUnknown;
 import io.tagbahn.model.RegistryException;
 import io.tagbahn.model.Unreachable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -53,13 +57,23 @@ final class TestRegistry implements AutoCloseable {
     private final RegistryClient client;
     private @Nullable IsolatedNode node;
 
-    TestRegistry(Map<String, String> given, List<Path> taxonomies, UnaryOperator<RegistryClientConfig> clientConfig) {
+    /** @param previous the {@link #addresses} of an earlier node, which this one takes if they are still free */
+    TestRegistry(
+            Map<String, String> given,
+            Map<String, String> previous,
+            List<Path> taxonomies,
+            UnaryOperator<RegistryClientConfig> clientConfig) {
         try {
             directory = Files.createTempDirectory("tagbahn-node-data");
         } catch (IOException e) {
             throw new UncheckedIOException("cannot create the node's data directory", e);
         }
         settings.putAll(given);
+        previous.forEach((key, address) -> {
+            if (isFree(address)) {
+                settings.put(key, address);
+            }
+        });
         settings.put(DATA_DIRECTORY, directory.toString());
         try {
             startNode();
@@ -76,6 +90,21 @@ final class TestRegistry implements AutoCloseable {
             close();
             throw e;
         }
+    }
+
+    private static boolean isFree(String address) {
+        try (ServerSocket probe = new ServerSocket()) {
+            probe.bind(new InetSocketAddress(
+                    InetAddress.getAllByName(HOST)[0], HostPort.parse(address).port()));
+            return true;
+        } catch (IOException e) {
+            return false;
+        }
+    }
+
+    /** Returns the listen addresses, by the keys of their settings. */
+    Map<String, String> addresses() {
+        return Map.of(LISTEN, address(), HTTP_LISTEN, httpAddress());
     }
 
     private void upload(Path file) {

@@ -10,6 +10,7 @@ import static org.awaitility.Awaitility.await;
 import io.tagbahn.client.LeaseConfig;
 import io.tagbahn.client.Registration;
 import io.tagbahn.client.RegistryClient;
+import io.tagbahn.model.NoPeersAvailable;
 import io.tagbahn.model.RegistryException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -42,6 +43,8 @@ class TagbahnExtensionIT {
     @Test
     @Order(1)
     void stoppedNodeIsAnOutage(RegistryClient client, TagbahnExtension extension) {
+        client.register("wallet", "127.0.0.1:9002");
+        client.discover("wallet");
         extension.stop();
 
         assertThatThrownBy(client::status).isInstanceOf(RegistryException.class);
@@ -51,6 +54,7 @@ class TagbahnExtensionIT {
     @Order(2)
     void nextTestFindsTheNodeRunning() throws IOException {
         assertThat(tagbahn.client().status().ready()).isTrue();
+        assertThatThrownBy(() -> tagbahn.client().discover("wallet")).isInstanceOf(NoPeersAvailable.class);
         try (InputStream body = tagbahn.httpUri().resolve("v1/members").toURL().openStream()) {
             assertThat(new String(body.readAllBytes(), StandardCharsets.UTF_8)).contains("under-test");
         }

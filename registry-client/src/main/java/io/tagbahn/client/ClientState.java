@@ -1,0 +1,30 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.client;
+
+import io.tagbahn.annotation.Internal;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * What a client carries from one test to the next, for the JUnit extension.
+ *
+ * @hidden
+ */
+@Internal
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know the tag @hidden
+public final class ClientState {
+
+    private ClientState() {}
+
+    /** Returns a snapshot of the registrations that a client and its views renew. */
+    public static List<Registration> registrations(RegistryClient client) {
+        List<Registration> open = new ArrayList<>();
+        client.runtime().forEachRegistration((namespace, registration) -> open.add(registration));
+        return open;
+    }
+
+    /** Forgets the results of earlier lookups. */
+    public static void clearCache(RegistryClient client) {
+        client.runtime().clearCache();
+    }
+}
