@@ -91,6 +91,15 @@ test('a name finds only that service, even in a fallback', async () => {
   assert.throws(() => nobody.pick(), NoInstances);
 });
 
+test('pick gives a canary its share', async () => {
+  const client = open();
+  await client.register('ledger', ADDRESS, { id: 'stable', weight: 190 });
+  await client.register('ledger', ADDRESS, { id: 'canary', weight: 10 });
+  const result = await client.discover('ledger');
+  const picks = Array.from({ length: 100_000 }, () => result.pick().id).filter((id) => id === 'canary').length;
+  assert.ok(Math.abs(picks - 5000) < 1000, `the canary was picked ${picks} times`);
+});
+
 test('pick takes preferred, then near instances by weight', async () => {
   const [east, west] = ['east', 'west'].map((zone) => open({ locality: { zone } }));
   await east.register('cards', ADDRESS, { id: 'near' });

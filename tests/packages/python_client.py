@@ -83,6 +83,14 @@ class ClientTest(unittest.TestCase):
         until(lambda: watch.result.instances == (found,))
         self.assertRaises(NoInstances, client.discover("nobody").pick)
 
+    def test_pick_gives_a_canary_its_share(self):
+        client = self.client()
+        client.register("ledger", ADDRESS, id="stable", weight=190)
+        client.register("ledger", ADDRESS, id="canary", weight=10)
+        result = client.discover("ledger")
+
+        self.assertAlmostEqual(5000, sum(result.pick().id == "canary" for _ in range(100_000)), delta=1000)
+
     def test_pick_takes_preferred_then_near_instances_by_weight(self):
         east, west = (self.client(locality=Locality(zone=zone)) for zone in ("east", "west"))
         east.register("cards", ADDRESS, id="near")
