@@ -29,6 +29,7 @@ final class GuidesIT {
                 "docs/guides/ontologies.md",
                 "docs/guides/taxonomy.md",
                 "docs/guides/router.md",
+                "docs/guides/release-gradually.md",
                 "docs/guides/find-out-why.md",
             })
     void examplesPrintWhatThePageShows(String page) throws IOException {

@@ -67,7 +67,7 @@ public final class RouterOptions {
     @Option(
             names = "--balance",
             paramLabel = "MODE",
-            description = "Choose the nearest instance with spare capacity (nearest, the default), or any (random).")
+            description = "Choose by weight among the nearest instances (nearest, the default), or among all (random).")
     private Balance balance = Balance.NEAREST;
 
     @Option(
