@@ -307,6 +307,18 @@ public final class Closure {
         return of == at || terms.narrower(of).distance(at) >= 0;
     }
 
+    /**
+     * Returns whether a term matches the same query terms under another closure, in every position of a tag.
+     *
+     * @hidden
+     */
+    @Internal
+    public boolean agreesWith(Closure other, Iri term) {
+        return knows(term) == other.knows(term)
+                && matchedBy(term).equals(other.matchedBy(term))
+                && matchedByPredicate(term).equals(other.matchedByPredicate(term));
+    }
+
     /** Returns whether any other term {@linkplain #isUnder is under} this one. */
     public boolean coversOthers(Iri term) {
         int node = node(term);

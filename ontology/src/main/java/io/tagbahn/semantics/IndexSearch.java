@@ -60,6 +60,17 @@ final class IndexSearch {
         List<TagPattern> patterns = closure.concepts().resolve(query.pattern());
         List<String> diagnostics = diagnostics(query.pattern(), patterns.get(0));
         List<Scored> best = bestFirst(query, patterns, limit);
+        List<String> nearMisses = best.isEmpty() ? nearMisses(query, patterns) : List.of();
+        diagnostics.addAll(nearMisses);
+        return result(query, best, diagnostics, nearMisses);
+    }
+
+    MatchResult matchAll(MatchQuery query) {
+        List<TagPattern> patterns = closure.concepts().resolve(query.pattern());
+        return result(query, bestFirst(query, patterns, Integer.MAX_VALUE), List.of(), List.of());
+    }
+
+    private MatchResult result(MatchQuery query, List<Scored> best, List<String> diagnostics, List<String> nearMisses) {
         List<Match> matches = new ArrayList<>(best.size());
         Set<String> serviceNames = new HashSet<>();
         for (Scored each : best) {
@@ -68,8 +79,6 @@ final class IndexSearch {
                 serviceNames.add(each.match().tag());
             }
         }
-        List<String> nearMisses = best.isEmpty() ? nearMisses(query, patterns) : List.of();
-        diagnostics.addAll(nearMisses);
         return new MatchResult(matches, diagnostics, nearMisses, serviceNames);
     }
 

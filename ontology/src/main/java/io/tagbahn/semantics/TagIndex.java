@@ -154,6 +154,11 @@ public final class TagIndex {
         }
     }
 
+    /** Like {@link #match}, without the query's limit and without the diagnostics, which take long if nothing matches. */
+    public MatchResult matchAll(MatchQuery query) {
+        return search(WorkLimit.NONE).matchAll(query);
+    }
+
     /** Returns whether any tag matches. An unknown or ambiguous short name matches nothing. */
     public boolean hasMatch(MatchQuery query) {
         return search(WorkLimit.NONE).hasMatch(query);

@@ -1,7 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.callers;
 
+import io.tagbahn.model.ImportMetadata;
 import io.tagbahn.model.Instance;
+import io.tagbahn.model.InstanceId;
+import io.tagbahn.model.InstanceQuery;
 import io.tagbahn.model.Namespace;
 import io.tagbahn.model.Scope;
 import io.tagbahn.model.Tag;
@@ -13,11 +16,13 @@ import io.tagbahn.server.access.Permissions;
 import io.tagbahn.server.access.Principal;
 import io.tagbahn.server.inference.MeaningSince;
 import io.tagbahn.server.inference.QueryForecast;
+import io.tagbahn.server.store.InstanceView;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -26,6 +31,7 @@ import java.util.Set;
 import java.util.function.IntPredicate;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * Answers questions from instances in memory, under a closure that need not be active. Instances that differ only in what filters look at form a
@@ -44,12 +50,30 @@ public final class Replay {
     /** Instances that have the same entries. */
     public record Group(Namespace namespace, String service, List<String> tags, Standing standing) {}
 
+    /** A fallback list passes over unconfirmed copies, so they form groups of their own. */
+    private record Key(Group group, boolean isUnconfirmed) {}
+
+    /** The instances of a group. */
+    private static final class Members {
+        /** Stands for the group in a lookup. Its id is the group's number. */
+        final InstanceView proxy;
+
+        /** Empty if no question has a filter. */
+        final List<Instance> instances = new ArrayList<>(0);
+
+        int count;
+
+        Members(int number, Instance first) {
+            this.proxy = new InstanceView(first.withId(new InstanceId(Integer.toString(number))));
+        }
+    }
+
     private record View(Namespace namespace, Closure closure) {}
 
     private final boolean hasFilters;
     private final List<Group> groups = new ArrayList<>();
-    /** The instances of each group. One stands for all if no question has a filter. */
-    private final Map<Group, List<Instance>> members = new HashMap<>();
+    private final List<Members> members = new ArrayList<>();
+    private final Map<Key, Members> byKey = new HashMap<>();
 
     private final Map<Namespace, Map<String, List<Integer>>> byEntry = new HashMap<>();
     private final Map<Namespace, Map<String, List<Integer>>> byFoldedService = new HashMap<>();
@@ -65,17 +89,22 @@ public final class Replay {
 
     public void add(Instance instance, List<String> tags, Standing standing) {
         Group group = new Group(instance.namespace(), instance.serviceName().value(), tags, standing);
-        List<Instance> instances = members.computeIfAbsent(group, first -> new ArrayList<>(1));
-        if (instances.isEmpty()) {
-            Integer number = groups.size();
-            groups.add(group);
-            put(byEntry, group.namespace(), group.service(), number);
-            put(byFoldedService, group.namespace(), folded(group.service()), number);
-            tags.forEach(tag -> put(byEntry, group.namespace(), tag, number));
+        Members known = byKey.computeIfAbsent(
+                new Key(group, ImportMetadata.isUnconfirmed(instance)), first -> newGroup(group, instance));
+        known.count++;
+        if (hasFilters) {
+            known.instances.add(instance);
         }
-        if (instances.isEmpty() || hasFilters) {
-            instances.add(instance);
-        }
+    }
+
+    private Members newGroup(Group group, Instance first) {
+        Integer number = groups.size();
+        groups.add(group);
+        members.add(new Members(number, first));
+        put(byEntry, group.namespace(), group.service(), number);
+        put(byFoldedService, group.namespace(), folded(group.service()), number);
+        group.tags().forEach(tag -> put(byEntry, group.namespace(), tag, number));
+        return members.get(number);
     }
 
     private static <K> void put(Map<K, Map<String, List<Integer>>> index, K scope, String name, Integer group) {
@@ -93,6 +122,30 @@ public final class Replay {
         return groups.get(number);
     }
 
+    /** Returns all groups, by number. */
+    public List<Group> groups() {
+        return Collections.unmodifiableList(groups);
+    }
+
+    /** Returns an instance that stands for a group. Its id is not that of a real instance. */
+    public InstanceView proxy(int group) {
+        return members.get(group).proxy;
+    }
+
+    /** Returns how many instances of a group meet the conditions. */
+    public long count(int group, Where where) {
+        Members all = members.get(group);
+        return where.conditions().isEmpty()
+                ? all.count
+                : all.instances.stream().filter(where::accepts).count();
+    }
+
+    /** Returns the service names and tags of a namespace. */
+    public Set<String> entries(Namespace namespace) {
+        return Collections.unmodifiableSet(
+                byEntry.getOrDefault(namespace, Map.of()).keySet());
+    }
+
     /**
      * Returns the groups that a question finds in one namespace. It does not check the question's permission.
      *
@@ -102,33 +155,78 @@ public final class Replay {
      */
     public BitSet matches(
             Question question, Namespace namespace, Closure closure, Principal caller, Set<Standing> standings) {
+        return matches(question, MeaningSince.NOW, namespace, closure, caller, standings);
+    }
+
+    /** Like {@link #matches(Question, Namespace, Closure, Principal, Set)}, for a watch, whose terms outlive their concepts. */
+    public BitSet matches(
+            Question question,
+            MeaningSince since,
+            Namespace namespace,
+            Closure closure,
+            Principal caller,
+            Set<Standing> standings) {
         View view = new View(namespace, closure);
         BitSet counted = byStandings.computeIfAbsent(
                 standings,
                 first -> setOf(IntStream.range(0, groups.size())
                         .filter(group -> standings.contains(group(group).standing()))));
         Where where = question.selector().where();
+        IntPredicate isCandidate = group -> counted.get(group) && meets(group, where);
         if (question instanceof Question.Query query) {
-            BitSet candidates = where.conditions().isEmpty()
-                    ? counted
-                    : setOf(counted.stream().filter(group -> meets(group, where)));
-            return forecast(view, caller).query(query.query(), MeaningSince.NOW, candidates);
+            return setOf(
+                    numbers(forecast(view, caller, isCandidate).query(withOnlyTagCondition(query.query()), since)));
         }
         List<String> required = question.selector().entries();
-        return setOf(unfiltered(question, view, caller)
-                .filter(counted::get)
-                .filter(group -> meets(group, where) && required.stream().allMatch(entry -> has(group(group), entry))));
+        IntStream found = question instanceof Question.Semantic semantic
+                ? numbers(forecast(view, caller, group -> true).matches(semantic.query(), since))
+                : unfiltered(question, view, caller);
+        return setOf(found.filter(isCandidate)
+                .filter(group -> required.stream().allMatch(entry -> has(group(group), entry))));
+    }
+
+    /** Returns the groups that the {@code not} terms of a query exclude in one namespace. */
+    public BitSet excluded(
+            InstanceQuery query, MeaningSince since, Namespace namespace, Closure closure, Principal caller) {
+        return setOf(numbers(
+                forecast(new View(namespace, closure), caller, group -> true).excluded(query, since)));
+    }
+
+    /** A group meets the other conditions if any of its instances does, which its proxy cannot show. */
+    private static InstanceQuery withOnlyTagCondition(InstanceQuery query) {
+        if (query.where().conditions().isEmpty()) {
+            return query;
+        }
+        Where tag = query.where()
+                .tag()
+                .map(only -> new Where(Map.of("tag", only.spelling())))
+                .orElse(Where.NONE);
+        return new InstanceQuery(
+                query.all(),
+                query.any(),
+                query.not(),
+                query.prefer(),
+                tag,
+                query.substitutes(),
+                query.explain(),
+                query.limit(),
+                query.near(),
+                query.mode(),
+                query.rank());
+    }
+
+    private static IntStream numbers(Stream<InstanceView> proxies) {
+        return proxies.mapToInt(proxy -> Integer.parseInt(proxy.instance().id().value()));
     }
 
     private IntStream unfiltered(Question question, View view, Principal caller) {
         IntPredicate isVisible = group -> isVisible(group(group), view.closure(), caller);
         if (question instanceof Question.Entries exact) {
             return exact.entries().stream().flatMapToInt(entry -> under(view, caller, entry));
-        } else if (question instanceof Question.Semantic semantic) {
-            return forecast(view, caller).matches(semantic.query(), MeaningSince.NOW).stream();
         } else if (question instanceof Question.DnsLabel dns) {
             return dns.resolve(view.closure().concepts()).stream()
-                    .flatMapToInt(query -> forecast(view, caller).matches(query, MeaningSince.NOW).stream());
+                    .flatMapToInt(query ->
+                            numbers(forecast(view, caller, group -> true).matches(query, MeaningSince.NOW)));
         } else if (question instanceof Question.Service service) {
             return get(byFoldedService, view.namespace(), folded(service.name()))
                     .filter(group -> service.anyCase() || group(group).service().equals(service.name()))
@@ -199,7 +297,7 @@ public final class Replay {
                 .filter(group -> isVisible.test(group(group).service()));
     }
 
-    private QueryForecast forecast(View view, Principal caller) {
+    private QueryForecast forecast(View view, Principal caller, IntPredicate isCandidate) {
         TagIndex index = indexes.computeIfAbsent(
                 view,
                 first -> TagIndex.of(
@@ -209,14 +307,15 @@ public final class Replay {
                                 .toList()));
         return new QueryForecast(
                 index,
-                (entry, role) -> under(view, caller, entry)
-                        .filter(group -> role == QueryForecast.Role.NAME_OR_TAG
-                                || group(group).service().equals(entry)));
+                entry -> under(view, caller, entry)
+                        .filter(isCandidate)
+                        .mapToObj(this::proxy)
+                        .toList());
     }
 
     private boolean meets(int group, Where where) {
         return where.conditions().isEmpty()
-                || members.getOrDefault(group(group), List.of()).stream().anyMatch(where::accepts);
+                || members.get(group).instances.stream().anyMatch(where::accepts);
     }
 
     private static boolean has(Group group, String entry) {

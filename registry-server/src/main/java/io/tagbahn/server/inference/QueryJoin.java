@@ -153,6 +153,13 @@ final class QueryJoin {
         return rows;
     }
 
+    /** Returns the clauses that no instance meets even on their own. */
+    List<QueryPlan.Clause> missingClauses() {
+        return plan.clauses().stream()
+                .filter(clause -> rows(List.of(clause)).isEmpty())
+                .toList();
+    }
+
     /** Returns an upper bound on the rows that the join of all clauses builds. */
     long rowsMax() {
         return plan.clauses().stream().mapToLong(this::size).min().orElse(0);

@@ -20,7 +20,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
@@ -66,8 +65,7 @@ final class QueryLookup {
     private final List<String> unmet = new ArrayList<>();
     private @Nullable Relevance relevance;
 
-    /** The ancestors to which each term has been widened, by the index of the term. */
-    private final Map<Integer, List<ResolvedTerm.Ancestor>> widened = new HashMap<>();
+    private final Substitutes substitutes;
 
     /** The fingerprints of which one instance's record has been requested. */
     private final Set<Long> sampled = new HashSet<>();
@@ -84,6 +82,7 @@ final class QueryLookup {
         this.engine = engine;
         this.reads = reads.get();
         this.exclusionReads = reads.get();
+        this.substitutes = new Substitutes(plan, this.reads, hits, this::join);
         this.records = records;
         this.passed = plan.excluded().isEmpty() ? null : passed.get();
         this.deadlineNanos = deadlineNanos;
@@ -188,8 +187,8 @@ final class QueryLookup {
     private CompletionStage<List<List<Hit>>> readAgain(TermReads again) {
         List<CompletionStage<List<Hit>>> found = new ArrayList<>();
         for (ResolvedTerm term : plan.terms()) {
-            found.add(TermReads.concatenated(List.of(
-                    again.read(List.of(term)), again.readUnder(term, widened.getOrDefault(found.size(), List.of())))));
+            found.add(TermReads.concatenated(
+                    List.of(again.read(List.of(term)), again.readUnder(term, substitutes.widenedTo(found.size())))));
         }
         found.add(again.read(plan.excluded()));
         return TermReads.inOrder(found);
@@ -222,15 +221,16 @@ final class QueryLookup {
 
     private CompletionStage<List<QueryJoin.Row>> afterNoMatch() {
         checkNothingIsHidden();
-        return compute(size(), this::missingClauses).thenCompose(missing -> {
-            missing.forEach(clause -> unmet.add(describe(clause)));
-            if (!plan.query().substitutes()) {
-                return CompletableFuture.completedFuture(new ArrayList<>());
-            }
-            // A deep hierarchy takes too long for an event loop.
-            return engine.submit(deadlineNanos, () -> ancestors(missing.isEmpty() ? plan.clauses() : missing))
-                    .thenCompose(ancestors -> widen(ancestors, 1));
-        });
+        return compute(size(), () -> new QueryJoin(plan, hits, excluded, null).missingClauses())
+                .thenCompose(missing -> {
+                    missing.forEach(clause -> unmet.add(describe(clause)));
+                    if (!plan.query().substitutes()) {
+                        return CompletableFuture.completedFuture(new ArrayList<>());
+                    }
+                    // A deep hierarchy takes too long for an event loop.
+                    return engine.submit(deadlineNanos, () -> substitutes.ancestors(missing))
+                            .thenCompose(ancestors -> substitutes.find(ancestors));
+                });
     }
 
     /** Call this if no instance matches, because missing data may be the reason. */
@@ -240,54 +240,12 @@ final class QueryLookup {
         }
     }
 
-    /** Returns the clauses that no instance meets even on their own. */
-    private List<QueryPlan.Clause> missingClauses() {
-        return plan.clauses().stream()
-                .filter(clause -> rows(List.of(clause)).isEmpty())
-                .toList();
-    }
-
     private String describe(QueryPlan.Clause clause) {
         String filters = (plan.query().where().conditions().isEmpty() ? "" : " and the 'where' conditions")
                 + (plan.excluded().isEmpty() ? "" : " without matching a 'not' term");
         return plan.terms().subList(clause.from(), clause.to()).stream()
                 .map(ResolvedTerm::text)
                 .collect(Collectors.joining(" or ", "no instance matches ", filters));
-    }
-
-    /** Returns the ancestors of the clauses' terms, by the index of the term. */
-    private Map<Integer, List<ResolvedTerm.Ancestor>> ancestors(List<QueryPlan.Clause> clauses) {
-        Map<Integer, List<ResolvedTerm.Ancestor>> ancestors = new TreeMap<>();
-        for (QueryPlan.Clause clause : clauses) {
-            for (int term = clause.from(); term < clause.to(); term++) {
-                ancestors.put(term, plan.terms().get(term).ancestors(plan.closure()));
-            }
-        }
-        return ancestors;
-    }
-
-    /** Widens the terms to their ancestors at the given distance, and further until some instance matches. */
-    private CompletionStage<List<QueryJoin.Row>> widen(Map<Integer, List<ResolvedTerm.Ancestor>> ancestors, int steps) {
-        if (ancestors.values().stream().flatMap(List::stream).noneMatch(ancestor -> ancestor.steps() >= steps)) {
-            return CompletableFuture.completedFuture(new ArrayList<>());
-        }
-        List<Integer> terms = List.copyOf(ancestors.keySet());
-        List<CompletionStage<List<Hit>>> wider = new ArrayList<>();
-        ancestors.forEach((term, above) -> {
-            List<ResolvedTerm.Ancestor> next =
-                    above.stream().filter(ancestor -> ancestor.steps() == steps).toList();
-            widened.computeIfAbsent(term, first -> new ArrayList<>()).addAll(next);
-            wider.add(reads.readUnder(plan.terms().get(term), next));
-        });
-        return TermReads.inOrder(wider)
-                .thenCompose(found -> {
-                    for (int i = 0; i < terms.size(); i++) {
-                        hits.get(terms.get(i)).addAll(found.get(i));
-                    }
-                    return join();
-                })
-                .thenCompose(
-                        rows -> rows.isEmpty() ? widen(ancestors, steps + 1) : CompletableFuture.completedFuture(rows));
     }
 
     // ------------------------------------------------------------ the result

@@ -18,19 +18,30 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** A {@link TermSource} over a few whole records. Its stages are complete when it returns them. Not thread-safe. */
+/** A {@link TermSource} over whole records in memory. Its stages are complete when it returns them. Not thread-safe. */
 final class RecordSource implements TermSource {
 
     private final Closure closure;
     private final Visibility visibility;
     private final Map<String, List<InstanceView>> byEntry = new LinkedHashMap<>();
+    private final Function<String, List<InstanceView>> instances;
     private @Nullable TagIndex index;
 
     RecordSource(Closure closure, Visibility visibility) {
         this.closure = closure;
         this.visibility = visibility;
+        this.instances = entry -> byEntry.getOrDefault(entry, List.of());
+    }
+
+    /** Creates a source over records that are already indexed, of which the caller may see all that it is given. */
+    RecordSource(TagIndex index, Function<String, List<InstanceView>> instances) {
+        this.closure = index.closure();
+        this.visibility = Visibility.ALL;
+        this.instances = instances;
+        this.index = index;
     }
 
     /** Adds an instance with its plain entries. Call before the first read. */
@@ -41,7 +52,7 @@ final class RecordSource implements TermSource {
 
     @Override
     public CompletionStage<LookupResult> find(String entry) {
-        List<InstanceView> peers = byEntry.getOrDefault(entry, List.of());
+        List<InstanceView> peers = instances.apply(entry);
         return CompletableFuture.completedFuture(
                 new LookupResult(List.of(peers), Optional.empty(), false, true, Set.of()));
     }
@@ -50,10 +61,9 @@ final class RecordSource implements TermSource {
     public CompletionStage<SemanticLookupResult> matchAll(MatchQuery query) {
         List<SemanticLookupResult.Found> found = new ArrayList<>();
         if (!closure.concepts().resolveOrNothing(query.pattern()).isEmpty()) {
-            MatchResult result = index().tryMatch(query, Integer.MAX_VALUE, Integer.MAX_VALUE)
-                    .orElseThrow();
+            MatchResult result = index().matchAll(query);
             for (Match match : result.matches()) {
-                List<InstanceView> peers = byEntry.getOrDefault(match.tag(), List.of()).stream()
+                List<InstanceView> peers = instances.apply(match.tag()).stream()
                         .filter(peer -> result.admits(match, peer.instance()))
                         .toList();
                 if (!peers.isEmpty()) {
