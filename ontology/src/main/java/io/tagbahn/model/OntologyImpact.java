@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What uploading or removing an ontology changes for the services, tokens and open watches of all namespaces.
+ * What uploading or removing an ontology changes for the services, tokens and callers of all namespaces.
  *
  * @param breaking whether any change is breaking, even one that is omitted or hidden, or the report is incomplete
  * @param changes breaking changes first
@@ -39,8 +39,8 @@ public record OntologyImpact(boolean breaking, List<Change> changes, int omitted
      *
      * @param kind one of the constants of this class; a later release may add kinds
      * @param namespace empty if the change belongs to no namespace
-     * @param concept the concept's name, or the name that stops resolving; empty for a watch
-     * @param query the query of the watch that changes
+     * @param concept the concept's name, or the name that stops resolving; empty for a watch, a lookup or a registration
+     * @param query the query of the watch or lookup that changes
      * @param summary the change as a sentence
      * @param remedy how to avoid a breaking change, as a sentence
      * @param renamedTo the new concept that probably replaces a removed one, and so should list it under {@code was}
@@ -62,11 +62,17 @@ public record OntologyImpact(boolean breaking, List<Change> changes, int omitted
         /** A name no longer resolves to its concept. Always breaking. */
         public static final String NAME_AMBIGUOUS = "name-ambiguous";
 
-        /** A lookup of the concept no longer finds some services. Always breaking. */
+        /** A lookup of the concept, or of a registered tag, no longer finds some services. Always breaking. */
         public static final String SERVICES_LOST = "services-lost";
 
         /** The result of an open watch changes. Breaking if it loses an instance, or gains one that it excludes. */
         public static final String WATCH_CHANGED = "watch-changed";
+
+        /** A recorded lookup gets another result. Breaking if it fails, loses a service, or gains one that it excludes. */
+        public static final String LOOKUP_CHANGED = "lookup-changed";
+
+        /** A token that may register a live instance could not register it again. Always breaking. */
+        public static final String REGISTRATION_DENIED = "registration-denied";
 
         /** A lookup of the concept also finds some services. Never breaking. */
         public static final String SERVICES_GAINED = "services-gained";
@@ -75,9 +81,9 @@ public record OntologyImpact(boolean breaking, List<Change> changes, int omitted
     /**
      * Those whom a change affects. Each list is sorted.
      *
-     * @param tokens the ids of the tokens that are limited to the concept, if the caller may list tokens
+     * @param tokens the ids of the tokens that are limited to the concept or are denied, if the caller may list tokens
      * @param watches the queries of the open watches that name the concept
-     * @param callers the names that the callers of the watches gave
+     * @param callers the callers of the watches and lookups
      * @param omitted the number of entries that were left out of the lists
      */
     public record Affected(

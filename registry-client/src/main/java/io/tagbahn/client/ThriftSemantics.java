@@ -195,7 +195,7 @@ final class ThriftSemantics implements SemanticNode {
         if (compressed) {
             query.setContentEncoding(GZIP);
         }
-        if (options.ifSafe()) {
+        if (options.ifSafe() || options.callersSince().isPresent()) {
             ChangeOntologyQuery change = new ChangeOntologyQuery(query.getIri())
                     .setDocument(query.bufferForDocument())
                     .setMediaType(query.getMediaType())
@@ -270,6 +270,7 @@ final class ThriftSemantics implements SemanticNode {
 
     private CompletionStage<OntologyReceipt> change(
             ChangeOntologyQuery query, ChangeOptions options, CallContext context) {
+        options.callersSince().ifPresent(period -> query.setCallersSinceMillis(period.toMillis()));
         query.setDryRun(options.dryRun()).setIfSafe(options.ifSafe()).setContext(WireContext.toWire(context));
         return node.call(
                 "changeOntology",

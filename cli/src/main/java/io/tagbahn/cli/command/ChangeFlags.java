@@ -4,11 +4,14 @@ package io.tagbahn.cli.command;
 import io.tagbahn.cli.console.Environment;
 import io.tagbahn.cli.console.ExitCode;
 import io.tagbahn.model.ChangeOptions;
+import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.OntologyImpact;
 import io.tagbahn.model.OntologyReceipt;
 import io.tagbahn.model.RegistryFault;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /** The options that decide whether an upload or removal of an ontology is applied. */
@@ -27,6 +30,12 @@ final class ChangeFlags {
             description = "Apply a breaking change without asking. Only a terminal asks.")
     private boolean yes;
 
+    @Option(
+            names = "--callers-since",
+            paramLabel = "DURATION",
+            description = "How far back lookups count in the impact report. Default: one day.")
+    private @Nullable Duration callersSince;
+
     /** The impact that a question has already shown. */
     private Optional<OntologyImpact> shown = Optional.empty();
 
@@ -36,17 +45,17 @@ final class ChangeFlags {
 
     /** Returns true if a registry that cannot report the impact may simply apply the change. */
     boolean needsNoReport() {
-        return !dryRun && !ifSafe;
+        return !dryRun && !ifSafe && callersSince == null;
     }
 
     /** Sends a change. On a terminal, one that is not safe is sent again once the user has confirmed it. */
     OntologyReceipt send(Environment environment, Function<ChangeOptions, OntologyReceipt> change) {
         if (dryRun || ifSafe || yes || !environment.out().isInteractive()) {
-            return change.apply(new ChangeOptions(dryRun, ifSafe));
+            return change.apply(options(dryRun, ifSafe));
         }
         OntologyReceipt attempt;
         try {
-            attempt = change.apply(ChangeOptions.IF_SAFE);
+            attempt = change.apply(options(false, true));
         } catch (RegistryFault e) {
             if (!e.isUnknownMethod()) {
                 throw e;
@@ -58,7 +67,15 @@ final class ChangeFlags {
         }
         shown = attempt.impact();
         shown.ifPresent(impact -> ImpactOutput.print(environment.out(), impact));
-        return environment.confirm("Apply this change?") ? change.apply(ChangeOptions.APPLY) : attempt;
+        return environment.confirm("Apply this change?") ? change.apply(options(false, false)) : attempt;
+    }
+
+    private ChangeOptions options(boolean isDryRun, boolean isIfSafe) {
+        try {
+            return new ChangeOptions(isDryRun, isIfSafe, Optional.ofNullable(callersSince));
+        } catch (InvalidArgument e) {
+            throw e.at("--callers-since");
+        }
     }
 
     /** Returns what became of the change, for the first line of the output. */
@@ -74,7 +91,7 @@ final class ChangeFlags {
         if (dryRun && receipt.impact().isEmpty()) {
             environment.printWarning("the node runs an earlier release, which does not report the impact");
         } else if (dryRun && receipt.impact().equals(Optional.of(OntologyImpact.NONE))) {
-            environment.out().line("No service, token or open watch is affected.");
+            environment.out().line("No service, token or caller is affected.");
         } else if (!receipt.impact().equals(shown)) {
             receipt.impact().ifPresent(impact -> ImpactOutput.print(environment.out(), impact));
         }

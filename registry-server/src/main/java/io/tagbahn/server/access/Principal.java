@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 public final class Principal {
 
     /** Every caller, if tokens are not required. */
-    static final Principal OPEN = new Principal(
+    public static final Principal OPEN = new Principal(
             new Identity("open", null, List.of(new TokenRule(Token.ALL_SCOPES, List.of(), TokenLimits.NONE)), null),
             Namespace.DEFAULT);
 

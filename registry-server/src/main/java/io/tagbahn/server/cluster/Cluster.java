@@ -211,6 +211,11 @@ public final class Cluster implements AutoCloseable {
         return ownership.checkpointMark();
     }
 
+    /** See {@link Ownership#mayLackLeases}. */
+    public boolean mayLackLeases() {
+        return ownership.mayLackLeases();
+    }
+
     /** Returns this node's ownership state, for the features that are built on the cluster. */
     public Ownership ownership() {
         return ownership;

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.impact;
 
-import io.tagbahn.model.Instance;
-import io.tagbahn.model.InstanceStatus;
 import io.tagbahn.model.Iri;
 import io.tagbahn.model.Namespace;
 import io.tagbahn.model.OntologyImpact.Affected;
@@ -10,35 +8,23 @@ import io.tagbahn.model.OntologyImpact.Change;
 import io.tagbahn.model.Tag;
 import io.tagbahn.semantics.Closure;
 import io.tagbahn.semantics.Concepts;
-import io.tagbahn.server.watch.OpenWatch;
+import io.tagbahn.server.callers.Replay;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Finds the concepts that are removed, that gain or lose services, or whose names stop resolving. */
+/** Reports the concepts that are removed, and the names that stop resolving. */
 final class ConceptImpact {
 
     private static final Comparator<Iri> BY_IRI = Comparator.comparing(Iri::value);
-
-    /**
-     * The terms through which the instances of one service offer concepts.
-     *
-     * @param before those of its available instances
-     * @param used those of all its instances, and the terms of their statements
-     */
-    private record OfferedConcepts(Set<String> before, Set<String> after, Set<String> used) {
-        OfferedConcepts() {
-            this(new HashSet<>(2), new HashSet<>(2), new HashSet<>(2));
-        }
-    }
 
     private final Closure closureBefore;
     private final Closure closureAfter;
@@ -46,99 +32,57 @@ final class ConceptImpact {
     private final Concepts after;
     private final ConceptUsers users;
     private final Findings findings;
-    private final Runnable checkDeadline;
+    private final Comparison comparison;
     private final Set<Iri> existing = new TreeSet<>(BY_IRI);
     private final Set<Iri> removed;
-    private final Map<Namespace, Map<String, OfferedConcepts>> services = new HashMap<>();
 
-    ConceptImpact(
-            Closure before,
-            Closure after,
-            List<OpenWatch> watches,
-            Reviewer reviewer,
-            Findings findings,
-            Runnable checkDeadline) {
-        this.closureBefore = before;
-        this.closureAfter = after;
-        this.before = before.concepts();
-        this.after = after.concepts();
-        this.users = new ConceptUsers(this.before, watches, reviewer);
+    ConceptImpact(Comparison comparison, ConceptUsers users, Findings findings) {
+        this.comparison = comparison;
+        this.closureBefore = comparison.before();
+        this.closureAfter = comparison.after();
+        this.before = closureBefore.concepts();
+        this.after = closureAfter.concepts();
+        this.users = users;
         this.findings = findings;
-        this.checkDeadline = checkDeadline;
-        existing.addAll(this.before.allNamed());
-        Set<Iri> remaining = this.after.allNamed();
+        existing.addAll(before.allNamed());
+        Set<Iri> remaining = after.allNamed();
         this.removed = existing.stream()
                 .filter(concept -> !remaining.contains(concept))
                 .collect(Collectors.toSet());
     }
 
-    void add(Instance instance, List<String> tags, InstanceStatus status) {
-        String service = instance.serviceName().value();
-        OfferedConcepts offers = services.computeIfAbsent(instance.namespace(), first -> new HashMap<>())
-                .computeIfAbsent(service, first -> new OfferedConcepts());
-        Set<String> terms = before.advertisedTerms(service, tags);
-        if (status == InstanceStatus.UP) {
-            offers.before().addAll(terms);
-            offers.after().addAll(after.advertisedTerms(service, tags));
-        }
-        if (!removed.isEmpty()) {
-            offers.used().addAll(terms);
-            tags.stream()
-                    .filter(tag -> tag.startsWith("<"))
-                    .flatMap(statement -> Closure.termsOf(Tag.parse(statement)).stream())
-                    .forEach(term -> offers.used().add(term.substring(1, term.length() - 1)));
-        }
-    }
-
     void report() {
         existing.stream().filter(concept -> !removed.contains(concept)).forEach(this::checkNames);
-        Map<Iri, Map<Namespace, Names>> servicesOfRemoved = new HashMap<>();
-        new TreeMap<>(services).forEach((namespace, offers) -> compare(namespace, offers, servicesOfRemoved));
+        if (removed.isEmpty()) {
+            return;
+        }
+        Map<Iri, Map<Namespace, Set<String>>> services = servicesOfRemoved();
         List<Iri> sorted = existing.stream().filter(removed::contains).toList();
         Map<Iri, Iri> renames = RenameSuggestions.of(sorted, closureBefore, closureAfter);
         for (Iri concept : sorted) {
-            checkDeadline.run();
-            reportRemoved(
-                    concept,
-                    servicesOfRemoved.getOrDefault(concept, Map.of()),
-                    Optional.ofNullable(renames.get(concept)));
+            comparison.checkDeadline();
+            reportRemoved(concept, services.getOrDefault(concept, Map.of()), Optional.ofNullable(renames.get(concept)));
         }
     }
 
-    // ------------------------------------------------------------ services
+    // ------------------------------------------------------------ removed concepts
 
-    private void compare(
-            Namespace namespace,
-            Map<String, OfferedConcepts> byService,
-            Map<Iri, Map<Namespace, Names>> servicesOfRemoved) {
-        Map<Iri, Names> lost = new TreeMap<>(BY_IRI);
-        Map<Iri, Names> gained = new TreeMap<>(BY_IRI);
-        new TreeMap<>(byService).forEach((service, offers) -> {
-            checkDeadline.run();
-            Set<Iri> old = before.namedThrough(offers.before());
-            Set<Iri> next = after.namedThrough(offers.after());
-            onlyIn(old, next)
-                    .forEach(concept ->
-                            lost.computeIfAbsent(concept, first -> new Names()).add(service));
-            onlyIn(next, old)
-                    .forEach(concept -> gained.computeIfAbsent(concept, first -> new Names())
-                            .add(service));
-            removedAmong(offers.used())
-                    .forEach(concept -> servicesOfRemoved
-                            .computeIfAbsent(concept, first -> new HashMap<>())
-                            .computeIfAbsent(namespace, first -> new Names())
-                            .add(service));
-        });
-        lost.forEach((concept, names) -> reportLost(namespace, concept, names));
-        gained.forEach((concept, names) -> reportGained(namespace, concept, names));
-    }
-
-    /** Leaves out removed concepts, and former names that only repeat what happens to their concept. */
-    private Stream<Iri> onlyIn(Set<Iri> concepts, Set<Iri> others) {
-        return concepts.stream()
-                .filter(concept -> !others.contains(concept) && !removed.contains(concept))
-                .filter(concept -> before.renamedTo(concept).isEmpty()
-                        || !before.renamedTo(concept).equals(after.renamedTo(concept)));
+    /** Returns the services that are under each removed concept, or that have a statement about a term under it. */
+    private Map<Iri, Map<Namespace, Set<String>>> servicesOfRemoved() {
+        Map<Iri, Map<Namespace, Set<String>>> services = new HashMap<>();
+        for (Replay.Group group : comparison.replay().groups()) {
+            comparison.checkDeadline();
+            Set<String> terms = before.advertisedTerms(group.service(), group.tags());
+            group.tags().stream()
+                    .filter(tag -> tag.startsWith("<"))
+                    .flatMap(statement -> Closure.termsOf(Tag.parse(statement)).stream())
+                    .forEach(term -> terms.add(term.substring(1, term.length() - 1)));
+            removedAmong(terms)
+                    .forEach(concept -> services.computeIfAbsent(concept, first -> new HashMap<>())
+                            .computeIfAbsent(group.namespace(), first -> new HashSet<>())
+                            .add(group.service()));
+        }
+        return services;
     }
 
     /** A service uses a former name only if it is registered under that very name. */
@@ -150,47 +94,13 @@ final class ConceptImpact {
                 .distinct();
     }
 
-    private void reportLost(Namespace namespace, Iri concept, Names lost) {
-        String name = before.nameOf(concept);
-        Names tokens = users.tokens(concept, namespace);
-        findings.add(new Change(
-                Change.SERVICES_LOST,
-                true,
-                Optional.of(namespace.name()),
-                Optional.of(name),
-                Optional.empty(),
-                Dependents.of(lost, tokens).affected(),
-                "'" + name + "' no longer finds " + lost.phrase("service", "services") + "."
-                        + (tokens.isEmpty()
-                                ? ""
-                                : " That narrows the reach of " + tokens.phrase("token", "tokens") + "."),
-                Optional.of("Keep " + (lost.count() == 1 ? "the service" : "the services") + " under '" + name
-                        + "' until no caller looks there."),
-                Optional.empty()));
-    }
-
-    private void reportGained(Namespace namespace, Iri concept, Names gained) {
-        String name = after.nameOf(concept);
-        findings.add(new Change(
-                Change.SERVICES_GAINED,
-                false,
-                Optional.of(namespace.name()),
-                Optional.of(name),
-                Optional.empty(),
-                Dependents.of(gained, new Names()).affected(),
-                "'" + name + "' gains " + gained.phrase("service", "services") + ".",
-                Optional.empty(),
-                Optional.empty()));
-    }
-
-    // ------------------------------------------------------------ removed concepts
-
     /** Reports one change for each namespace that uses the concept, and one without a namespace for all that remains. */
-    private void reportRemoved(Iri concept, Map<Namespace, Names> servicesByNamespace, Optional<Iri> successor) {
+    private void reportRemoved(Iri concept, Map<Namespace, Set<String>> servicesByNamespace, Optional<Iri> successor) {
         Set<Namespace> namespaces = new TreeSet<>(servicesByNamespace.keySet());
-        namespaces.addAll(users.watchingNamespaces(concept));
+        namespaces.addAll(users.askingNamespaces(concept));
         for (Namespace namespace : namespaces) {
-            Dependents found = users.in(namespace, concept, servicesByNamespace.getOrDefault(namespace, new Names()));
+            Dependents found =
+                    users.in(namespace, concept, Names.of(servicesByNamespace.getOrDefault(namespace, Set.of())));
             findings.add(
                     removal(concept, Optional.of(namespace), found, Optional.of("by " + found.phrase()), successor));
         }
@@ -248,13 +158,20 @@ final class ConceptImpact {
     // ------------------------------------------------------------ names
 
     private void checkNames(Iri concept) {
-        checkDeadline.run();
+        comparison.checkDeadline();
         Stream.of(
                         List.of(Concepts.shortName(concept)),
                         before.prefixedName(concept).stream().toList(),
                         before.synonyms(concept))
                 .flatMap(List::stream)
                 .distinct()
+                // DNS asks in lower case. That spelling matters only if it does not share the fate of the name.
+                .flatMap(name -> {
+                    String label = name.toLowerCase(Locale.ROOT);
+                    return name.indexOf(':') >= 0 || after.candidates(label).equals(after.candidates(name))
+                            ? Stream.of(name)
+                            : Stream.of(name, label);
+                })
                 .filter(name -> before.candidates(name).equals(List.of(concept)))
                 .forEach(name -> checkName(name, concept));
     }

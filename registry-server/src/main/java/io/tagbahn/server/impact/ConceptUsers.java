@@ -6,11 +6,8 @@ import io.tagbahn.model.Namespace;
 import io.tagbahn.model.TokenInfo;
 import io.tagbahn.model.TokenRule;
 import io.tagbahn.semantics.Concepts;
-import io.tagbahn.server.access.Grants;
-import io.tagbahn.server.access.Principal;
 import io.tagbahn.server.watch.OpenWatch;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -18,32 +15,35 @@ import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** The tokens and open watches that name each concept. */
+/** The tokens, open watches and broken lookups that name each concept. */
 final class ConceptUsers {
 
     private static final Pattern BETWEEN_TERMS = Pattern.compile("[<>\\s]+");
 
     private record Limit(TokenInfo token, TokenRule rule) {}
 
-    private final Principal caller;
+    private final Reviewer reviewer;
     private final Map<Iri, List<Limit>> limits = new HashMap<>();
     private final Map<String, List<OpenWatch>> watchesByIri = new HashMap<>();
+    private final Map<String, List<LookupImpact.Broken>> lookupsByIri = new HashMap<>();
 
-    ConceptUsers(Concepts concepts, List<OpenWatch> watches, Reviewer reviewer) {
-        this.caller = reviewer.caller();
+    ConceptUsers(Concepts concepts, List<OpenWatch> watches, List<LookupImpact.Broken> lookups, Reviewer reviewer) {
+        this.reviewer = reviewer;
         for (TokenInfo token : reviewer.tokens()) {
             for (TokenRule rule : token.effectiveRules()) {
                 rule.limits().concepts().forEach(concept -> add(limits, concept, new Limit(token, rule)));
             }
         }
-        for (OpenWatch watch : watches) {
-            WatchText.terms(watch.target()).stream()
-                    .flatMap(term -> Stream.concat(Stream.of(term), BETWEEN_TERMS.splitAsStream(term)))
-                    .flatMap(word -> Stream.concat(
-                            Stream.of(word), concepts.candidates(word).stream().map(Iri::value)))
-                    .distinct()
-                    .forEach(iri -> add(watchesByIri, iri, watch));
-        }
+        watches.forEach(watch -> iris(watch.target().terms(), concepts).forEach(iri -> add(watchesByIri, iri, watch)));
+        lookups.forEach(lookup -> iris(lookup.terms(), concepts).forEach(iri -> add(lookupsByIri, iri, lookup)));
+    }
+
+    private static Stream<String> iris(List<String> terms, Concepts concepts) {
+        return terms.stream()
+                .flatMap(term -> Stream.concat(Stream.of(term), BETWEEN_TERMS.splitAsStream(term)))
+                .flatMap(word -> Stream.concat(
+                        Stream.of(word), concepts.candidates(word).stream().map(Iri::value)))
+                .distinct();
     }
 
     private static <K, V> void add(Map<K, List<V>> map, K key, V value) {
@@ -63,11 +63,23 @@ final class ConceptUsers {
                         .toList()),
                 Names.of(watches.stream()
                         .flatMap(watch -> watch.callers().stream())
+                        .toList()),
+                Names.of(lookups(concept)
+                        .filter(lookup -> lookup.namespace().equals(namespace))
+                        .flatMap(lookup -> lookup.callers().stream())
                         .toList()));
     }
 
-    List<Namespace> watchingNamespaces(Iri concept) {
-        return watches(concept).map(OpenWatch::namespace).distinct().toList();
+    List<Namespace> askingNamespaces(Iri concept) {
+        return Stream.concat(
+                        watches(concept).map(OpenWatch::namespace),
+                        lookups(concept).map(LookupImpact.Broken::namespace))
+                .distinct()
+                .toList();
+    }
+
+    private Stream<LookupImpact.Broken> lookups(Iri concept) {
+        return lookupsByIri.getOrDefault(concept.value(), List.of()).stream();
     }
 
     private Stream<OpenWatch> watches(Iri concept) {
@@ -85,19 +97,8 @@ final class ConceptUsers {
     }
 
     private Names tokens(Iri concept, Predicate<TokenRule> isSelected) {
-        Names ids = new Names();
-        limits.getOrDefault(concept, List.of()).stream()
+        return reviewer.ids(limits.getOrDefault(concept, List.of()).stream()
                 .filter(limit -> isSelected.test(limit.rule()))
-                .map(Limit::token)
-                .distinct()
-                .sorted(Comparator.comparing(TokenInfo::id))
-                .forEach(token -> {
-                    if (Grants.mayList(caller, token)) {
-                        ids.add(token.id());
-                    } else {
-                        ids.addHidden();
-                    }
-                });
-        return ids;
+                .map(Limit::token));
     }
 }

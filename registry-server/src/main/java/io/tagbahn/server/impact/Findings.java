@@ -27,7 +27,9 @@ final class Findings {
             Change.CONCEPT_REMOVED,
             Change.NAME_AMBIGUOUS,
             Change.SERVICES_LOST,
+            Change.REGISTRATION_DENIED,
             Change.WATCH_CHANGED,
+            Change.LOOKUP_CHANGED,
             Change.SERVICES_GAINED);
 
     private record Section(boolean breaking, String kind) {}

@@ -7,24 +7,47 @@ import io.tagbahn.model.OntologyImpact;
 import io.tagbahn.model.Overloaded;
 import io.tagbahn.model.Scope;
 import io.tagbahn.semantics.Closure;
+import io.tagbahn.semantics.ConceptHistory;
+import io.tagbahn.server.callers.ClusterLookups;
+import io.tagbahn.server.callers.Replay;
 import io.tagbahn.server.watch.ClusterWatches;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 
 /** Builds one impact report: pass it every registration, and then ask for the report. Not thread-safe. */
 public final class ImpactAnalysis {
+    /** The version of the change under review: later than any other, and earlier than a lookup's. */
+    private static final long VERSION = Long.MAX_VALUE - 1;
 
+    private final Closure before;
+    private final Closure after;
+    private final ClusterWatches open;
+    private final Reviewer reviewer;
+    private final Runnable checkDeadline;
     private final Findings findings;
-    private final ConceptImpact concepts;
-    private final WatchImpact watches;
+    private final LookupImpact lookups;
+    private final Replay replay;
 
     /** @param checkDeadline is called between steps, and ends the analysis by throwing {@link Overloaded} */
     public ImpactAnalysis(
-            Closure before, Closure after, ClusterWatches open, Reviewer reviewer, Runnable checkDeadline) {
+            Closure before,
+            Closure after,
+            ClusterWatches open,
+            ClusterLookups recorded,
+            Reviewer reviewer,
+            Runnable checkDeadline) {
+        this.before = before;
+        this.after = after;
+        this.open = open;
+        this.reviewer = reviewer;
+        this.checkDeadline = checkDeadline;
         this.findings =
                 new Findings(namespace -> reviewer.caller().in(namespace).isUnlimited(Scope.READ));
-        this.concepts = new ConceptImpact(before, after, open.watches(), reviewer, findings, checkDeadline);
-        this.watches = new WatchImpact(before, after, open.watches(), reviewer, findings, checkDeadline);
+        this.lookups = new LookupImpact(open.watches(), recorded.lookups(), reviewer);
+        this.replay = new Replay(lookups.questions());
         open.gaps().forEach(findings::addGap);
+        recorded.incomplete().forEach(findings::addGap);
     }
 
     /**
@@ -33,10 +56,8 @@ public final class ImpactAnalysis {
      * @param status the effective status
      */
     public void add(Instance instance, List<String> tags, InstanceStatus status) {
-        concepts.add(instance, tags, status);
-        if (status == InstanceStatus.UP) {
-            watches.add(instance, tags);
-        }
+        replay.add(
+                instance, tags, status == InstanceStatus.UP ? Replay.Standing.AVAILABLE : Replay.Standing.UNAVAILABLE);
     }
 
     /** Notes, as a sentence, something that could not be checked. */
@@ -46,11 +67,31 @@ public final class ImpactAnalysis {
 
     public OntologyImpact report() {
         try {
-            concepts.report();
-            watches.report();
+            Set<String> entries = new HashSet<>();
+            replay.groups().stream()
+                    .map(Replay.Group::namespace)
+                    .distinct()
+                    .forEach(namespace -> entries.addAll(replay.entries(namespace)));
+            Comparison comparison = new Comparison(replay, before, withHistory(entries), checkDeadline);
+            ConceptUsers users =
+                    new ConceptUsers(before.concepts(), open.watches(), lookups.report(comparison, findings), reviewer);
+            new ConceptImpact(comparison, users, findings).report();
+            ChangedTerms changed = new ChangedTerms(comparison, entries);
+            new ServiceImpact(comparison, changed, users, reviewer, findings).report();
+            new RegistrationImpact(comparison, changed, reviewer).report(findings);
         } catch (Overloaded e) {
             findings.addGap("The check ran out of time; repeat it with a longer timeout.");
         }
         return findings.report();
+    }
+
+    /** Returns the new closure with the history as it will be once the change is recorded. Only watches and tokens consult it. */
+    private Closure withHistory(Set<String> entries) {
+        if (open.watches().isEmpty() && reviewer.tokens().isEmpty()) {
+            return after;
+        }
+        ConceptHistory history = before.history().copy();
+        history.record(before, after, VERSION, () -> open.termsInUse(entries, reviewer.tokens(), true));
+        return after.withHistory(history);
     }
 }

@@ -2,8 +2,8 @@
 package io.tagbahn.server.impact;
 
 import io.tagbahn.model.Where;
+import io.tagbahn.server.callers.Question;
 import io.tagbahn.server.watch.WatchTarget;
-import java.util.List;
 
 /** Spells out the query of a watch. */
 final class WatchText {
@@ -12,14 +12,16 @@ final class WatchText {
 
     private WatchText() {}
 
-    /** Returns the terms that the ontologies give a meaning. An exact lookup has none. */
-    static List<String> terms(WatchTarget target) {
+    /** Returns what a watch asks. */
+    static Question question(WatchTarget target) {
         if (target instanceof WatchTarget.Query query) {
-            return WatchTarget.Query.terms(query.query());
+            return new Question.Query(query.query());
         }
-        return target instanceof WatchTarget.Semantic semantic
-                ? List.of(semantic.query().pattern().spelling())
-                : List.of();
+        if (target instanceof WatchTarget.Semantic semantic) {
+            return new Question.Semantic(semantic.query(), semantic.selector());
+        }
+        WatchTarget.Entries exact = (WatchTarget.Entries) target;
+        return new Question.Entries(exact.entries(), exact.where());
     }
 
     /** Returns the query in the notation of log lines, such as {@code all[payment] not[voucher]}. */
@@ -28,7 +30,7 @@ final class WatchText {
         if (target instanceof WatchTarget.Query query) {
             text = query.query().toString();
         } else if (target instanceof WatchTarget.Semantic semantic) {
-            text = "concept" + terms(target) + conditions(semantic.selector().where());
+            text = "concept" + target.terms() + conditions(semantic.selector().where());
         } else {
             WatchTarget.Entries exact = (WatchTarget.Entries) target;
             text = "tags" + exact.entries() + conditions(exact.where());

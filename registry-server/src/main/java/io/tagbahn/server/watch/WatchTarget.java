@@ -25,6 +25,11 @@ public sealed interface WatchTarget {
     /** Returns what the readers may see, and in which namespaces they look. */
     Visibility visibility();
 
+    /** Returns the changes of the ontologies that the terms outlive. */
+    default MeaningSince since() {
+        return MeaningSince.NOW;
+    }
+
     /** Returns the terms that the ontologies give a meaning. An exact lookup has none. */
     default List<String> terms() {
         return List.of();

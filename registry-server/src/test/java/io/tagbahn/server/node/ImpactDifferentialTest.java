@@ -77,7 +77,7 @@ final class ImpactDifferentialTest {
             String oldYaml = taxonomy.yaml();
             List<String> oldNames = taxonomy.names();
             Set<String> oldFormerNames = taxonomy.formerNames();
-            taxonomy.change();
+            taxonomy.change(3);
             String context = "seed " + SEED + ", round " + round + ", from\n" + oldYaml + "to\n" + taxonomy.yaml();
             Map<String, Set<String>> before = lookups(oldNames);
             List<Watch> watches = openWatches(round, oldNames, taxonomy.names());
@@ -158,13 +158,8 @@ final class ImpactDifferentialTest {
                     concept, concept, "t" + random.nextInt(RandomTaxonomy.TAGS), "<urn:x:s> a <" + concept + ">"));
             putJson(
                     "/v1/instances/i" + i + "?ns=" + NAMESPACES.get(i % 4 == 0 ? 1 : 0),
-                    "{'service':'s%d','host':'10.0.0.1','port':%d,'tags':['%s'],'status':'%s','metadata':{'v':'%d'},'leaseMillis':3600000}"
-                            .formatted(
-                                    random.nextInt(RandomTaxonomy.SERVICES),
-                                    i + 1,
-                                    tag,
-                                    i % 7 == 6 ? "DRAINING" : "UP",
-                                    i % 2));
+                    "{'service':'s%d','host':'10.0.0.1','port':%d,'tags':['%s'],'metadata':{'v':'%d'},'leaseMillis':3600000}"
+                            .formatted(random.nextInt(RandomTaxonomy.SERVICES), i + 1, tag, i % 2));
         }
     }
 
@@ -179,11 +174,12 @@ final class ImpactDifferentialTest {
         Map<String, Set<String>> found = new TreeMap<>();
         for (String namespace : NAMESPACES) {
             for (String name : names) {
-                String path = "/v1/matches?fallback=false&ns=" + namespace + "&concept=" + name;
+                String path = "/v1/matches?ns=" + namespace + "&concept=" + name;
                 found.put(
                         namespace + " " + name,
                         new TreeSet<>(
-                                until(first, first.request(path), all -> true).findValuesAsText("service")));
+                                until(first, first.request(path).header("tagbahn-caller-kind", "person"), all -> true)
+                                        .findValuesAsText("service")));
             }
         }
         return found;
@@ -226,15 +222,20 @@ final class ImpactDifferentialTest {
                     }
                     Set<String> old = before.getOrDefault(key, Set.of());
                     Set<String> next = after.getOrDefault(key, old);
-                    assertThat(services(impact, "services-lost", key))
+                    // A namespace that only repeats the change of its fallback is left out.
+                    boolean isListed = !services(impact, "services-lost", key).isEmpty()
+                            || !services(impact, "services-gained", key).isEmpty();
+                    boolean isSame = old.equals(next);
+                    String listed = isListed || isSame ? key : "default " + name;
+                    assertThat(services(impact, "services-lost", listed))
                             .as("lost by %s, %s", key, context)
                             .isEqualTo(without(old, next));
-                    assertThat(services(impact, "services-gained", key))
+                    assertThat(services(impact, "services-gained", listed))
                             .as("gained by %s, %s", key, context)
                             .isEqualTo(without(next, old));
                     if (!after.containsKey(key)) {
-                        // It also lists services that are only draining.
-                        assertThat(services(impact, "concept-removed", key))
+                        assertThat(Stream.of(key, "default " + name)
+                                        .flatMap(each -> services(impact, "concept-removed", each).stream()))
                                 .as("users of %s, %s", key, context)
                                 .containsAll(old);
                     }
@@ -292,11 +293,12 @@ final class ImpactDifferentialTest {
     private void assertWatch(JsonNode impact, Watch watch, String context) {
         List<JsonNode> changes = IntStream.range(0, impact.get("changes").size())
                 .mapToObj(impact.get("changes")::get)
-                .filter(change ->
-                        change.has("query") && texts(change.get("callers")).contains(watch.caller()))
+                .filter(change -> change.get("kind").asText().equals("watch-changed")
+                        && texts(change.get("callers")).contains(watch.caller()))
                 .toList();
         String version = cluster.at("n2").status().getOntologyVersion();
-        second.get(watch.path()); // a new reader makes the node run the query again at once
+        second.send(second.request(
+                watch.path() + "&waitMillis=0&token=other")); // a new reader makes the node run the query again at once
         JsonNode result = until(
                 second,
                 poll(watch, 0),

@@ -17,8 +17,6 @@ final class RandomTaxonomy {
     static final int SERVICES = 10;
     static final int TAGS = 3;
 
-    private static final int EDITS_PER_CHANGE = 3;
-
     private static final class Concept {
         String name;
         final List<Concept> parents = new ArrayList<>();
@@ -67,8 +65,8 @@ final class RandomTaxonomy {
     }
 
     /** Adds, moves, refills, renames and removes concepts. The first one stays, so that some name always lasts. */
-    void change() {
-        for (int edit = 0; edit < EDITS_PER_CHANGE; edit++) {
+    void change(int edits) {
+        for (int edit = 0; edit < edits; edit++) {
             Concept concept = concepts.get(1 + random.nextInt(concepts.size() - 1));
             switch (random.nextInt(7)) {
                 case 0, 1 -> move(concept);

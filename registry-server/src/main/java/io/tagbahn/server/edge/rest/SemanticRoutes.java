@@ -44,7 +44,7 @@ final class SemanticRoutes {
     /** The parameters of a semantic query. */
     static final Set<String> QUERY = Set.of("concept", "statement", "mode", "subjects", "explain", "limit", "near");
 
-    private static final Set<String> CHANGE = Set.of("dryRun", "ifSafe");
+    private static final Set<String> CHANGE = Set.of("dryRun", "ifSafe", "callersSinceMillis");
 
     private final QueryService queries;
     private final ExplanationService explanations;
@@ -174,7 +174,7 @@ final class SemanticRoutes {
     }
 
     private static ChangeOptions options(HttpCall call) {
-        return new ChangeOptions(call.flag("dryRun"), call.flag("ifSafe"));
+        return new ChangeOptions(call.flag("dryRun"), call.flag("ifSafe"), call.millis("callersSinceMillis"));
     }
 
     /** A request without parameters gets no receipt, because its clients expect the status 204. */

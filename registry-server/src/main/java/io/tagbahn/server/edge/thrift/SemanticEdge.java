@@ -28,6 +28,7 @@ import io.tagbahn.wire.WireDiscovery;
 import io.tagbahn.wire.WireOntology;
 import io.tagbahn.wire.WireSemantics;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -143,7 +144,12 @@ final class SemanticEdge {
 
     private CompletionStage<OntologyReceipt> change(ChangeOntologyQuery query, RpcCall call) {
         Iri iri = WireOntology.iri(query.getIri());
-        ChangeOptions options = new ChangeOptions(query.isDryRun(), query.isIfSafe());
+        ChangeOptions options = new ChangeOptions(
+                query.isDryRun(),
+                query.isIfSafe(),
+                query.isSetCallersSinceMillis()
+                        ? Optional.of(Duration.ofMillis(query.getCallersSinceMillis()))
+                        : Optional.empty());
         CallContext context = admission.admittedWithAddress(query.getContext(), call);
         if (query.isRemove()) {
             if (query.isSetDocument() || query.isSetMediaType() || query.isSetContentEncoding()) {

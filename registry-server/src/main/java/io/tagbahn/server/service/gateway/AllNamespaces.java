@@ -3,12 +3,14 @@ package io.tagbahn.server.service.gateway;
 
 import io.tagbahn.model.DegradedReason;
 import io.tagbahn.model.Namespace;
+import io.tagbahn.model.NamespaceInfo;
 import io.tagbahn.model.OntologyImpact;
 import io.tagbahn.model.Scope;
 import io.tagbahn.model.StoreKeys;
 import io.tagbahn.semantics.Closure;
 import io.tagbahn.server.access.Permissions;
 import io.tagbahn.server.access.Principal;
+import io.tagbahn.server.callers.ClusterLookups;
 import io.tagbahn.server.impact.ImpactAnalysis;
 import io.tagbahn.server.impact.Reviewer;
 import io.tagbahn.server.watch.ClusterWatches;
@@ -19,9 +21,12 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -44,7 +49,7 @@ public final class AllNamespaces {
 
     private static final Logger log = LoggerFactory.getLogger(AllNamespaces.class);
 
-    /** How long a node that hangs can delay a change before the report goes without its watches. */
+    /** How long a node that hangs can delay a change before the report goes without its watches and lookups. */
     private static final Duration WATCHES_TIMEOUT = Duration.ofSeconds(10);
 
     private final RequestGuard guard;
@@ -83,21 +88,42 @@ public final class AllNamespaces {
      * Reports the impact of replacing the active closure, as the caller may see it. What cannot be read by the deadline
      * makes the report incomplete.
      *
+     * @param callersSince how far back recorded lookups count
      * @param executor does the analysis, which must not run on an event loop
      */
     public CompletionStage<OntologyImpact> impact(
-            Closure before, Closure after, Executor executor, long deadlineNanos) {
+            Closure before, Closure after, Duration callersSince, Executor executor, long deadlineNanos) {
         if (before.version().equals(after.version())) {
             return CompletableFuture.completedFuture(OntologyImpact.NONE);
         }
         long nowNanos = guard.nanoTime();
         long watchesDeadlineNanos = nowNanos + Math.min(WATCHES_TIMEOUT.toNanos(), (deadlineNanos - nowNanos) / 2);
-        Reviewer reviewer = new Reviewer(caller, guard.access().validTokens(), guard.access()::byId);
+        Map<Namespace, List<Namespace>> fallbacks = guard.namespaces().all().stream()
+                .collect(Collectors.toMap(NamespaceInfo::name, NamespaceInfo::fallback));
+        boolean areFallbacksCurrent =
+                !guard.namespaces().areInUse() || guard.namespaces().isCurrent();
+        Reviewer reviewer = new Reviewer(caller, guard.access().validTokens(), guard.access()::byId, fallbacks);
+        CompletionStage<ClusterLookups> recorded = guard.callers()
+                .collect(
+                        Set.of(), OptionalLong.of(guard.epochMillis() - callersSince.toMillis()), watchesDeadlineNanos);
         return ClusterWatches.collect(
                         guard.data().cluster().view(), guard.data().watchPeers(), watchesDeadlineNanos)
-                .thenApplyAsync(
-                        watches -> new ImpactAnalysis(
-                                before, after, watches, reviewer, () -> guard.checkDeadline(deadlineNanos)),
+                .thenCombineAsync(
+                        recorded,
+                        (watches, lookups) -> {
+                            ImpactAnalysis analysis = new ImpactAnalysis(
+                                    before,
+                                    after,
+                                    watches,
+                                    lookups,
+                                    reviewer,
+                                    () -> guard.checkDeadline(deadlineNanos));
+                            if (!areFallbacksCurrent) {
+                                analysis.addGap(
+                                        "The fallback lists may be outdated, because this node has not caught up with a majority.");
+                            }
+                            return analysis;
+                        },
                         executor)
                 .thenCompose(analysis ->
                         scan(analysis, executor, deadlineNanos).thenApplyAsync(ImpactAnalysis::report, executor))
@@ -109,6 +135,10 @@ public final class AllNamespaces {
     }
 
     private CompletionStage<ImpactAnalysis> scan(ImpactAnalysis analysis, Executor executor, long deadlineNanos) {
+        if (guard.data().cluster().mayLackLeases()) {
+            analysis.addGap(
+                    "Some registrations may be missing, because services have not had a lease's time to register again since a restart or failure.");
+        }
         RegistrationReader reader = RegistrationReader.ofAll(guard.data().cluster());
         return reader.forEach(
                         registration -> {

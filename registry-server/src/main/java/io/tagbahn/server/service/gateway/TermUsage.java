@@ -43,7 +43,8 @@ public record TermUsage(Cluster cluster, PeerLookup<WatchPeer> watchPeers, Acces
                         },
                         ForkJoinPool.commonPool(),
                         deadlineNanos)
-                .handle((reason, error) -> error == null && reason != DegradedReason.INCOMPLETE);
+                .handle((reason, error) ->
+                        error == null && reason != DegradedReason.INCOMPLETE && !cluster.mayLackLeases());
         return ClusterWatches.collect(cluster.view(), watchPeers, deadlineNanos)
                 .thenCombine(
                         hasAllEntries,

@@ -63,6 +63,7 @@ public final class OntologyService {
      */
     static final int DRAFTS_MAX = 2;
 
+    private static final Duration CALLERS_SINCE_DEFAULT = Duration.ofDays(1);
     private static final Duration DRAFTS_RETRY = Duration.ofMillis(500);
 
     /** The maximum number of warnings in a receipt. */
@@ -243,7 +244,11 @@ public final class OntologyService {
             Change change, Closure before, Closure after, AllNamespaces allNamespaces) {
         long nowNanos = guard.nanoTime();
         return allNamespaces.impact(
-                before, after, change.repository()::execute, nowNanos + (change.deadlineNanos() - nowNanos) / 2);
+                before,
+                after,
+                change.options().callersSince().orElse(CALLERS_SINCE_DEFAULT),
+                change.repository()::execute,
+                nowNanos + (change.deadlineNanos() - nowNanos) / 2);
     }
 
     private CompletionStage<OntologyReceipt> conclude(

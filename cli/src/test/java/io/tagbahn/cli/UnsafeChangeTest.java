@@ -1,0 +1,165 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.cli;
+
+import static io.tagbahn.cli.TestingShop.PATIENCE;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.tagbahn.cli.TestingRun.Outcome;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Changes that break a caller or a deployment indirectly, which {@code --if-safe} must refuse. Each test has a taxonomy of its own. */
+final class UnsafeChangeTest {
+    @TempDir
+    private static Path folder;
+
+    private static TestingShop shop;
+
+    @BeforeAll
+    static void start() {
+        shop = new TestingShop(folder, Map.of("compat.consul", "true", "compat.eureka", "true"));
+        shop.succeed("namespace create base");
+        shop.succeed("namespace create prod --fallback base");
+        shop.succeed("namespace create legacy");
+    }
+
+    @AfterAll
+    static void stop() {
+        shop.close();
+    }
+
+    private static Outcome check(TestingShop at, String options, String name, String concepts) throws IOException {
+        String yaml = "ontology: https://" + name + ".example/ns\nprefix: " + name + "\nconcept-tags: true\nconcepts:\n"
+                + concepts.indent(2);
+        Path file = Files.writeString(Files.createTempFile(folder, name, ".yaml"), yaml);
+        return TestingShop.run(at.node(), at.root(), "ontology put --dry-run --if-safe" + options, file.toString());
+    }
+
+    private static String refusal(String name, String concepts) throws IOException {
+        Outcome outcome = check(shop, "", name, concepts);
+        assertThat(outcome.exitCode()).as("%s", outcome).isEqualTo(2);
+        assertThat(outcome.err()).contains("the change is breaking");
+        return outcome.out();
+    }
+
+    private static void register(String namespace, String service) {
+        shop.succeed("register --once --ttl 1h --address 127.0.0.1:1 --namespace " + namespace + " --name " + service
+                + " --id " + service);
+    }
+
+    private static String get(String path) throws Exception {
+        return shop.get("http://127.0.0.1:" + shop.node().httpPort() + path);
+    }
+
+    @Test
+    void formerNameIsInUseWhileAProgramAsksForIt() throws Exception {
+        shop.put("post", "letter-mail: {was: mail, services: letters}");
+        register("default", "letters");
+        String dropped = "letter-mail: {services: letters}";
+        shop.succeed("discover --concept mail");
+        assertThat(check(shop, "", "post", dropped).exitCode())
+                .as("a person's lookup does not count")
+                .isZero();
+
+        assertThat(get("/v1/health/service/mail?consistent")).contains("letters");
+
+        assertThat(refusal("post", dropped))
+                .contains(
+                        "The former name 'mail' is removed, but is still used by lookups of the caller",
+                        "The consul lookup mail of the caller",
+                        "loses the service letters.");
+        await().atMost(PATIENCE)
+                .until(() ->
+                        check(shop, " --callers-since 1ms", "post", dropped).exitCode() == 0);
+        assertThat(check(shop, " --callers-since 36d", "post", dropped).err()).contains("--callers-since", "35 days");
+    }
+
+    @Test
+    void readerOfEurekasRegistryMayUseAnyName() throws Exception {
+        shop.put("rail", "train: {was: railway, services: sleepers}");
+        register("legacy", "sleepers");
+        await().atMost(PATIENCE).until(() -> get("/ns/legacy/eureka/apps").contains("railway"));
+
+        assertThat(refusal("rail", "train: {services: sleepers}"))
+                .contains("no longer lists the service sleepers under the concept railway");
+    }
+
+    @Test
+    void newServiceThatEndsAFallbackIsBreaking() throws IOException {
+        shop.put("pay", "payment: {services: cards}");
+        register("base", "cards");
+        register("prod", "coupons");
+
+        assertThat(refusal("pay", "payment: {services: [cards, coupons]}"))
+                .contains("[prod] 'payment' no longer finds the service cards.", "uses a fallback only while");
+    }
+
+    @Test
+    void drainedInstancesCount() throws IOException {
+        shop.put("data", "database: {services: postgres}");
+        register("default", "postgres");
+        shop.succeed("set-status postgres draining");
+
+        assertThat(refusal("data", "database: {services: postgress}"))
+                .contains("'database' no longer finds the service postgres.");
+    }
+
+    @Test
+    void inverseThatATokenDoesNotCoverIsBreaking() throws IOException {
+        String ns = "https://till.example/ns#";
+        shop.put("till", "checkout:");
+        String token = shop.token("register concept=checkout");
+        String statement = "<" + ns + "checkout> <" + ns + "accepts> <" + ns + "EUR>";
+        assertThat(TestingShop.run(
+                                shop.node(),
+                                token,
+                                "register --once --ttl 1h --name tills --address 127.0.0.1:1 --tag",
+                                statement)
+                        .exitCode())
+                .isZero();
+        Path inverse = Files.writeString(folder.resolve("inverse.ttl"), """
+                @prefix owl: <http://www.w3.org/2002/07/owl#> .
+                <https://till.example/inverse> a owl:Ontology .
+                <%saccepts> owl:inverseOf <%sacceptedBy> .
+                """.formatted(ns, ns));
+
+        Outcome refused = TestingShop.run(shop.node(), shop.root(), "ontology put --if-safe", inverse.toString());
+
+        assertThat(refused.exitCode()).isEqualTo(2);
+        assertThat(refused.out())
+                .contains("The service tills could no longer register with the token " + token.split("_", 3)[1]);
+    }
+
+    @Test
+    void dnsLabelAndRegisteredNameMustKeepTheirMeaning() throws IOException {
+        shop.put("upper", "Stock:");
+        shop.put("first", "shelf:");
+        register("default", "bins");
+
+        assertThat(refusal("lower", "stock:"))
+                .contains("The name 'stock' resolves to the concept lower:stock instead of upper:Stock.");
+        assertThat(refusal("twins", "Bins:\nBINS:"))
+                .contains("The registered name 'bins' becomes ambiguous in queries.");
+    }
+
+    @Test
+    void reportIsIncompleteWhileARestartedNodeMayLackInstances(@TempDir Path own) throws IOException {
+        try (TestingShop alone = new TestingShop(own, Map.of("lease.checkpoint", "false", "lease.default", "1h"))) {
+            alone.put("shop", "payment: {services: cards}");
+            alone.succeed("register --once --ttl 1h --address 127.0.0.1:1 --name cards");
+            alone.restart();
+
+            Outcome outcome = check(alone, " --json", "shop", "payment:");
+
+            assertThat(outcome.exitCode()).isEqualTo(2);
+            assertThat(outcome.out()).contains("\"breaking\":true", "registrations may be missing");
+        }
+    }
+}

@@ -1,0 +1,85 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.server.impact;
+
+import io.tagbahn.model.Iri;
+import io.tagbahn.model.ServiceName;
+import io.tagbahn.model.Statement;
+import io.tagbahn.model.Tag;
+import io.tagbahn.semantics.Closure;
+import io.tagbahn.server.access.Permissions;
+import io.tagbahn.server.callers.Replay;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/** Tells which registered tags a change may affect, so that the report need not ask about the others. In doubt, it says that it may. */
+final class ChangedTerms {
+    private final Closure before;
+    private final Closure after;
+
+    /** The registered tags and service names that match other queries afterwards. */
+    private final Set<String> changedEntries = new HashSet<>();
+
+    /** The query terms that those match, before or after, in N-Triples syntax. */
+    private final Set<String> affectedTerms = new HashSet<>();
+
+    /** @param entries the registered tags and service names of all namespaces */
+    ChangedTerms(Comparison comparison, Set<String> entries) {
+        this.before = comparison.before();
+        this.after = comparison.after();
+        Map<Iri, Boolean> agreeing = new HashMap<>();
+        for (String entry : entries) {
+            comparison.checkDeadline();
+            Tag tag = Tag.parse(entry);
+            List<Iri> terms = terms(tag, before);
+            if (!terms.equals(terms(tag, after))
+                    || !terms.stream()
+                            .allMatch(
+                                    term -> agreeing.computeIfAbsent(term, first -> before.agreesWith(after, term)))) {
+                changedEntries.add(entry);
+                affectedTerms.addAll(before.termsAnswered(tag));
+                affectedTerms.addAll(after.termsAnswered(tag));
+            }
+        }
+    }
+
+    /** Returns the terms through which the ontologies give a tag its meaning, for lookups or for a token's limits. */
+    private static List<Iri> terms(Tag tag, Closure closure) {
+        String text = tag.spelling();
+        List<Iri> terms = new ArrayList<>(closure.plainNames().terms(text));
+        terms.addAll(closure.concepts().namedByTag(text));
+        terms.addAll(closure.history().namedByTag(text, Permissions.NEW_REGISTRATION, closure));
+        if (tag instanceof Iri iri) {
+            terms.add(iri);
+        } else if (tag instanceof Statement statement) {
+            terms.add(statement.subject());
+            terms.add(statement.predicate());
+            if (statement.object() instanceof Iri object) {
+                terms.add(object);
+            }
+        }
+        return terms;
+    }
+
+    boolean mayChangeMeaningOf(Replay.Group group) {
+        return changedEntries.contains(group.service()) || group.tags().stream().anyMatch(changedEntries::contains);
+    }
+
+    /** Returns whether a query for a registered tag or service name may find other instances. */
+    boolean mayChangeLookupOf(String entry) {
+        Tag tag = Tag.parse(entry);
+        if (!(tag instanceof ServiceName)) {
+            return Closure.termsOf(tag).stream().anyMatch(affectedTerms::contains)
+                    || !after.concepts().candidates(entry).isEmpty();
+        }
+        // Otherwise a word finds only what has that very name or tag.
+        return !after.concepts().candidates(entry).isEmpty()
+                || Stream.of(before, after)
+                        .anyMatch(closure ->
+                                closure.plainNames().terms(entry).stream().anyMatch(closure::coversOthers));
+    }
+}

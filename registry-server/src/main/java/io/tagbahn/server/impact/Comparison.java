@@ -1,0 +1,205 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.server.impact;
+
+import io.tagbahn.model.InvalidArgument;
+import io.tagbahn.model.Namespace;
+import io.tagbahn.model.NotReady;
+import io.tagbahn.model.Unauthorized;
+import io.tagbahn.semantics.Closure;
+import io.tagbahn.semantics.Concepts;
+import io.tagbahn.server.access.Principal;
+import io.tagbahn.server.callers.Question;
+import io.tagbahn.server.callers.Replay;
+import io.tagbahn.server.callers.Replay.Standing;
+import io.tagbahn.server.cluster.read.LookupResult;
+import io.tagbahn.server.inference.Fallback;
+import io.tagbahn.server.inference.MeaningSince;
+import io.tagbahn.server.inference.Visibility;
+import io.tagbahn.server.store.InstanceView;
+import java.util.BitSet;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+
+/**
+ * Asks a question under the closures before and after a change, with its caller's token and fallback list. Not thread-safe.
+ *
+ * <p>It asks as if all instances were available, because those that are not will return. It also asks for the available ones alone, because
+ * an instance that is down does not keep a lookup from its fallback.
+ */
+final class Comparison {
+    private static final Set<Standing> ALL = Set.of(Standing.values());
+    private static final Set<Standing> AVAILABLE = Set.of(Standing.AVAILABLE);
+
+    /**
+     * @param namespaces the caller's namespace, followed by the fallback list if it applies
+     * @param since {@link MeaningSince#NOW} unless this is an open watch
+     */
+    record Request(Question question, List<Namespace> namespaces, Principal holder, MeaningSince since) {}
+
+    /** @param failure why the request fails, as a clause */
+    private record Answer(BitSet groups, Optional<String> failure) {}
+
+    /** A namespace as {@link Fallback} knows it. The replay applies the token's limits. */
+    private record Place(Namespace namespace) implements Visibility {
+        @Override
+        public List<InstanceView> visible(String entry, List<InstanceView> peers) {
+            return peers;
+        }
+    }
+
+    private static final Answer UNRESOLVED = new Answer(new BitSet(), Optional.of("a name in it no longer resolves"));
+
+    private final Replay replay;
+    private final Closure before;
+    private final Closure after;
+    private final Runnable checkDeadline;
+    private final boolean areAllAvailable;
+
+    /** @param replay has all instances */
+    Comparison(Replay replay, Closure before, Closure after, Runnable checkDeadline) {
+        this.replay = replay;
+        this.before = before;
+        this.after = after;
+        this.checkDeadline = checkDeadline;
+        this.areAllAvailable = replay.groups().stream().allMatch(group -> group.standing() == Standing.AVAILABLE);
+    }
+
+    Replay replay() {
+        return replay;
+    }
+
+    Closure before() {
+        return before;
+    }
+
+    Closure after() {
+        return after;
+    }
+
+    /** Ends the analysis by throwing if its time is up. */
+    void checkDeadline() {
+        checkDeadline.run();
+    }
+
+    Difference compare(Request request) {
+        checkDeadline();
+        try {
+            Difference ofAll = compare(request, ALL);
+            // Without a fallback or substitutes, the available instances are only a part of the same answer.
+            boolean isPart = request.namespaces().size() == 1
+                    && !(request.question() instanceof Question.Query query
+                            && query.query().substitutes());
+            return areAllAvailable || (ofAll.isNone() && isPart) ? ofAll : ofAll.plus(compare(request, AVAILABLE));
+        } catch (NotReady e) {
+            return Difference.NONE; // a watch that cannot follow its last meaning keeps its last result
+        }
+    }
+
+    private Difference compare(Request request, Set<Standing> standings) {
+        Answer old = answer(request, before, standings);
+        Answer next = answer(request, after, standings);
+        Optional<String> failure = old.failure().isEmpty() ? next.failure() : Optional.empty();
+        if (failure.isEmpty() && old.groups().equals(next.groups())) {
+            return Difference.NONE;
+        }
+        BitSet lost = Difference.without(old.groups(), next.groups());
+        BitSet gained = Difference.without(next.groups(), old.groups());
+        BitSet admitted = new BitSet();
+        if (request.question() instanceof Question.Query query && old.failure().isEmpty() && !gained.isEmpty()) {
+            request.namespaces()
+                    .forEach(namespace -> admitted.or(
+                            replay.excluded(query.query(), request.since(), namespace, before, request.holder())));
+            admitted.and(gained);
+        }
+        return new Difference(
+                failure,
+                lost,
+                gained,
+                admitted,
+                servicesOnlyIn(lost, next.groups()),
+                servicesOnlyIn(gained, old.groups()));
+    }
+
+    private Set<String> servicesOnlyIn(BitSet some, BitSet others) {
+        Set<String> services = services(some);
+        if (!services.isEmpty()) {
+            others.stream().forEach(group -> services.remove(replay.group(group).service()));
+        }
+        return services;
+    }
+
+    Set<String> services(BitSet groups) {
+        return groups.stream()
+                .mapToObj(group -> replay.group(group).service())
+                .collect(Collectors.toCollection(HashSet::new));
+    }
+
+    /** Returns the groups that a request finds today, whatever their status. */
+    BitSet foundToday(Request request) {
+        return answer(request, before, ALL).groups();
+    }
+
+    private Answer answer(Request request, Closure closure, Set<Standing> standings) {
+        try {
+            request.question().permission().check(request.holder(), () -> closure);
+            if (request.since().equals(MeaningSince.NOW) && !resolves(request.question(), closure.concepts())) {
+                return UNRESOLVED;
+            }
+            return new Answer(found(request, closure, standings), Optional.empty());
+        } catch (InvalidArgument e) {
+            return UNRESOLVED;
+        } catch (Unauthorized e) {
+            return new Answer(new BitSet(), Optional.of("its token no longer allows it"));
+        }
+    }
+
+    /** Most questions find nothing for an unknown name, but these two fail. */
+    private static boolean resolves(Question question, Concepts concepts) {
+        if (question instanceof Question.Semantic semantic) {
+            return !concepts.resolveOrNothing(semantic.query().pattern()).isEmpty();
+        }
+        return !(question instanceof Question.DnsLabel label)
+                || label.resolve(concepts).isPresent();
+    }
+
+    private BitSet found(Request request, Closure closure, Set<Standing> standings) {
+        Function<Namespace, BitSet> matches = namespace ->
+                replay.matches(request.question(), request.since(), namespace, closure, request.holder(), standings);
+        List<Namespace> namespaces = request.namespaces();
+        if (namespaces.size() == 1) {
+            return matches.apply(namespaces.get(0));
+        }
+        Map<Namespace, BitSet> tried = new HashMap<>();
+        Visibility chain = Fallback.of(
+                new Place(namespaces.get(0)),
+                namespaces.stream().skip(1).<Visibility>map(Place::new).toList());
+        LookupResult chosen = Fallback.entries(
+                        chain,
+                        LookupResult::isEmpty,
+                        place -> CompletableFuture.completedFuture(
+                                best(tried.computeIfAbsent(place.namespace(), matches))))
+                .toCompletableFuture()
+                .join();
+        return chosen.peers().get(0).stream()
+                .findFirst()
+                .map(proxy -> tried.get(proxy.instance().namespace()))
+                .orElseGet(BitSet::new);
+    }
+
+    /** Returns a result with one of the instances, which is enough to choose among namespaces. It is a confirmed one if possible. */
+    private LookupResult best(BitSet groups) {
+        Optional<InstanceView> best = groups.stream()
+                .mapToObj(replay::proxy)
+                .filter(proxy -> !proxy.isUnconfirmed())
+                .findFirst()
+                .or(() -> groups.stream().mapToObj(replay::proxy).findFirst());
+        return new LookupResult(List.of(best.stream().toList()), Optional.empty(), false, true, Set.of());
+    }
+}

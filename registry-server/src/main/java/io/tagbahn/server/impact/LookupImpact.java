@@ -1,0 +1,264 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.server.impact;
+
+import io.tagbahn.model.Namespace;
+import io.tagbahn.model.OntologyImpact.Change;
+import io.tagbahn.model.Scope;
+import io.tagbahn.model.Selector;
+import io.tagbahn.model.TokenLimits;
+import io.tagbahn.model.Where;
+import io.tagbahn.semantics.Closure;
+import io.tagbahn.server.access.Principal;
+import io.tagbahn.server.callers.Asker;
+import io.tagbahn.server.callers.Question;
+import io.tagbahn.server.callers.QuestionText;
+import io.tagbahn.server.callers.RecordedLookup;
+import io.tagbahn.server.callers.Replay;
+import io.tagbahn.server.inference.MeaningSince;
+import io.tagbahn.server.watch.OpenWatch;
+import io.tagbahn.text.Plural;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Reports the open watches and the recorded lookups whose results change. */
+final class LookupImpact {
+    /**
+     * Callers with equal keys get equal results.
+     *
+     * @param label the query of a watch, or the interface of a lookup
+     */
+    private record Key(
+            Question question,
+            List<Namespace> namespaces,
+            List<TokenLimits> limits,
+            MeaningSince since,
+            String label) {}
+
+    /** @param request that of any of the callers */
+    private record Callers(Comparison.Request request, List<String> names) {}
+
+    /** What a watch and its row in the record have in common. */
+    private record Watched(Namespace namespace, Class<?> type, List<String> terms, Selector selector) {
+        Watched(Namespace namespace, Question question) {
+            this(namespace, question.getClass(), question.terms(), question.selector());
+        }
+    }
+
+    /** A lookup that the change breaks, and the terms that it uses. */
+    record Broken(Namespace namespace, List<String> terms, List<String> callers) {}
+
+    private final Map<Key, Callers> watches = new LinkedHashMap<>();
+    private final Map<Key, Callers> lookups = new LinkedHashMap<>();
+
+    LookupImpact(List<OpenWatch> open, List<RecordedLookup> recorded, Reviewer reviewer) {
+        Set<Watched> watched = new HashSet<>();
+        for (OpenWatch watch : open) {
+            Question question = WatchText.question(watch.target());
+            watched.add(new Watched(watch.namespace(), question));
+            // A watch ends with its token.
+            reviewer.holders()
+                    .apply(watch.tokenId())
+                    .ifPresent(holder -> add(
+                            watches,
+                            new Comparison.Request(
+                                    question,
+                                    watch.namespaces(),
+                                    holder.in(watch.namespace()),
+                                    watch.target().since()),
+                            WatchText.query(watch.target()),
+                            watch.callers()));
+        }
+        for (RecordedLookup lookup : recorded) {
+            Asker asker = lookup.asker();
+            boolean isOpenWatch =
+                    lookup.watching() && watched.contains(new Watched(asker.namespace(), lookup.question()));
+            if (!asker.interactive() && !isOpenWatch && reviewer.fallbacks().containsKey(asker.namespace())) {
+                // A caller outlives its token, and nothing is known about the limits of the next one.
+                Principal holder = reviewer.holders().apply(asker.tokenId()).orElse(Principal.OPEN);
+                List<Namespace> namespaces =
+                        asker.fallback() ? reviewer.lookupOrder(asker.namespace()) : List.of(asker.namespace());
+                add(
+                        lookups,
+                        new Comparison.Request(
+                                lookup.question(), namespaces, holder.in(asker.namespace()), MeaningSince.NOW),
+                        asker.api().toString(),
+                        List.of(asker.label()));
+            }
+        }
+    }
+
+    private static void add(Map<Key, Callers> all, Comparison.Request request, String label, List<String> names) {
+        Key key = new Key(
+                request.question(), request.namespaces(), request.holder().limits(Scope.READ), request.since(), label);
+        all.computeIfAbsent(key, first -> new Callers(request, new ArrayList<>(1)))
+                .names()
+                .addAll(names);
+    }
+
+    List<Question> questions() {
+        return Stream.concat(watches.keySet().stream(), lookups.keySet().stream())
+                .map(Key::question)
+                .toList();
+    }
+
+    /** Adds the changes to the findings, and returns the lookups that break. */
+    List<Broken> report(Comparison comparison, Findings findings) {
+        List<Change> changes = new ArrayList<>();
+        List<Broken> broken = new ArrayList<>();
+        try {
+            watches.forEach(
+                    (key, callers) -> ofWatch(key.label(), callers, comparison).ifPresent(changes::add));
+            lookups.forEach((key, callers) ->
+                    ofLookup(key.label(), callers, comparison, broken).ifPresent(changes::add));
+        } finally {
+            changes.sort(
+                    Comparator.comparing((Change change) -> change.namespace().orElse(""))
+                            .thenComparing(Change::summary));
+            changes.forEach(findings::add);
+        }
+        return broken;
+    }
+
+    // ------------------------------------------------------------ watches
+
+    private static Optional<Change> ofWatch(String query, Callers callers, Comparison comparison) {
+        Difference difference = comparison.compare(callers.request());
+        if (difference.isNone()) {
+            return Optional.empty();
+        }
+        List<String> outcomes = new ArrayList<>();
+        difference.failure().ifPresent(reason -> outcomes.add("fails, because " + reason));
+        Where where = callers.request().question().selector().where();
+        Function<BitSet, Optional<String>> instances = groups -> groups.isEmpty()
+                ? Optional.empty()
+                : Optional.of(Plural.of(
+                                groups.stream()
+                                        .mapToLong(group -> comparison.replay().count(group, where))
+                                        .sum(),
+                                "instance")
+                        + " of " + Names.of(comparison.services(groups)).phrase("service", "services"));
+        instances.apply(difference.lost()).ifPresent(text -> outcomes.add("loses " + text));
+        instances
+                .apply(difference.admitted())
+                .ifPresent(text -> outcomes.add("gains " + text + ", which it excludes today"));
+        instances
+                .apply(Difference.without(difference.gained(), difference.admitted()))
+                .ifPresent(text -> outcomes.add("gains " + text));
+        boolean breaking = difference.failure().isPresent()
+                || !difference.lost().isEmpty()
+                || !difference.admitted().isEmpty();
+        return Optional.of(change(
+                Change.WATCH_CHANGED,
+                callers,
+                query,
+                comparison.services(Difference.union(difference.lost(), difference.gained())),
+                "The watch " + query + " of " + Names.of(callers.names()).phrase("caller", "callers") + " "
+                        + String.join("; it also ", outcomes) + ".",
+                breaking
+                        ? Optional.of("Change the query first, so that it selects the same instances before and after.")
+                        : Optional.empty()));
+    }
+
+    // ------------------------------------------------------------ lookups
+
+    private static Optional<Change> ofLookup(String api, Callers callers, Comparison comparison, List<Broken> broken) {
+        Comparison.Request request = callers.request();
+        Difference difference = comparison.compare(request);
+        Map<String, Set<String>> dropped =
+                request.question() instanceof Question.Everything listing && listing.withConcepts()
+                        ? namesDropped(request, comparison)
+                        : Map.of();
+        Set<String> admitted = comparison.services(difference.admitted());
+        Set<String> gained = new HashSet<>(difference.gainedServices());
+        gained.removeAll(admitted);
+
+        List<String> outcomes = new ArrayList<>();
+        difference.failure().ifPresent(reason -> outcomes.add("fails, because " + reason));
+        describe("loses ", difference.lostServices(), "", outcomes);
+        describe("gains ", admitted, ", which it excludes today", outcomes);
+        Set<String> unnamed = dropped.values().stream().flatMap(Set::stream).collect(Collectors.toSet());
+        describe(
+                "no longer lists ",
+                unnamed,
+                " under " + Names.of(dropped.keySet()).phrase("concept", "concepts"),
+                outcomes);
+        boolean breaking = !outcomes.isEmpty();
+        describe("gains ", gained, "", outcomes);
+        if (outcomes.isEmpty()) {
+            return Optional.empty();
+        }
+        if (breaking) {
+            List<String> terms = Stream.concat(request.question().terms().stream(), dropped.keySet().stream())
+                    .toList();
+            broken.add(new Broken(request.namespaces().get(0), terms, callers.names()));
+        }
+        String remedy = dropped.isEmpty()
+                ? "Change the callers first, and wait until 'tagbahn callers' no longer lists the lookup."
+                : "The registry cannot see which names the reader of a listing uses. Check the callers yourself.";
+        String query = new QuestionText(comparison.before().concepts()).of(request.question());
+        return Optional.of(change(
+                Change.LOOKUP_CHANGED,
+                callers,
+                query,
+                Stream.of(difference.lostServices(), admitted, unnamed, gained)
+                        .flatMap(Set::stream)
+                        .collect(Collectors.toSet()),
+                "The " + api + " lookup " + query + " of "
+                        + Names.of(callers.names()).phrase("caller", "callers") + " "
+                        + String.join("; it also ", outcomes) + ".",
+                breaking ? Optional.of(remedy) : Optional.empty()));
+    }
+
+    /** The reader of a listing with concepts may use any of their names. Returns the services that each name no longer covers. */
+    private static Map<String, Set<String>> namesDropped(Comparison.Request request, Comparison comparison) {
+        Map<String, Set<String>> dropped = new HashMap<>();
+        comparison.foundToday(request).stream()
+                .mapToObj(comparison.replay()::group)
+                .forEach(group -> {
+                    comparison.checkDeadline();
+                    Set<String> kept = Set.copyOf(namesShown(group, comparison.after(), request.holder()));
+                    namesShown(group, comparison.before(), request.holder()).stream()
+                            .filter(name -> !kept.contains(name))
+                            .forEach(name -> dropped.computeIfAbsent(name, first -> new HashSet<>())
+                                    .add(group.service()));
+                });
+        return dropped;
+    }
+
+    private static List<String> namesShown(Replay.Group group, Closure closure, Principal reader) {
+        return closure.concepts().shortNamesOffered(group.service(), Replay.visibleTags(group, closure, reader));
+    }
+
+    private static void describe(String verb, Set<String> services, String remark, List<String> outcomes) {
+        if (!services.isEmpty()) {
+            outcomes.add(verb + Names.of(services).phrase("service", "services") + remark);
+        }
+    }
+
+    /** @param remedy present if the change is breaking */
+    private static Change change(
+            String kind, Callers callers, String query, Set<String> services, String summary, Optional<String> remedy) {
+        return new Change(
+                kind,
+                remedy.isPresent(),
+                Optional.of(callers.request().namespaces().get(0).name()),
+                Optional.empty(),
+                Optional.of(query),
+                new Dependents(Names.of(services), new Names(), new Names(), new Names(), Names.of(callers.names()))
+                        .affected(),
+                summary,
+                remedy,
+                Optional.empty());
+    }
+}
