@@ -3,11 +3,13 @@ package io.tagbahn.server.edge.metrics;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tagbahn.model.CallerRow;
 import io.tagbahn.model.InstanceCounts;
 import io.tagbahn.model.Loss;
 import io.tagbahn.model.Namespace;
 import io.tagbahn.model.ServiceSummary;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -22,6 +24,25 @@ final class ServiceSeriesTest {
 
         assertThat(series.finish().lines())
                 .contains("tagbahn_service_instances{namespace=\"default\",service=\"a\\\"} 1\\\\\",status=\"up\"} 2");
+    }
+
+    @Test
+    void aFloodOfUnmetQueriesDoesNotPushOutTheOneWithMostCallers() {
+        List<CallerRow> rows = new ArrayList<>(List.of(unmet("checkout", "payment"), unmet("refunds", "payment")));
+        for (int i = 0; i < ServiceSeries.UNMET_MAX + 4; i++) {
+            rows.add(unmet("flood", "--all cards --prefer " + i));
+        }
+        series.addUnmet(Namespace.DEFAULT, rows);
+
+        assertThat(series.finish().lines())
+                .contains(
+                        "tagbahn_unmet_callers{namespace=\"default\",query=\"payment\"} 2",
+                        "tagbahn_service_series_omitted 5");
+    }
+
+    private static CallerRow unmet(String caller, String query) {
+        return new CallerRow(
+                caller, Namespace.DEFAULT, "http", query, List.of(), List.of("cards"), 0, 0, false, true, false);
     }
 
     @Test
