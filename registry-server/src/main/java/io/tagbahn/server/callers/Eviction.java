@@ -107,7 +107,7 @@ final class Eviction {
 
     /** Keeps a row unless that would exceed a limit. */
     private boolean keep(Row row, long bytesMax) {
-        List<String> found = row.topic.found;
+        List<String> found = row.topic.found();
         long more = Footprint.ROW
                 + (parts.contains(row.asker) ? 0 : Footprint.of(row.asker))
                 + (parts.contains(row.topic) ? 0 : Footprint.of(row.topic.question))

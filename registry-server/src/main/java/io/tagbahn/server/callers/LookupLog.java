@@ -108,7 +108,7 @@ public final class LookupLog {
         Row key = key(asker, question, network, nowMillis);
         Row row = rows.get(key);
         if (row == null) {
-            key.topic.found = services(question, result);
+            key.topic.found(services(question, result));
             key.topic.foundMillis = nowMillis;
             add(key, nowMillis, key.isMiss(nowMillis));
         } else {
@@ -175,7 +175,7 @@ public final class LookupLog {
     }
 
     private void found(Topic topic, Supplier<Stream<Instance>> result, long nowMillis) {
-        if (topic.found.isEmpty() || Math.abs(nowMillis - topic.foundMillis) >= FOUND_INTERVAL_MILLIS) {
+        if (topic.found().isEmpty() || Math.abs(nowMillis - topic.foundMillis) >= FOUND_INTERVAL_MILLIS) {
             found(topic, services(topic.question, result), nowMillis);
         }
     }
@@ -185,8 +185,8 @@ public final class LookupLog {
             return;
         }
         topic.foundMillis = atMillis;
-        if (!services.equals(topic.found) && (topic.found.isEmpty() || bytes.get() < bytesMax)) {
-            topic.found = shared(services, topic.namespace, () -> Footprint.of(services));
+        if (!services.equals(topic.found()) && (topic.found().isEmpty() || bytes.get() < bytesMax)) {
+            topic.found(shared(services, topic.namespace, () -> Footprint.of(services)));
             hasNewRows.set(true);
         }
     }
@@ -210,7 +210,11 @@ public final class LookupLog {
     /** Adds a row if there is room. Otherwise it returns one that is not in the log. */
     private Row add(Row key, long lastSeenMillis, boolean isMiss) {
         Namespace namespace = key.topic.namespace;
-        if (!hasRoom(namespace, isMiss && !(parts.get(key.topic) instanceof Topic known && !known.found.isEmpty()))) {
+        if (!hasRoom(
+                namespace,
+                isMiss
+                        && !(parts.get(key.topic) instanceof Topic known
+                                && !known.found().isEmpty()))) {
             if (!isMiss) {
                 dropped(namespace, lastSeenMillis);
             }
@@ -220,8 +224,8 @@ public final class LookupLog {
                 new Topic(namespace, key.topic.fallback, key.topic.question),
                 namespace,
                 () -> Footprint.of(key.topic.question));
-        if (topic.found.isEmpty() || key.topic.foundMillis > topic.foundMillis) {
-            found(topic, key.topic.found, key.topic.foundMillis);
+        if (topic.found().isEmpty() || key.topic.foundMillis > topic.foundMillis) {
+            found(topic, key.topic.found(), key.topic.foundMillis);
         }
         Row added = new Row(
                 shared(key.asker, namespace, () -> Footprint.of(key.asker)), topic, key.network, key.firstSeenMillis);
@@ -277,7 +281,7 @@ public final class LookupLog {
             }
             Asker asker = lookup.asker();
             Topic topic = new Topic(asker.namespace(), asker.fallback(), lookup.question());
-            topic.found = lookup.lastFound();
+            topic.found(lookup.lastFound());
             topic.foundMillis = lookup.lastSeenMillis();
             Row key = new Row(asker, topic, lookup.network(), lookup.firstSeenMillis());
             add(key, lookup.lastSeenMillis(), key.isMiss(nowMillis()));

@@ -11,8 +11,10 @@ import io.tagbahn.semantics.MatchQuery;
 import io.tagbahn.server.access.Permission;
 import io.tagbahn.server.access.Permissions;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** What a lookup or a watch asks for, with enough detail to ask it again. */
 public sealed interface Question {
@@ -58,6 +60,17 @@ public sealed interface Question {
     record Entries(List<String> entries, Where where) implements Question {
         public Entries {
             entries = List.copyOf(entries);
+        }
+
+        @Override
+        public boolean equals(@Nullable Object other) {
+            return other instanceof Entries that && entries.equals(that.entries) && Objects.equals(where, that.where);
+        }
+
+        /** This is the most frequent question, and it rarely has conditions, whose hash code takes an iterator. */
+        @Override
+        public int hashCode() {
+            return entries.hashCode() + (where.conditions().isEmpty() ? 0 : where.hashCode());
         }
 
         @Override

@@ -33,7 +33,9 @@ final class Row {
     void seen(long nowMillis) {
         if (nowMillis > lastSeenMillis) {
             lastSeenMillis = nowMillis;
-            isWatch = false;
+            if (isWatch) {
+                isWatch = false;
+            }
         }
     }
 
@@ -57,7 +59,7 @@ final class Row {
 
     /** Returns true if nothing shows that the caller has ever got an instance. */
     boolean isMiss(long nowMillis) {
-        return topic.found.isEmpty() && !(topic.question instanceof Question.Everything) && !isWatching(nowMillis);
+        return topic.found().isEmpty() && !(topic.question instanceof Question.Everything) && !isWatching(nowMillis);
     }
 
     RecordedLookup snapshot(long nowMillis) {
@@ -68,7 +70,7 @@ final class Row {
                 firstSeenMillis,
                 lastSeenMillis(nowMillis),
                 isWatching(nowMillis),
-                topic.found);
+                topic.found());
     }
 
     @Override

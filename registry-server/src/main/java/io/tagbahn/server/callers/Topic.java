@@ -3,6 +3,7 @@ package io.tagbahn.server.callers;
 
 import io.tagbahn.model.Namespace;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** A question as it is asked in one namespace, whoever asks it. Thread-safe. */
@@ -12,8 +13,8 @@ final class Topic {
     final boolean fallback;
     final Question question;
 
-    /** The services in the last result that had any. */
-    volatile List<String> found = List.of();
+    /** Null at first, because every lookup creates a topic as a key, and a volatile write would slow that down. */
+    private volatile @Nullable List<String> found;
 
     volatile long foundMillis;
 
@@ -21,6 +22,15 @@ final class Topic {
         this.namespace = namespace;
         this.fallback = fallback;
         this.question = question;
+    }
+
+    /** Returns the services in the last result that had any. */
+    List<String> found() {
+        return Objects.requireNonNullElse(found, List.of());
+    }
+
+    void found(List<String> services) {
+        found = services;
     }
 
     @Override

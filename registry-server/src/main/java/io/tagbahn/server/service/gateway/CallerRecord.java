@@ -102,6 +102,11 @@ public final class CallerRecord {
             lookups.lookedUp(asker, question, network(origin), Stream::empty);
             throw e;
         }
+        if (result instanceof CompletableFuture<T> done && done.isDone() && !done.isCompletedExceptionally()) {
+            lookups.lookedUp(
+                    asker, question, network(origin), () -> found.apply(done.join())); // saves a stage in local lookups
+            return result;
+        }
         return result.whenComplete((value, error) -> lookups.lookedUp(
                 asker, question, network(origin), () -> error == null ? found.apply(value) : Stream.empty()));
     }

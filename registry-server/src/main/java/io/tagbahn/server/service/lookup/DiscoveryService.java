@@ -255,6 +255,9 @@ public final class DiscoveryService {
     }
 
     private static List<String> entries(List<String> tags, Gateway gateway) {
+        if (tags.size() == 1 && gateway.isStored(tags.get(0))) {
+            return List.of(tags.get(0)); // the usual case, in a form that the question need not copy
+        }
         List<String> entries = new ArrayList<>(tags.size());
         for (int i = 0; i < tags.size(); i++) {
             String tag = tags.get(i);
