@@ -7,6 +7,7 @@ import io.tagbahn.model.StoreKeys;
 import io.tagbahn.server.protocol.Change;
 import io.tagbahn.server.protocol.StatusOverride;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -30,6 +31,10 @@ public final class CheckpointedLeases {
     /** The instances that have changed in this round. Some may be there twice. */
     private List<InstanceId> changed = new ArrayList<>();
 
+    /** The restored leases that have expired here. They are forgotten together, once the last one's tombstone has ended. */
+    private Set<InstanceId> expired = new HashSet<>();
+
+    private long expiredUntilNanos;
     private int round = 1;
     private int changedMax;
 
@@ -119,6 +124,26 @@ public final class CheckpointedLeases {
                     StoreKeys.namespace(stored.id()),
                     isRestored ? 1 : -1,
                     (count, change) -> count + change == 0 ? null : count + change);
+        }
+    }
+
+    void expires(StoredInstance stored, Now now) {
+        if (stored.isRestored() && expired.size() < state.limits.tombstonesMax()) {
+            expired.add(stored.id());
+            expiredUntilNanos = now.nanos() + state.leaseLimits.tombstone().toNanos();
+        }
+    }
+
+    /** Returns true for a late copy of a restored lease that has expired. Unlike other copies, it is no sign of life. */
+    boolean isOutdated(Change.RecordCopy copy, Now now) {
+        return copy.restored()
+                && expired.contains(copy.id())
+                && copy.generation() <= state.tombstones.newest(copy.id(), now.nanos());
+    }
+
+    void forgetExpired(Now now) {
+        if (!expired.isEmpty() && now.nanos() - expiredUntilNanos >= 0) {
+            expired = new HashSet<>();
         }
     }
 

@@ -337,6 +337,7 @@ public final class RegistrationStore {
         boolean more = state.showImported(EXPIRED_PER_TICK_MAX) || due.size() == EXPIRED_PER_TICK_MAX;
         if (!more) {
             state.tombstones.forget(now.nanos());
+            state.checkpointed.forgetExpired(now);
             persistent.purge(now);
         }
         return new Expiry(ended, ending, more);

@@ -64,7 +64,9 @@ final class ReplicaMerge {
 
     private ApplyOutcome record(Change.RecordCopy copy, Now now) {
         StoredInstance known = state.find(copy.id());
-        Order order = order(known, copy.instance(), copy.generation(), copy.origin(), now);
+        Order order = known == null && state.checkpointed.isOutdated(copy, now)
+                ? Order.GONE
+                : order(known, copy.instance(), copy.generation(), copy.origin(), now);
         if (order == Order.GONE || order == Order.OLDER) {
             mergeOverride(copy.id(), copy.override(), now);
             mergeVerdict(copy.instance(), copy.verdict(), known);

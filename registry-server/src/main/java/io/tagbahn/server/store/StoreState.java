@@ -400,6 +400,7 @@ final class StoreState {
             return;
         }
         if (leaseEnded) {
+            checkpointed.expires(stored, now);
             departures.expired(snapshot(stored, now), clock.millis(now));
         } else {
             departures.deregistered(stored.instance(), stored.generation(), clock.millis(now));

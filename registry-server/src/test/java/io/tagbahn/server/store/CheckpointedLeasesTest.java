@@ -1,0 +1,41 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.server.store;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tagbahn.model.HostPort;
+import io.tagbahn.model.Instance;
+import io.tagbahn.model.ServiceName;
+import io.tagbahn.server.node.NodeConfig;
+import io.tagbahn.server.protocol.Change;
+import io.tagbahn.server.protocol.StatusOverride;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class CheckpointedLeasesTest {
+
+    private final RegistrationStore store = new RegistrationStore(
+            NodeConfig.defaults().limits().store(), NodeConfig.defaults().lease());
+
+    private static Now at(int seconds) {
+        return new Now(Duration.ofSeconds(seconds).toNanos(), 1_700_000_000_000L + 1_000L * seconds);
+    }
+
+    @Test
+    void onlyAConfirmedCopyRevivesARestoredLeaseThatHasExpired() {
+        Instance instance = Instance.of(new ServiceName("cards"), HostPort.parse("10.0.0.1:80"));
+        Change.RecordCopy confirmed =
+                new Change.RecordCopy(instance, List.of("cards"), 1, 5_000, 5_000, StatusOverride.NONE, 7);
+        Change.RecordCopy restored = confirmed.withRestored(true);
+        store.apply(restored, at(0));
+        assertThat(store.tick(at(6)).ended()).hasSize(1);
+
+        store.apply(restored, at(7));
+        assertThat(store.contains(instance.id())).isFalse();
+
+        store.apply(confirmed, at(7));
+        assertThat(store.contains(instance.id())).isTrue();
+        assertThat(store.checkpointed().restoredIn()).isEmpty();
+    }
+}
