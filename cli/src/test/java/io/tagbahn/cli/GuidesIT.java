@@ -22,6 +22,7 @@ final class GuidesIT {
     @ParameterizedTest
     @ValueSource(
             strings = {
+                "docs/guides/replace-a-node.md",
                 "docs/guides/teams.md",
                 "docs/guides/secure-cluster.md",
                 "docs/guides/backup.md",
