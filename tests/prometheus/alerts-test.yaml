@@ -7,12 +7,30 @@ evaluation_interval: 1m
 tests:
   - interval: 1m
     input_series:
-      - {series: 'tagbahn_concept_instances{job="tagbahn-services",instance="n1",namespace="prod",concept="shipping"}', values: 1x40}
-      - {series: 'tagbahn_concept_instances{job="tagbahn-services",instance="n1",namespace="prod",concept="payment"}', values: 1 0x39}
+      - {series: 'tagbahn_unmet_callers{job="tagbahn-services",instance="n1",namespace="prod",query="payment"}', values: 2x40}
+      - {series: 'tagbahn_unmet_callers{job="tagbahn-services",instance="n1",namespace="prod",query="card-payment"}', values: 1x40}
+      - {series: 'tagbahn_service_unmet_callers{job="tagbahn-services",instance="n1",namespace="prod",service="cards"}', values: 3x40}
     promql_expr_test:
-      - expr: count by (concept) (ALERTS{alertname="TagbahnConceptUnavailable", alertstate="firing"})
+      - expr: count by (service) (ALERTS{alertname="TagbahnCallersUnmet", alertstate="firing"})
         eval_time: 40m
-        exp_samples: [{labels: '{concept="payment"}', value: 1}]
+        exp_samples: [{labels: '{service="cards"}', value: 1}]
+  - interval: 1m
+    input_series:
+      - {series: 'tagbahn_unmet_callers{job="tagbahn-services",instance="n1",namespace="prod",query="payment"}', values: 2x40}
+      - {series: 'tagbahn_unmet_callers{job="tagbahn-services",instance="n2",namespace="prod",query="payment"}', values: 2x40}
+      - {series: 'tagbahn_unmet_callers{job="tagbahn-services",instance="n1",namespace="prod",query="shipping"}', values: _x40 1}
+    promql_expr_test:
+      - expr: count by (query) (ALERTS{alertname="TagbahnCallersUnmet", alertstate="firing"})
+        eval_time: 40m
+        exp_samples: [{labels: '{query="payment"}', value: 1}]
+  - interval: 1m
+    input_series:
+      - {series: 'tagbahn_concept_unavailable{job="tagbahn-services",instance="n1",namespace="prod",concept="card-payment",service="cards",cause="failing"}', values: 1x40}
+      - {series: 'tagbahn_concept_unavailable{job="tagbahn-services",instance="n1",namespace="prod",concept="shipping",service="parcels",cause="draining"}', values: 1x40}
+    promql_expr_test:
+      - expr: count by (service) (ALERTS{alertname="TagbahnConceptUnavailable", alertstate="firing"})
+        eval_time: 40m
+        exp_samples: [{labels: '{service="cards"}', value: 1}]
   - interval: 1m
     input_series:
       - {series: 'tagbahn_service_lost{job="tagbahn-services",instance="n1",namespace="prod",service="cards"}', values: 1x40}
@@ -194,3 +212,53 @@ tests:
       - expr: count by (instance) (ALERTS{alertname="TagbahnFileDescriptorsLow", alertstate="firing"})
         eval_time: 40m
         exp_samples: [{labels: '{instance="n2"}', value: 1}]
+  - interval: 1m
+    input_series:
+      - {series: 'tagbahn_router_requests_total{job="tagbahn-router",instance="r1",protocol="http",target="cards",status="200"}', values: 0+90x40}
+      - {series: 'tagbahn_router_requests_total{job="tagbahn-router",instance="r1",protocol="http",target="cards",status="503"}', values: 0+10x40}
+      - {series: 'tagbahn_router_instances{job="tagbahn-router",instance="r1",protocol="http",target="cards"}', values: 2x40}
+      - {series: 'tagbahn_router_requests_total{job="tagbahn-router",instance="r1",protocol="http",target="parcels",status="503"}', values: 0+10x40}
+      - {series: 'tagbahn_router_instances{job="tagbahn-router",instance="r1",protocol="http",target="parcels"}', values: 0x40}
+      - {series: 'tagbahn_router_requests_total{job="tagbahn-router",instance="r1",protocol="http",target="wallet",status="200"}', values: 0+99x40}
+      - {series: 'tagbahn_router_requests_total{job="tagbahn-router",instance="r1",protocol="http",target="wallet",status="503"}', values: 0+1x40}
+      - {series: 'tagbahn_router_instances{job="tagbahn-router",instance="r1",protocol="http",target="wallet"}', values: 1x40}
+    promql_expr_test:
+      - expr: count by (target) (ALERTS{alertname="TagbahnRouterErrors", alertstate="firing"})
+        eval_time: 40m
+        exp_samples: [{labels: '{target="cards"}', value: 1}]
+  - interval: 1m
+    input_series:
+      - {series: 'tagbahn_router_requests_total{job="tagbahn-router",instance="r1",protocol="http",target="cards",status="200"}', values: 0+90x40}
+      - {series: 'tagbahn_router_requests_total{job="tagbahn-router",instance="r1",protocol="http",target="cards",status="503"}', values: 0+10x40}
+      - {series: 'tagbahn_router_instances{job="tagbahn-router",instance="r1",protocol="http",target="cards"}', values: 2x40}
+      - {series: 'tagbahn_router_requests_total{job="tagbahn-router",instance="r1",protocol="http",target="parcels",status="503"}', values: 0+10x40}
+      - {series: 'tagbahn_router_instances{job="tagbahn-router",instance="r1",protocol="http",target="parcels"}', values: 0x40}
+      - {series: 'tagbahn_router_requests_total{job="tagbahn-router",instance="r1",protocol="http",target="invoices",status="200"}', values: 7x40}
+      - {series: 'tagbahn_router_instances{job="tagbahn-router",instance="r1",protocol="http",target="invoices"}', values: 0x40}
+    promql_expr_test:
+      - expr: count by (target) (ALERTS{alertname="TagbahnRouterTargetEmpty", alertstate="firing"})
+        eval_time: 40m
+        exp_samples: [{labels: '{target="parcels"}', value: 1}]
+  - interval: 1m
+    input_series:
+      - {series: 'tagbahn_router_term_warnings{job="tagbahn-router",instance="r1",protocol="http",target="cards"}', values: 0x40}
+      - {series: 'tagbahn_router_term_warnings{job="tagbahn-router",instance="r1",protocol="http",target="payment"}', values: 1x40}
+    promql_expr_test:
+      - expr: count by (target) (ALERTS{alertname="TagbahnRouterTermOutdated", alertstate="firing"})
+        eval_time: 40m
+        exp_samples: [{labels: '{target="payment"}', value: 1}]
+  - interval: 1m
+    input_series:
+      - {series: 'tagbahn_router_reload_failures_total{job="tagbahn-router",instance="r1"}', values: 1x40}
+      - {series: 'tagbahn_router_reload_failures_total{job="tagbahn-router",instance="r2"}', values: 0x35 1x4}
+    promql_expr_test:
+      - expr: count by (instance) (ALERTS{alertname="TagbahnRouterReloadFailing", alertstate="firing"})
+        eval_time: 40m
+        exp_samples: [{labels: '{instance="r2"}', value: 1}]
+  - interval: 1m
+    input_series:
+      - {series: 'up{job="tagbahn-router",instance="r1"}', values: 0x40}
+    promql_expr_test:
+      - expr: count by (instance) (ALERTS{alertname="TagbahnScrapeFailing", alertstate="firing"})
+        eval_time: 40m
+        exp_samples: [{labels: '{instance="r1"}', value: 1}]

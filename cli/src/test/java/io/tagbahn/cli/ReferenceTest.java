@@ -3,6 +3,7 @@ package io.tagbahn.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tagbahn.cli.reference.AlertsPage;
 import io.tagbahn.cli.reference.CommandsPage;
 import io.tagbahn.cli.reference.MetricsPage;
 import io.tagbahn.cli.reference.RoutesPage;
@@ -56,6 +57,11 @@ final class ReferenceTest {
     @Test
     void metricsAreUpToDate() throws IOException {
         verify("metrics.md", MetricsPage.of(get("/metrics")));
+    }
+
+    @Test
+    void everyAlertLinksToItsRunbookEntry() throws IOException {
+        verify("alerts.md", AlertsPage.of(Files.readString(Path.of("../deploy/helm/tagbahn/files/alerts.yaml"))));
     }
 
     private static String get(String path) throws IOException {
