@@ -79,10 +79,10 @@ test('it opens on the services, failing ones first, and searches and sorts them'
   await shows(names, ['Cards', 'search']);
 
   await page.getByRole('link', { name: 'search', exact: true }).click();
-  await shows('tbody td:first-child', ['search-2', 'search-1']);
+  await shows('table[aria-label=Instances] td:first-child', ['search-2', 'search-1']);
   await picture('instances');
   await click('Instance');
-  await shows('tbody td:first-child', ['search-1', 'search-2']);
+  await shows('table[aria-label=Instances] td:first-child', ['search-1', 'search-2']);
   await page.goto(node.url + '#/tags?q=ALLE&contains=true');
   await shows('table[aria-label=Tags] a', ['wallet']);
 });

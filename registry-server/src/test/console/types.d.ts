@@ -33,6 +33,12 @@ type TermMatch = { term: string; tag: string; degree: string; explanation?: stri
 type Ranked = Instance & { substitute: boolean; score?: number; matches: TermMatch[] };
 type QueryResult = Degradable & { instances: Ranked[]; total: number; diagnostics: string[] };
 
+type CallerRow = {
+  caller: string; namespace: string; interface: string; query: string; services: string[]; unavailableServices: string[];
+  lastSeenMillis: number; watching: boolean; unmet: boolean; interactive: boolean;
+};
+type Callers = { knownSinceMillis: number; incomplete: string[]; total: number; callers: CallerRow[] };
+
 type Change = { breaking: boolean; namespace?: string; summary: string; remedy?: string };
 type Impact = { breaking: boolean; changes: Change[]; omitted: number; hidden: number; incomplete: string[] };
 type Receipt = { info: import('../../main/resources/ui/ontologies.js').Info; warnings: string[]; impact: Impact };

@@ -87,7 +87,7 @@ export function address(path, query) {
  */
 async function send(method, path, options, signal) {
   /** @type {Record<string, string>} */
-  const headers = { accept: options.accept ?? 'application/json', 'tagbahn-caller': 'console', ...options.headers };
+  const headers = { accept: options.accept ?? 'application/json', 'tagbahn-caller': 'console', 'tagbahn-caller-kind': 'person', ...options.headers };
   if (method === 'GET') {
     // Looking on must not be what overloads a registry.
     headers['tagbahn-criticality'] = 'sheddable';

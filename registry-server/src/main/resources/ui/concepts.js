@@ -2,6 +2,7 @@
 // The concept browser: a tree with live counts, and the instances of the selected concept.
 
 import { get, poll } from './api.js';
+import { calledBy } from './callers.js';
 import { definitions, field, h, put, said } from './dom.js';
 import { checkbox, form, input, remember, restartable, whenTyped } from './forms.js';
 import { instanceButton } from './instances.js';
@@ -76,13 +77,14 @@ function details(iri, pane, signal) {
   const facts = h('div');
   const heading = h('h3');
   const lost = h('ul', { class: 'plain problems', 'aria-label': 'Lost services' });
+  const cause = h('ul', { class: 'plain problems', 'aria-label': 'Why no instance is available' });
   const fallback = h('p');
   const table = new SortableTable('Instances', [
     { head: 'Instance', cell: (/** @type {Ranked} */ each) => instanceButton(each, signal), mark: namespaceOf, sort: each => each.id },
     { head: 'Service', cell: each => said(each.service), sort: each => each.service },
     ...PLACE_COLUMNS,
   ], each => each.id, 'No available instance offers this concept.');
-  put(pane, facts, trouble.element, lost, heading, fallback, table.element);
+  put(pane, facts, trouble.element, cause, lost, heading, fallback, table.element, calledBy({ concept: iri }, signal));
   return poll(signal, POLL_MILLIS, async () => {
     if (!facts.hasChildNodes()) {
       /** @type {Concepts} */
@@ -98,6 +100,10 @@ function details(iri, pane, signal) {
     const summary = await get('/v1/summary', { concept: iri, limit: INSTANCES_MAX }, signal).catch(nullIfRejected);
     put(lost, (summary?.services ?? []).map(each => each.lost
       && h('li', null, h('a', { href: link('services', { service: each.name }) }, said(each.name)), '. ', lossNote(each.lost))));
+    const isListedAsLost = (/** @type {string} */ sentence) => summary?.services.some(each => each.lost && sentence.includes(each.lost.cause));
+    /** @type {QueryResult | null} */
+    const explained = result.total > 0 ? null : await get('/v1/query', { all: iri, explain: true, limit: 1 }, signal);
+    put(cause, (explained?.diagnostics ?? []).filter(each => !isListedAsLost(each)).map(each => h('li', null, said(each))));
   }, problem => trouble.show(problem));
 }
 

@@ -2,6 +2,7 @@
 // One instance: all that is known of it, and the operator's word on it.
 
 import { call, get, poll, token } from './api.js';
+import { harmWarning } from './callers.js';
 import { bar, definitions, duration, field, h, pill, put, said } from './dom.js';
 import { button, input } from './forms.js';
 import { checkText, hostPort, state } from './labels.js';
@@ -143,13 +144,15 @@ function statusForm(id, changed) {
 export function override(id, status, changed) {
   const reason = input('', { id: 'reason', maxlength: 200 });
   const { verb, effect } = OVERRIDES[status];
+  const warning = status === 'up' ? null : harmWarning(id);
   confirm({
     title: verb + '?',
     text: [said(id), ': ' + effect],
-    fields: status === 'up' ? [] : [field('Reason', reason, 'Visible to anyone who can view the instance.')],
+    fields: warning ? [warning.element, field('Reason', reason, 'Visible to anyone who can view the instance.')] : [],
     button: verb,
     danger: status !== 'up',
     act: async () => {
+      await warning?.check();
       await call('PUT', path(id, '/status'), { json: { status, reason: reason.value.trim() || undefined } });
       await changed();
       return status === 'up' ? `Cleared the override of ${id}.` : `${id} is ${status.replaceAll('-', ' ')}.`;

@@ -2,6 +2,7 @@
 // Registered instances in any status, failing ones first: those of the namespace, or of one service on its page.
 
 import { get, namespace, poll } from './api.js';
+import { calledBy } from './callers.js';
 import { duration, field, h, pill, put, said, select } from './dom.js';
 import { autocomplete, button, form, input, restartable, suggestServices } from './forms.js';
 import { OVERRIDES, allows, details, override } from './instance.js';
@@ -59,6 +60,9 @@ export const instances = {
       put(root, h('h1', null, h('a', { href: link('services') }, 'Services'), ' / ', said(filter.service)), summary.element);
     }
     root.append(filterForm(filter, signal, () => reload()), trouble.element, table.element, note, paged.button);
+    if (summary) {
+      root.append(calledBy({ service: filter.service }, signal));
+    }
     reload();
     const opened = params.get('instance');
     if (opened) {

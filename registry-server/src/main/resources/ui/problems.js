@@ -85,7 +85,9 @@ function namespaceLink(name) {
  * @param {string} ns
  */
 function item({ name, health, counts, lost }, ns) {
-  const numbers = `${counts.up} of ${plural(counts.instances, 'instance')} up, ${counts.failing} failing.`;
+  const others = Object.entries({ failing: counts.failing, draining: counts.draining, 'out of service': counts.outOfService })
+    .filter(([, number]) => number > 0).map(([status, number]) => `, ${number} ${status}`);
+  const numbers = `${counts.up} of ${plural(counts.instances, 'instance')} up${others.join('')}.`;
   return h('li', null, h('a', { href: link('services', { service: name }, ns) }, said(name), ` is ${health.toLowerCase()} in `, said(ns)),
     '. ', lost ? lossNote(lost) : numbers);
 }

@@ -2,6 +2,7 @@
 // The dialogs that register and deregister an instance.
 
 import { call } from './api.js';
+import { harmWarning } from './callers.js';
 import { field, h, said, select } from './dom.js';
 import { autocomplete, button, checkbox, input, newId, suggestServices } from './forms.js';
 import { expandedTag } from './terms.js';
@@ -73,12 +74,15 @@ function openDialog(initialService, signal, changed) {
  * @param {() => void} changed
  */
 export function deregister({ id, generation, persistent }, changed) {
+  const warning = harmWarning(id);
   confirm({
     title: 'Deregister the instance?',
     text: [said(id), ' will be removed.', persistent ? '' : ' If its process is still running, it may register again; drain it to keep it out of lookups.'],
+    fields: [warning.element],
     button: 'Deregister',
     danger: true,
     act: async () => {
+      await warning.check();
       await call('DELETE', '/v1/instances/-', { query: { id, generation } });
       changed();
       return `Deregistered ${id}.`;

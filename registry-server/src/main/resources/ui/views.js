@@ -32,6 +32,7 @@ export const MENU = [
   { title: 'Operate', views: [
     services,
     lazy('instances', 'Instances', () => import('./instances.js')),
+    lazy('dependencies', 'Dependencies', () => import('./dependencies.js')),
     lazy('changes', 'Changes', () => import('./changes.js')),
   ] },
   { title: 'Discover', views: [

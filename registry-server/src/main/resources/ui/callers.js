@@ -1,0 +1,114 @@
+// SPDX-License-Identifier: Apache-2.0
+// Who looks up a service or a concept, and who would be left with no instance by a change.
+
+import { Problem, get, namespace, poll } from './api.js';
+import { count, duration, h, pill, put, said } from './dom.js';
+import { SortableTable, paged } from './table.js';
+import { Trouble, link } from './ui.js';
+
+const POLL_MILLIS = 10_000;
+const ROWS_MAX = 1_000;
+const NAMES_SHOWN_MAX = 10;
+
+/** How far back a lookup counts for a warning, as on the command line. */
+const WARNING_WINDOW_MILLIS = 86_400_000;
+
+/**
+ * Returns a caller's name, with its namespace if it comes here through a fallback.
+ * @param {CallerRow} row
+ */
+export function callerName(row) {
+  return row.namespace === namespace() ? row.caller : `${row.caller} (${row.namespace})`;
+}
+
+/**
+ * Says how far back the record reaches, and what it may lack.
+ * @param {Callers} found
+ */
+export function coverage({ knownSinceMillis, incomplete, total, callers }) {
+  return [`Lookups since ${new Date(knownSinceMillis).toLocaleString()}. `,
+    total > callers.length && `Only ${count(callers.length)} of ${count(total)} rows were read. `,
+    incomplete.length > 0 && h('strong', { class: 'warnings' }, 'Callers may be missing: ', said(incomplete.join('; ')))];
+}
+
+/** @type {Column<CallerRow>[]} */
+const COLUMNS = [
+  { head: 'Caller', cell: each => [said(callerName(each)), each.interactive && h('small', null, ' (a person)')], sort: each => `${each.interactive} ${each.caller}` },
+  { head: 'Asks for', cell: each => [each.query === '*' ? 'everything' : said(each.query), ' ', each.unmet && pill('unmet')], sort: each => each.query },
+  { head: 'Interface', cell: each => each.interface, sort: each => each.interface },
+  {
+    head: 'Last seen',
+    cell: each => (each.watching ? 'watching' : duration(Math.max(0, Date.now() - each.lastSeenMillis)) + ' ago'),
+    sort: each => (each.watching ? Number.MAX_SAFE_INTEGER : each.lastSeenMillis),
+    largestFirst: true,
+  },
+];
+
+/**
+ * Returns a section that lists the callers of a service or a concept, and keeps itself current.
+ * @param {{ service: string } | { concept: string }} subject
+ * @param {AbortSignal} signal
+ */
+export function calledBy(subject, signal) {
+  const trouble = new Trouble();
+  const note = h('p', { class: 'note' });
+  const table = new SortableTable('Callers', COLUMNS,
+    each => JSON.stringify([each.caller, each.namespace, each.interface, each.query, each.interactive]), '');
+  table.sortBy(0, false);
+  const rows = paged(table);
+  void poll(signal, POLL_MILLIS, async () => {
+    /** @type {Callers} */
+    const found = await get('/v1/callers', { ...subject, limit: ROWS_MAX }, signal);
+    table.nothing = found.incomplete.length > 0 ? 'No caller is known.' : 'Nobody has looked it up.';
+    rows.show(found.callers);
+    put(note, coverage(found));
+  }, problem => trouble.show(problem));
+  return h('section', null, h('h2', null, 'Called by'), trouble.element, table.element, rows.more, note,
+    'service' in subject && h('p', null, h('a', { class: 'chip', href: link('dependencies', subject) }, 'Show on the map')));
+}
+
+/**
+ * Returns the callers that would find nothing without an instance, and the reasons why some may be missing.
+ * @param {string} id
+ */
+async function stranded(id) {
+  try {
+    /** @type {Callers} */
+    const found = await get('/v1/callers', { without: id, sinceMillis: Date.now() - WARNING_WINDOW_MILLIS });
+    const callers = found.callers.filter(each => !each.interactive).map(each => `${callerName(each)} asks for ${each.query}`);
+    return { callers: [...new Set(callers)], incomplete: found.incomplete };
+  } catch (error) {
+    if (!(error instanceof Problem)) {
+      throw error;
+    }
+    return { callers: [], incomplete: [error.message] };
+  }
+}
+
+/**
+ * The warning in a dialog that takes an instance out of lookups. `check` asks again, and stops the change if it would harm a
+ * caller that the dialog has not shown yet.
+ * @param {string} id
+ */
+export function harmWarning(id) {
+  const element = h('div', { role: 'status' });
+  /** @type {Set<string>} */
+  const shown = new Set();
+  const refresh = async () => {
+    const { callers, incomplete } = await stranded(id);
+    callers.forEach(each => shown.add(each));
+    put(element, callers.length > 0 && h('div', { class: 'problems' }, h('strong', null, 'These callers would be left with no instance:'),
+      h('ul', null, callers.slice(0, NAMES_SHOWN_MAX).map(each => h('li', null, said(each))),
+        callers.length > NAMES_SHOWN_MAX && h('li', null, `and ${count(callers.length - NAMES_SHOWN_MAX)} more`))),
+    incomplete.length > 0 && h('p', { class: 'warnings' }, 'Not all callers are known: ', said(incomplete.join('; '))));
+    return callers;
+  };
+  void refresh();
+  const check = async () => {
+    const seen = new Set(shown);
+    if ((await refresh()).some(each => !seen.has(each))) {
+      throw new Problem(409, { title: 'Nothing was changed', detail: 'Read the warning, and confirm again to go ahead.' });
+    }
+  };
+  return { element, check };
+}
