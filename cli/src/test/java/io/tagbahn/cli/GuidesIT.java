@@ -32,6 +32,7 @@ final class GuidesIT {
                 "docs/guides/router.md",
                 "docs/guides/release-gradually.md",
                 "docs/guides/find-out-why.md",
+                "docs/guides/retire-a-service.md",
             })
     void examplesPrintWhatThePageShows(String page) throws IOException {
         PageExamples.read(Path.of("..", page)).verify(folder);
