@@ -35,7 +35,10 @@ export interface ClientOptions {
   tlsKey?: string;
   /** Where this process runs. Default: TAGBAHN_NODE, TAGBAHN_ZONE and TAGBAHN_REGION. */
   locality?: Locality;
-  /** The name of this service in the registry's quotas and metrics. */
+  /**
+   * The name in `tagbahn callers`. Clients that are given the same name share a quota. Default: the first service that this
+   * client registers.
+   */
   caller?: string;
   /** The deadline of one call to the registry, including its retries. Default: 5000. */
   timeoutMillis?: number;

@@ -84,7 +84,9 @@ class Client {
       throw new InvalidArgument('id', `this client has already registered ${id}; close that first`);
     }
     const checkedConcepts = checks.texts('concepts', concepts);
-    return this.#start(new Registration(this.#shared, instance, content, checkedConcepts, checks.millis('leaseMillis', leaseMillis)));
+    const registration = await this.#start(new Registration(this.#shared, instance, content, checkedConcepts, checks.millis('leaseMillis', leaseMillis)));
+    this.#shared.nodes.identifyAs(serviceName);
+    return registration;
   }
 
   /**

@@ -56,6 +56,8 @@ class Nodes {
   #connections = new Map();
   /** @type {Map<string, Host>} */
   #hosts = new Map();
+  /** @type {string | undefined} */
+  #service;
   #responses = 0;
   #respondedAt = Infinity;
   #follower = new Wakeup();
@@ -119,6 +121,15 @@ class Nodes {
     return this.#attempt(connections, 'poll', 'watch', request, this.#context('watch', millis, 0));
   }
 
+  /**
+   * Names the calls after the first service that the client registers, unless it was given a name.
+   *
+   * @param {string} service
+   */
+  identifyAs(service) {
+    this.#service ??= service;
+  }
+
   checkUsable() {
     if (this.#follower.isStopped) {
       throw new RegistryError('the client is closed');
@@ -139,7 +150,8 @@ class Nodes {
     return {
       deadlineMillis: Math.max(1, Math.floor(millis)),
       criticality: LEASE_METHODS.includes(method) ? types.Criticality.CRITICAL : types.Criticality.NORMAL,
-      caller: this.#settings.caller,
+      caller: this.#settings.caller ?? this.#service,
+      callerKind: this.#service && !this.#settings.caller ? types.CallerKind.AUTOMATIC : undefined,
       token: this.#settings.token(),
       attempt,
       ns: namespace,

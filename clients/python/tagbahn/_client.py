@@ -40,7 +40,8 @@ class Client:
         tls_cert: A PEM client certificate.
         tls_key: The unencrypted PEM key of the client certificate.
         locality: Where this process runs. Default: TAGBAHN_NODE, TAGBAHN_ZONE and TAGBAHN_REGION.
-        caller: The name of this service in the registry's quotas and metrics.
+        caller: The name in `tagbahn callers`. Clients that are given the same name share a quota.
+            Default: the first service that this client registers.
         timeout_seconds: The deadline of one call to the registry, including its retries.
     """
 
@@ -119,6 +120,7 @@ class Client:
         if self._registrations.setdefault(registration.id, registration) is not registration:
             raise InvalidArgument("id", f"this client has already registered {registration.id}; close that first")
         self._start(registration)
+        self._nodes.identify_as(service)
         return registration
 
     def discover(self, service: str | None = None, **conditions: Unpack[Conditions]) -> Result:

@@ -64,6 +64,7 @@ class Nodes:
         self._tls = tls
         self._namespace = namespace
         self._caller = caller
+        self._service: str | None = None
         self._process = os.getpid()
         self._follower = Wakeup()
         self._follower_started = threading.Lock()  # The first thread that acquires it keeps it; none waits for it.
@@ -102,6 +103,10 @@ class Nodes:
         seconds = request.waitMillis / 1000 + self.timeout_seconds
         return self._attempt("watch", request, self._context("watch", seconds, 0, None), stop)
 
+    def identify_as(self, service: str) -> None:
+        """Names the calls after the first service that the client registers, unless it was given a name."""
+        self._service = self._service or service
+
     def is_forked(self) -> bool:
         return os.getpid() != self._process
 
@@ -123,7 +128,8 @@ class Nodes:
         return ttypes.CallContext(
             deadlineMillis=max(1, int(seconds * 1000)),
             criticality=ttypes.Criticality.CRITICAL if method in LEASE_METHODS else ttypes.Criticality.NORMAL,
-            caller=self._caller,
+            caller=self._caller or self._service,
+            callerKind=ttypes.CallerKind.AUTOMATIC if self._service and not self._caller else None,
             token=self._token(),
             attempt=attempt,
             ns=namespace or self._namespace,
