@@ -31,7 +31,9 @@ final class HelpLayout {
             Map.entry("Run Tagbahn", List.of("demo", "serve", "cluster", "route")),
             Map.entry(
                     "Register services", List.of("register", "deregister", "set-status", "apply", "export", "import")),
-            Map.entry("Find services", List.of("discover", "watch", "services", "instances", "describe", "names")),
+            Map.entry(
+                    "Find services",
+                    List.of("discover", "watch", "services", "instances", "describe", "callers", "names")),
             Map.entry("Describe what services offer", List.of("ontology", "concepts")),
             Map.entry("Control access", List.of("namespace", "token", "keys")),
             Map.entry("Operate a cluster", List.of("node", "members", "owners", "snapshot")));

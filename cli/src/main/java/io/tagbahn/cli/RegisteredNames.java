@@ -42,7 +42,7 @@ enum RegisteredNames {
     /** Returns the kinds of names that a command takes without an option. */
     static List<RegisteredNames> ofPositional(String command) {
         return switch (command) {
-            case "discover", "watch", "services", "instances", "owners" -> List.of(SERVICES);
+            case "discover", "watch", "services", "instances", "callers", "owners" -> List.of(SERVICES);
             case "describe", "deregister", "set-status" -> List.of(INSTANCE_IDS);
             case "concepts" -> List.of(CONCEPTS);
             case "namespace set", "namespace delete" -> List.of(NAMESPACES);

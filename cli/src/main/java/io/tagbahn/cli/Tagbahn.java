@@ -3,6 +3,7 @@ package io.tagbahn.cli;
 
 import io.tagbahn.bench.calls.Policy;
 import io.tagbahn.cli.bench.BenchCommand;
+import io.tagbahn.cli.command.CallersCommand;
 import io.tagbahn.cli.command.ClusterCommand;
 import io.tagbahn.cli.command.ConceptsCommand;
 import io.tagbahn.cli.command.DemoCommand;
@@ -181,6 +182,7 @@ final class Tagbahn {
                         .addSubcommand(new NamespaceCommand.ListNamespaces(environment))
                         .addSubcommand(new NamespaceCommand.Delete(environment)));
         commands.put("watch", () -> new WatchCommand(environment));
+        commands.put("callers", () -> new CallersCommand(environment));
         commands.put("services", () -> new ServicesCommand(environment));
         commands.put("instances", () -> new InstancesCommand(environment));
         commands.put("describe", () -> new DescribeCommand(environment));

@@ -212,9 +212,9 @@ final class CommandGrammarTest {
         assertJson(
                 "apply -n trial -f " + file,
                 "{dryRun: false, changes: [{change: created, instanceId: db-1}], unchanged: 0}");
-        assertJson("set-status -n trial db-1 draining", "{status: DRAINING, instanceIds: [db-1]}");
-        assertJson("set-status -n trial up --name db", "{status: UP, instanceIds: [db-1]}");
-        assertJson("deregister -n trial db-1", "{instanceId: db-1, deregistered: true}");
+        assertJson("set-status -n trial db-1 draining", "{status: DRAINING, instanceIds: [db-1], strandedCallers: []}");
+        assertJson("set-status -n trial up --name db", "{status: UP, instanceIds: [db-1], strandedCallers: []}");
+        assertJson("deregister -n trial db-1", "{instanceId: db-1, deregistered: true, strandedCallers: []}");
         assertJson("namespace rm trial", "{name: trial, deleted: true}");
         assertThat(shop.succeed("snapshot save --json " + folder.resolve("backup.zip"))
                         .out())

@@ -2,6 +2,8 @@
 package io.tagbahn.client;
 
 import io.tagbahn.model.CallContext;
+import io.tagbahn.model.CallerList;
+import io.tagbahn.model.CallersQuery;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InstanceSelector;
 import io.tagbahn.model.InstancesPage;
@@ -23,6 +25,8 @@ interface InventoryNode {
     CompletionStage<InstancesPage> find(List<InstanceId> ids, CallContext context);
 
     CompletionStage<List<InstanceId>> withdrawn(List<InstanceId> ids, CallContext context);
+
+    CompletionStage<CallerList> callers(CallersQuery query, CallContext context);
 
     CompletionStage<List<String>> explain(Lookup lookup, Optional<ServiceName> service, CallContext context);
 }

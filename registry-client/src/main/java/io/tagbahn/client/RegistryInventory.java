@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client;
 
+import io.tagbahn.annotation.Internal;
+import io.tagbahn.model.CallerList;
+import io.tagbahn.model.CallersQuery;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InstanceSelector;
 import io.tagbahn.model.InstancesPage;
@@ -137,6 +140,18 @@ public final class RegistryInventory {
     public CompletionStage<List<InstanceId>> withdrawnAsync(List<InstanceId> ids) {
         return runtime.callbacks()
                 .on(runtime.calls().read((node, context) -> node.inventory().withdrawn(ids, context)));
+    }
+
+    /**
+     * Returns the recorded lookups and watches.
+     *
+     * @hidden
+     */
+    @Internal
+    @SuppressWarnings("InvalidBlockTag") // Error Prone does not know the tag @hidden
+    public CallerList callers(CallersQuery query) {
+        return runtime.awaitRead(
+                runtime.calls().read((node, context) -> node.inventory().callers(query, context)));
     }
 
     /**

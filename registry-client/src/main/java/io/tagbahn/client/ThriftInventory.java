@@ -2,6 +2,8 @@
 package io.tagbahn.client;
 
 import io.tagbahn.model.CallContext;
+import io.tagbahn.model.CallerList;
+import io.tagbahn.model.CallersQuery;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InstanceSelector;
 import io.tagbahn.model.InstancesPage;
@@ -12,6 +14,7 @@ import io.tagbahn.semantics.Lookup;
 import io.tagbahn.thrift.Discovery;
 import io.tagbahn.thrift.ListInstancesQuery;
 import io.tagbahn.thrift.WithdrawnQuery;
+import io.tagbahn.wire.WireCallers;
 import io.tagbahn.wire.WireContext;
 import io.tagbahn.wire.WireInventory;
 import io.tagbahn.wire.WireLookup;
@@ -70,6 +73,16 @@ record ThriftInventory(ThriftNode node) implements InventoryNode {
                 result -> ThriftNode.present(result.getSuccess()).stream()
                         .map(InstanceId::new)
                         .toList());
+    }
+
+    @Override
+    public CompletionStage<CallerList> callers(CallersQuery query, CallContext context) {
+        return node.call(
+                "listCallers",
+                new Discovery.listCallers_args(WireCallers.toWire(query).setContext(WireContext.toWire(context))),
+                Discovery.listCallers_result::new,
+                context,
+                result -> WireCallers.fromWire(ThriftNode.present(result.getSuccess())));
     }
 
     @Override

@@ -24,7 +24,7 @@ import picocli.CommandLine.Parameters;
         description = "Deregister an instance, whichever process registered it.",
         footer = {
             "",
-            "Exits with 1 if the instance is not registered.",
+            "A warning names the callers that are left with no instance. Exits with 1 if the instance is not registered.",
             "",
             "Example:",
             "  tagbahn deregister cards/10.0.0.5:8080"
@@ -45,6 +45,9 @@ public final class DeregisterCommand implements Callable<Integer> {
     private NamespaceOption namespace = new NamespaceOption();
 
     @Mixin
+    private HarmCheck harm = new HarmCheck();
+
+    @Mixin
     private JsonOption json = new JsonOption();
 
     @Parameters(arity = "0..1", paramLabel = "[ID]", description = "Deregister the instance with this id.")
@@ -61,21 +64,30 @@ public final class DeregisterCommand implements Callable<Integer> {
     public Integer call() {
         InstanceId instance = new InstanceId(
                 Subject.of(idArgument, "--id", id).orElseThrow(() -> new UsageError("missing ID or --id")));
-        boolean known;
+        int exitCode;
         try (RegistryClient client =
                 registry.asTarget(environment).connect(environment, namespace.target(environment))) {
-            known = mayBeRegistered(client, instance);
-            client.deregister(new LeaseRef(instance, GENERATION_PRESENT));
-            environment.printStatus((known ? "deregistered " : "not registered: ") + instance.value());
-            if (!known) {
-                OtherNamespaces.printHint(environment, client, instance);
-            }
+            exitCode = harm.allows(environment, client, instance) ? deregister(client, instance) : ExitCode.USAGE;
         }
         JsonObject result = new JsonObject();
         result.addProperty("instanceId", instance.value());
-        result.addProperty("deregistered", known);
+        result.addProperty("deregistered", exitCode == ExitCode.DONE);
+        harm.addTo(result);
         json.printIfEnabled(environment, result);
-        return known ? ExitCode.DONE : ExitCode.NOTHING_FOUND;
+        return exitCode;
+    }
+
+    private int deregister(RegistryClient client, InstanceId instance) {
+        boolean known = mayBeRegistered(client, instance);
+        client.deregister(new LeaseRef(instance, GENERATION_PRESENT));
+        if (!known) {
+            environment.printStatus("not registered: " + instance.value());
+            OtherNamespaces.printHint(environment, client, instance);
+            return ExitCode.NOTHING_FOUND;
+        }
+        environment.printStatus("deregistered " + instance.value());
+        harm.warnIfIncomplete(environment);
+        return ExitCode.DONE;
     }
 
     /** Deregistration is idempotent, but the user should learn about a mistyped id. */

@@ -40,7 +40,8 @@ import picocli.CommandLine.Parameters;
             "Override the status of an instance, or of all instances of a service.",
             "",
             "The override takes precedence over the instance's own status and survives "
-                    + "re-registration; 'up' clears it. Lookups return only instances that are up."
+                    + "re-registration; 'up' clears it. Lookups return only instances that are up. "
+                    + "A warning names the callers that are left with no instance."
         },
         footer = {
             "",
@@ -101,6 +102,9 @@ public final class SetStatusCommand implements Callable<Integer> {
     private @Nullable String idArgument;
 
     @Mixin
+    private HarmCheck harm = new HarmCheck();
+
+    @Mixin
     private JsonOption json = new JsonOption();
 
     /** The instances whose status has been set. */
@@ -141,9 +145,13 @@ public final class SetStatusCommand implements Callable<Integer> {
         int exitCode = service != null
                 ? overrideAll(new ServiceName(service))
                 : overrideOne(new InstanceId(target.orElseThrow(() -> new UsageError("missing --id or --service"))));
+        if (!changed.isEmpty()) {
+            harm.warnIfIncomplete(environment);
+        }
         JsonObject result = new JsonObject();
         result.addProperty("status", wanted.status.name());
         result.add("instanceIds", JsonOutput.strings(changed));
+        harm.addTo(result);
         json.printIfEnabled(environment, result);
         return exitCode;
     }
@@ -157,6 +165,9 @@ public final class SetStatusCommand implements Callable<Integer> {
 
     private int overrideOne(InstanceId instance) {
         try (RegistryClient client = connect()) {
+            if (status != Status.UP && !harm.allows(environment, client, instance)) {
+                return ExitCode.USAGE;
+            }
             try {
                 override(client, instance);
                 return ExitCode.DONE;
@@ -197,6 +208,9 @@ public final class SetStatusCommand implements Callable<Integer> {
                 environment.printStatus("no instance of " + name.value() + " is registered");
                 OtherNamespaces.printHint(environment, client, name);
                 return ExitCode.NOTHING_FOUND;
+            }
+            if (status != Status.UP && !harm.allows(environment, client, name, instances, isComplete)) {
+                return ExitCode.USAGE;
             }
             for (InstanceId instance : instances) {
                 try {

@@ -2,6 +2,7 @@
 package io.tagbahn.cli.reference;
 
 import static io.tagbahn.cli.reference.Markdown.code;
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.Gson;
@@ -51,9 +52,9 @@ public final class AlertsPage {
                         "runbook_url",
                         "docs/reference/alerts.md#" + rule.alert().toLowerCase(Locale.ROOT));
         page.add("### " + rule.alert())
-                .add(withPlaceholders(annotations.get("summary")))
+                .add(withPlaceholders(requireNonNull(annotations.get("summary"))))
                 .add("- **Severity:** " + rule.labels().get("severity")
-                        + "\n- **First command:** " + code(withPlaceholders(annotations.get("command")))
+                        + "\n- **First command:** " + code(withPlaceholders(requireNonNull(annotations.get("command"))))
                         + "\n- **Usual causes:** " + annotations.get("description"));
     }
 

@@ -148,7 +148,8 @@ class MetricsTest {
                 .results()
                 .map(found -> found.group())
                 .collect(Collectors.toSet());
-        Set<String> there = new HashSet<>(names(scrape() + ask("GET", "/metrics/services").body()));
+        Set<String> there =
+                new HashSet<>(names(scrape() + ask("GET", "/metrics/services").body()));
         // ReleasedFilesTest checks that a router has these.
         Files.readAllLines(DOCS.resolve("../cli/src/test/resources/io/tagbahn/cli/released/router-metrics.txt"))
                 .forEach(series -> there.add(series.replaceFirst("\\{.*", "")));
