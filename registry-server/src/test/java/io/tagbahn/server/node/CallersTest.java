@@ -228,6 +228,20 @@ final class CallersTest {
         }
     }
 
+    @Test
+    void aWatchThatOutlivesItsConceptIsNotUnmet() throws IOException {
+        TestingWeb web = shop();
+        ok(ask(web, "polling", "matches?concept=payment"));
+        try (Socket stream = open("watching", "watch?concept=payment", "text/event-stream")) {
+            readUntil(stream, "cards-1");
+            ok(web.send(web.request("/v1/ontologies/" + TestingWeb.encoded("https://shop.example/ns"))
+                    .header("content-type", "application/yaml")
+                    .PUT(TestingWeb.body(TAXONOMY.replace("payment", "billing")))));
+
+            assertThat(rows(web, "unmet=true")).containsExactly("polling: payment");
+        }
+    }
+
     private Socket open(String caller, String path, String accept) throws IOException {
         Socket socket = new Socket(
                 InetAddress.getLoopbackAddress(),

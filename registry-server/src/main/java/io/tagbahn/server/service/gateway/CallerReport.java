@@ -12,6 +12,7 @@ import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.InvalidServiceName;
 import io.tagbahn.model.Iri;
 import io.tagbahn.model.Namespace;
+import io.tagbahn.model.NotReady;
 import io.tagbahn.model.Origin;
 import io.tagbahn.model.Scope;
 import io.tagbahn.model.Tag;
@@ -29,6 +30,7 @@ import io.tagbahn.server.callers.Replay;
 import io.tagbahn.server.callers.Replay.Group;
 import io.tagbahn.server.callers.Replay.Standing;
 import io.tagbahn.server.callers.ServicesByAddress;
+import io.tagbahn.server.inference.MeaningSince;
 import io.tagbahn.server.store.Utf8;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -66,7 +68,8 @@ final class CallerReport {
     /** A question with the namespaces that may answer it, in order. */
     private record Topic(Question question, List<Namespace> namespaces) {}
 
-    private record Asked(Topic topic, String tokenId) {}
+    /** @param isWatch whether the terms keep the meanings that they have lost */
+    private record Asked(Topic topic, String tokenId, boolean isWatch) {}
 
     /** What the reader is shown of a question's result. */
     private record Answer(String query, Set<String> services, Set<String> unavailable, boolean unmet) {}
@@ -161,7 +164,7 @@ final class CallerReport {
         ServicesByAddress none = new ServicesByAddress();
         for (RecordedLookup lookup : recorded.lookups()) {
             checkDeadline.run();
-            answers.computeIfAbsent(new Asked(topic(lookup), lookup.asker().tokenId()), this::answer)
+            answers.computeIfAbsent(new Asked(topic(lookup), lookup.asker().tokenId(), lookup.watching()), this::answer)
                     .ifPresent(answer -> {
                         Asker asker = addresses
                                 .getOrDefault(lookup.asker().namespace(), none)
@@ -257,16 +260,16 @@ final class CallerReport {
         Question question = topic.question();
         // The rows of a token that has ended still say what its holder depends on.
         Principal holder = guard.access().byId(asked.tokenId()).orElse(UNLIMITED);
-        List<Group> found = find(topic, holder, AVAILABLE);
+        List<Group> found = find(asked, holder, AVAILABLE);
         if (!without.isEmpty()
                 && (found.isEmpty()
                         || question instanceof Question.Everything
-                        || !find(topic, holder, STAYING).isEmpty())) {
+                        || !find(asked, holder, STAYING).isEmpty())) {
             return Optional.empty();
         }
         List<Group> matched = new ArrayList<>(found);
         for (Namespace namespace : topic.namespaces()) {
-            matched.addAll(matches(topic, namespace, holder, ALL));
+            matched.addAll(matches(asked, namespace, holder, ALL));
             if (!found.isEmpty() && found.get(0).namespace().equals(namespace)) {
                 break;
             }
@@ -276,28 +279,31 @@ final class CallerReport {
         boolean unmet = found.isEmpty()
                 && !(question instanceof Question.Everything)
                 && !(before.isEmpty() && matched.isEmpty())
-                && find(topic, UNLIMITED, AVAILABLE).isEmpty();
+                && find(asked, UNLIMITED, AVAILABLE).isEmpty();
         if (query.unmet() && !unmet) {
             return Optional.empty();
         }
         return shown(topic, found, matched, unmet);
     }
 
-    private List<Group> find(Topic topic, Principal holder, Set<Standing> standings) {
+    private List<Group> find(Asked asked, Principal holder, Set<Standing> standings) {
+        Topic topic = asked.topic();
         return topic.namespaces().stream()
-                .map(namespace -> matches(topic, namespace, holder, standings))
+                .map(namespace -> matches(asked, namespace, holder, standings))
                 .filter(groups -> !groups.isEmpty())
                 .findFirst()
                 .orElse(List.of());
     }
 
-    private List<Group> matches(Topic topic, Namespace namespace, Principal holder, Set<Standing> standings) {
+    private List<Group> matches(Asked asked, Namespace namespace, Principal holder, Set<Standing> standings) {
+        Topic topic = asked.topic();
+        MeaningSince since = asked.isWatch() ? MeaningSince.EVER : MeaningSince.NOW;
         Principal asking = holder.in(topic.namespaces().get(0)).inFallback(namespace);
         try {
-            return replay.matches(topic.question(), namespace, closure, asking, standings).stream()
+            return replay.matches(topic.question(), since, namespace, closure, asking, standings).stream()
                     .mapToObj(replay::group)
                     .toList();
-        } catch (InvalidArgument | InvalidServiceName e) {
+        } catch (InvalidArgument | InvalidServiceName | NotReady e) {
             return List.of(); // the lookup fails too
         }
     }
