@@ -2,12 +2,15 @@
 package io.tagbahn.rpc.codec;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.UUID;
+import org.apache.thrift.TBase;
 import org.apache.thrift.TConfiguration;
 import org.apache.thrift.TException;
 import org.apache.thrift.protocol.TField;
@@ -69,6 +72,30 @@ public abstract sealed class BufferProtocol extends TProtocol permits BinaryProt
     public final void writeTo(ByteBuf buffer) {
         out.open(buffer);
         reset();
+    }
+
+    /** Returns a leading byte, followed by a struct. */
+    public final byte[] encode(byte first, TBase<?, ?> struct) throws TException {
+        ByteBuf buffer = Unpooled.buffer().writeByte(first);
+        try {
+            writeTo(buffer);
+            struct.write(this);
+            writeMessageEnd();
+            return ByteBufUtil.getBytes(buffer);
+        } finally {
+            done();
+            buffer.release();
+        }
+    }
+
+    /** Reads the struct in a result of {@link #encode}. */
+    public final void decode(byte[] bytes, TBase<?, ?> struct) throws TException {
+        try {
+            readFrom(Unpooled.wrappedBuffer(bytes).skipBytes(1));
+            struct.read(this);
+        } finally {
+            done();
+        }
     }
 
     /** Drops the reference to the buffer. */
