@@ -26,7 +26,8 @@ public record Asker(
         Origin.Api api,
         Namespace namespace,
         boolean fallback,
-        boolean interactive) {
+        boolean interactive)
+        implements Comparable<Asker> {
 
     /** The ids of the callers that have no token of their own. */
     private static final Set<String> SHARED_IDS = Set.of("open", Access.ANONYMOUS, Access.DNS);
@@ -47,5 +48,11 @@ public record Asker(
         return address == null
                 ? Access.UNKNOWN
                 : Host.ofAddress(address.getAddress()).toString();
+    }
+
+    /** Orders by the name alone; see {@link Row#compareTo}. */
+    @Override
+    public int compareTo(Asker other) {
+        return name.compareTo(other.name);
     }
 }

@@ -5,7 +5,7 @@ import java.util.concurrent.atomic.AtomicIntegerFieldUpdater;
 import org.jspecify.annotations.Nullable;
 
 /** The changing state of a {@link RecordedLookup}. It is its own key, which consists of the caller and the question. Thread-safe. */
-final class Row {
+final class Row implements Comparable<Row> {
 
     /** A watch consists of long polls, and still counts as open for this long after one has ended. */
     private static final long POLL_GAP_MILLIS = 3_000;
@@ -71,6 +71,13 @@ final class Row {
                 lastSeenMillis(nowMillis),
                 isWatching(nowMillis),
                 topic.found());
+    }
+
+    /** Keeps a hash table fast if names have been chosen to have one hash code. */
+    @Override
+    public int compareTo(Row other) {
+        int byCaller = asker.compareTo(other.asker);
+        return byCaller != 0 ? byCaller : topic.compareTo(other.topic);
     }
 
     @Override

@@ -7,7 +7,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** A question as it is asked in one namespace, whoever asks it. Thread-safe. */
-final class Topic {
+final class Topic implements Comparable<Topic> {
 
     final Namespace namespace;
     final boolean fallback;
@@ -31,6 +31,12 @@ final class Topic {
 
     void found(List<String> services) {
         found = services;
+    }
+
+    /** Orders by the terms alone; see {@link Row#compareTo}. */
+    @Override
+    public int compareTo(Topic other) {
+        return String.join(" ", question.terms()).compareTo(String.join(" ", other.question.terms()));
     }
 
     @Override

@@ -220,4 +220,21 @@ final class LookupLogTest {
         }
         return Runtime.getRuntime().totalMemory() - Runtime.getRuntime().freeMemory();
     }
+
+    @Test
+    void namesWithOneHashCodeStayApart() {
+        log = new LookupLog(() -> nowMillis, 1_024 * MIB);
+        List<String> names = IntStream.range(1 << 12, 1 << 13)
+                .mapToObj(
+                        bits -> Integer.toBinaryString(bits).replace("0", "Aa").replace("1", "BB"))
+                .toList();
+
+        for (int round = 0; round < 2; round++) {
+            names.forEach(name -> find(asker(name, PROD), "cards", 1));
+            names.forEach(name -> find(asker("checkout", PROD), name, 1));
+        }
+
+        assertThat(names.stream().map(String::hashCode).distinct()).hasSize(1);
+        assertThat(rows()).hasSize(2 * names.size());
+    }
 }
