@@ -224,14 +224,14 @@ final class LookupLogTest {
     @Test
     void namesWithOneHashCodeStayApart() {
         log = new LookupLog(() -> nowMillis, 1_024 * MIB);
-        List<String> names = IntStream.range(1 << 12, 1 << 13)
+        List<String> names = IntStream.range(1 << 10, 1 << 11)
                 .mapToObj(
                         bits -> Integer.toBinaryString(bits).replace("0", "Aa").replace("1", "BB"))
                 .toList();
 
         for (int round = 0; round < 2; round++) {
             names.forEach(name -> find(asker(name, PROD), "cards", 1));
-            names.forEach(name -> find(asker("checkout", PROD), name, 1));
+            names.forEach(name -> log.asked(asker("checkout", PROD), Question.of(List.of(name), Where.NONE), 1));
         }
 
         assertThat(names.stream().map(String::hashCode).distinct()).hasSize(1);

@@ -110,6 +110,7 @@ final class HttpAccessTest {
                 new Call("GET /v1/entries", "", "", 401, 200, 200),
                 new Call("GET /v1/summary", "", "", 401, 200, 200),
                 new Call("POST /v1/plan", "", topology, 401, 200, 200),
+                new Call("GET /v1/callers", "", "", 401, 200, 200),
                 new Call("GET /v1/services", "", "", 401, 200, 200),
                 new Call("GET /v1/services/{name}/instances", "", "", 401, 403, 200),
                 new Call("GET /v1/instances", "", "", 401, 200, 200),
