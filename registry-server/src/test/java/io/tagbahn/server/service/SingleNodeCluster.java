@@ -31,7 +31,7 @@ import java.util.SplittableRandom;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
-/** A single-node cluster whose scheduler does nothing. */
+/** A single-node cluster whose scheduler does nothing by default. */
 public final class SingleNodeCluster {
 
     private static final ClusterConfig CONFIG = new ClusterConfig(
@@ -55,6 +55,10 @@ public final class SingleNodeCluster {
     }
 
     public static Cluster of(LocalStore replica, LongSupplier ticker, InstantSource clock) {
+return of(replica, ticker, clock, NEVER);
+}
+
+public static Cluster of(LocalStore replica, LongSupplier ticker, InstantSource clock, Scheduler timer) {
         return new Cluster(
                 "n",
                 CONFIG,
@@ -73,7 +77,7 @@ public final class SingleNodeCluster {
                 new PeerConnections<>(member -> {
                     throw new IllegalStateException("no other node is there: " + member);
                 }),
-                NEVER,
+                timer,
                 ticker,
                 clock,
                 new SplittableRandom(1));

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.service.ontology;
 
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tagbahn.model.CallContext;
@@ -52,7 +54,11 @@ class OntologyServiceTest {
             List.of(),
             words -> CompletableFuture.completedFuture(null));
     private final InferenceEngine meaning = SingleNodeCluster.meaning(nanos::get);
-    private final Cluster cluster = SingleNodeCluster.of(replica, nanos::get, clock);
+    private final Queue<Runnable> timers = new ConcurrentLinkedQueue<>();
+    private final Cluster cluster = SingleNodeCluster.of(replica, nanos::get, clock, (delay, task) -> {
+        timers.add(task);
+        return () -> timers.remove(task);
+    });
     private final ServiceLimits limits = new ServiceLimits(10, 10, 10, ServiceLimits.RESPONSE_BYTES_MIN);
     private final RequestGuard guard =
             new RequestGuard(Access.open(), SingleNodeCluster.data(cluster, meaning), "n", nanos::get);
@@ -122,6 +128,11 @@ class OntologyServiceTest {
         CompletionStage<OntologyReceipt> second = put(IRI, "c", Optional::isEmpty);
 
         held.complete(null);
+        // The second change waits on a timer before it asks for the lock again.
+        Awaitility.await().atMost(Duration.ofSeconds(30)).until(() -> {
+            List.copyOf(timers).stream().filter(timers::remove).forEach(Runnable::run);
+            return second.toCompletableFuture().isDone();
+        });
 
         assertThat(failure(second)).isInstanceOf(StaleGeneration.class);
         assertThat(get(service.list(CallContext.NONE)))
