@@ -55,10 +55,10 @@ public final class SingleNodeCluster {
     }
 
     public static Cluster of(LocalStore replica, LongSupplier ticker, InstantSource clock) {
-return of(replica, ticker, clock, NEVER);
-}
+        return of(replica, ticker, clock, NEVER);
+    }
 
-public static Cluster of(LocalStore replica, LongSupplier ticker, InstantSource clock, Scheduler timer) {
+    public static Cluster of(LocalStore replica, LongSupplier ticker, InstantSource clock, Scheduler timer) {
         return new Cluster(
                 "n",
                 CONFIG,

@@ -24,6 +24,7 @@ import java.net.ServerSocket;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -32,7 +33,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -97,17 +97,19 @@ final class FailoverTest {
         List<HttpServerRequest> waiting = new CopyOnWriteArrayList<>();
         nearAndFar("stuck", fixture.serve(waiting::add));
 
-        var responses = IntStream.range(0, 20)
-                .mapToObj(i ->
-                        fixture.sendAsync(request(router.address("http"), "/").header("Tagbahn-Service", "stuck")))
-                .toList();
+        // A burst would saturate the far instance too, and the two would then share the rest by weight.
+        List<CompletableFuture<HttpResponse<String>>> responses = new ArrayList<>();
+        for (int i = 0; i < 20; i++) {
+            responses.add(fixture.sendAsync(request(router.address("http"), "/").header("Tagbahn-Service", "stuck")));
+            await().atMost(PATIENCE)
+                    .pollInterval(Duration.ofMillis(5))
+                    .until(() -> waiting.size()
+                                    + responses.stream()
+                                            .filter(CompletableFuture::isDone)
+                                            .count()
+                            == responses.size());
+        }
 
-        await().atMost(PATIENCE)
-                .until(() -> waiting.size()
-                                + responses.stream()
-                                        .filter(CompletableFuture::isDone)
-                                        .count()
-                        == 20);
         assertThat(waiting).hasSizeBetween(1, 10);
         waiting.forEach(request -> request.response().end());
         assertThat(responses).allMatch(response -> response.join().statusCode() == 200);
