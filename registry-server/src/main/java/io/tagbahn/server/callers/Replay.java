@@ -62,6 +62,7 @@ public final class Replay {
         final List<Instance> instances = new ArrayList<>(0);
 
         int count;
+        boolean hasWeight;
 
         Members(int number, Instance first) {
             this.proxy = new InstanceView(first.withId(new InstanceId(Integer.toString(number))));
@@ -92,6 +93,7 @@ public final class Replay {
         Members known = byKey.computeIfAbsent(
                 new Key(group, ImportMetadata.isUnconfirmed(instance)), first -> newGroup(group, instance));
         known.count++;
+        known.hasWeight |= instance.weight() > 0;
         if (hasFilters) {
             known.instances.add(instance);
         }
@@ -138,6 +140,14 @@ public final class Replay {
         return where.conditions().isEmpty()
                 ? all.count
                 : all.instances.stream().filter(where::accepts).count();
+    }
+
+    /** Returns true if an instance of a group meets the conditions and has a weight above 0, so that it gets calls. */
+    public boolean getsCalls(int group, Where where) {
+        Members all = members.get(group);
+        return where.conditions().isEmpty()
+                ? all.hasWeight
+                : all.instances.stream().anyMatch(instance -> instance.weight() > 0 && where.accepts(instance));
     }
 
     /** Returns the service names and tags of a namespace. */

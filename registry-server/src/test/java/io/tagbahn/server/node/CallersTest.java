@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -189,6 +190,57 @@ final class CallersTest {
         assertThat(incomplete(restarted, "")).isEqualTo("[]");
         register(restarted, "cards");
         assertThat(unmetSeries(restarted)).isEmpty();
+    }
+
+    @Test
+    void anInstanceOfWeightZeroDoesNotMeetAQuery() {
+        TestingWeb web = shop();
+        ok(web.put("/v1/instances/wallet-1", "{'service':'wallet','host':'127.0.0.9','port':80,'weight':0}"));
+        ok(ask(web, "router", "matches?concept=payment"));
+        assertThat(rows(web, "without=wallet-1")).isEmpty();
+        assertThat(rows(web, "without=cards-1")).containsExactly("router: payment");
+        assertThat(unmetSeries(web)).isEmpty();
+
+        ok(web.put("/v1/instances/cards-1/status", "{'status':'draining'}"));
+
+        assertThat(rows(web, "unmet=true")).containsExactly("router: payment");
+        assertThat(unmetSeries(web)).contains("tagbahn_unmet_callers{namespace=\"default\",query=\"payment\"} 1");
+    }
+
+    @Test
+    void anInstanceOfWeightZeroKeepsItsCallersFromTheFallback() {
+        TestingWeb web = shop();
+        ok(web.put("/v1/namespaces/staging", "{'fallback':['default']}"));
+        ok(web.put("/v1/instances/idle?ns=staging", "{'service':'cards','host':'127.0.0.9','port':81,'weight':0}"));
+        ok(web.put("/v1/instances/busy?ns=staging", "{'service':'cards','host':'127.0.0.9','port':82}"));
+        ok(ask(web, "checkout", "services/cards/instances?ns=staging"));
+
+        assertThat(rows(web, "ns=staging&without=busy")).containsExactly("checkout: cards");
+        assertThat(rows(web, "ns=staging&without=busy&without=idle")).isEmpty();
+        ok(web.delete("/v1/instances/busy?ns=staging"));
+        assertThat(rows(web, "ns=staging&unmet=true")).containsExactly("checkout: cards");
+    }
+
+    @Test
+    void aQueryIsUnmetAfterAnExpiryAndAfterAFailedCheck() throws IOException {
+        TestingWeb web = shop();
+        ok(ask(web, "refunds", "services/cards/instances"));
+        ok(ask(web, "gifts", "services/wallet/instances"));
+        assertThat(rows(web, "unmet=true")).isEmpty();
+        int closedPort;
+        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            closedPort = socket.getLocalPort();
+        }
+
+        ok(web.put("/v1/instances/cards-1", "{'service':'cards','host':'127.0.0.9','port':80,'leaseMillis':1000}"));
+        ok(web.put(
+                "/v1/instances/wallet-1",
+                "{'service':'wallet','host':'127.0.0.1','port':" + closedPort
+                        + ",'check':{'kind':'TCP','intervalMillis':500,'down':2}}"));
+
+        await().atMost(Duration.ofMinutes(1))
+                .untilAsserted(
+                        () -> assertThat(rows(web, "unmet=true")).containsExactly("gifts: wallet", "refunds: cards"));
     }
 
     @Test

@@ -16,6 +16,7 @@ import io.tagbahn.model.NotReady;
 import io.tagbahn.model.Origin;
 import io.tagbahn.model.Scope;
 import io.tagbahn.model.Tag;
+import io.tagbahn.model.Where;
 import io.tagbahn.semantics.Closure;
 import io.tagbahn.semantics.Concepts;
 import io.tagbahn.server.access.Access;
@@ -33,6 +34,7 @@ import io.tagbahn.server.callers.ServicesByAddress;
 import io.tagbahn.server.inference.MeaningSince;
 import io.tagbahn.server.store.Utf8;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -260,17 +262,19 @@ final class CallerReport {
         Question question = topic.question();
         // The rows of a token that has ended still say what its holder depends on.
         Principal holder = guard.access().byId(asked.tokenId()).orElse(UNLIMITED);
-        List<Group> found = find(asked, holder, AVAILABLE);
+        BitSet result = find(asked, holder, AVAILABLE);
+        List<Group> returned = groups(result);
         if (!without.isEmpty()
-                && (found.isEmpty()
+                && (returned.stream().noneMatch(group -> group.standing() == Standing.LEAVING)
                         || question instanceof Question.Everything
-                        || !find(asked, holder, STAYING).isEmpty())) {
+                        || !called(question, find(asked, holder, STAYING)).isEmpty())) {
             return Optional.empty();
         }
-        List<Group> matched = new ArrayList<>(found);
+        List<Group> found = called(question, result);
+        List<Group> matched = new ArrayList<>(returned);
         for (Namespace namespace : topic.namespaces()) {
-            matched.addAll(matches(asked, namespace, holder, ALL));
-            if (!found.isEmpty() && found.get(0).namespace().equals(namespace)) {
+            matched.addAll(groups(matches(asked, namespace, holder, ALL)));
+            if (!returned.isEmpty() && returned.get(0).namespace().equals(namespace)) {
                 break;
             }
         }
@@ -279,32 +283,46 @@ final class CallerReport {
         boolean unmet = found.isEmpty()
                 && !(question instanceof Question.Everything)
                 && !(before.isEmpty() && matched.isEmpty())
-                && find(asked, UNLIMITED, AVAILABLE).isEmpty();
+                && called(question, find(asked, UNLIMITED, AVAILABLE)).isEmpty();
         if (query.unmet() && !unmet) {
             return Optional.empty();
         }
         return shown(topic, found, matched, unmet);
     }
 
-    private List<Group> find(Asked asked, Principal holder, Set<Standing> standings) {
+    private List<Group> groups(BitSet result) {
+        return result.stream().mapToObj(replay::group).toList();
+    }
+
+    /** Returns the groups of a result that get calls. */
+    private List<Group> called(Question question, BitSet result) {
+        Where where = question.selector().where();
+        return result.stream()
+                .filter(group -> replay.getsCalls(group, where))
+                .mapToObj(replay::group)
+                .toList();
+    }
+
+    /** Returns what a lookup returns. An instance of weight 0 is part of that, so it keeps the lookup from its fallback. */
+    private BitSet find(Asked asked, Principal holder, Set<Standing> standings) {
         Topic topic = asked.topic();
         return topic.namespaces().stream()
                 .map(namespace -> matches(asked, namespace, holder, standings))
                 .filter(groups -> !groups.isEmpty())
                 .findFirst()
-                .orElse(List.of());
+                .orElseGet(BitSet::new);
     }
 
-    private List<Group> matches(Asked asked, Namespace namespace, Principal holder, Set<Standing> standings) {
+    private BitSet matches(Asked asked, Namespace namespace, Principal holder, Set<Standing> standings) {
         Topic topic = asked.topic();
+        // A row does not say when its watch began. A watch that has moved to another node is older than its row there,
+        // so the row's first time would take away meanings that the watch still has, and hide that it needs a service.
         MeaningSince since = asked.isWatch() ? MeaningSince.EVER : MeaningSince.NOW;
         Principal asking = holder.in(topic.namespaces().get(0)).inFallback(namespace);
         try {
-            return replay.matches(topic.question(), since, namespace, closure, asking, standings).stream()
-                    .mapToObj(replay::group)
-                    .toList();
+            return replay.matches(topic.question(), since, namespace, closure, asking, standings);
         } catch (InvalidArgument | InvalidServiceName | NotReady e) {
-            return List.of(); // the lookup fails too
+            return new BitSet(); // the lookup fails too
         }
     }
 
