@@ -103,7 +103,22 @@ final class CallersCommandTest {
         assertThat(shop.succeed("callers -n listed --json").json()).isEqualTo(overHttp);
         Outcome none = run("callers --unmet -n listed");
         assertThat(none.exitCode()).isEqualTo(1);
-        assertThat(none.err()).contains("no unmet lookup is recorded since");
+        assertThat(none.err()).contains("no unmet lookup is recorded since", "in the namespace listed");
+    }
+
+    @Test
+    void allNamespacesListsEachCallerOnce() {
+        createNamespace("shared", "labels-1");
+        createNamespace("team", "labels-2");
+        shop.succeed("namespace set team --fallback shared");
+        lookUp("packing", "team", client -> client.discover("labels"));
+        shop.succeed("set-status labels-2 draining -n team");
+        lookUp("returns", "shared", client -> client.discover("labels"));
+
+        assertThat(run("callers labels").err()).contains("no lookup", "in the namespace default", "--all-namespaces");
+        assertThat(callers("labels -n shared")).containsExactly("packing", "returns");
+        assertThat(callers("labels -A")).containsOnlyOnce("packing", "returns");
+        assertThat(run("callers labels -A -n team").exitCode()).isEqualTo(2);
     }
 
     @Test
@@ -190,6 +205,7 @@ final class CallersCommandTest {
 
         Outcome careful = TestingShop.run(shop.node(), token, "set-status cards-1 draining --if-safe");
         assertThat(careful.exitCode()).isEqualTo(2);
+        assertThat(careful.err()).contains("may not read");
         shop.succeed("discover cards -n blind");
 
         Outcome done = TestingShop.run(shop.node(), token, "set-status cards-1 draining");

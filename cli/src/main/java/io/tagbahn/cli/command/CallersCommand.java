@@ -7,17 +7,21 @@ import io.tagbahn.cli.console.Environment;
 import io.tagbahn.cli.console.ExitCode;
 import io.tagbahn.cli.console.JsonOption;
 import io.tagbahn.cli.console.Table;
-import io.tagbahn.client.RegistryClient;
 import io.tagbahn.model.CallerList;
 import io.tagbahn.model.CallerRow;
 import io.tagbahn.model.CallersQuery;
+import io.tagbahn.model.Namespace;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -39,13 +43,20 @@ public final class CallersCommand implements Callable<Integer> {
 
     private static final int SERVICES_SHOWN_MAX = 5;
 
+    /** The registry's order. It has one row for each combination of these fields. */
+    private static final Comparator<CallerRow> ORDER = Comparator.comparing(CallerRow::caller)
+            .thenComparing(CallerRow::query)
+            .thenComparing(CallerRow::api)
+            .thenComparing(CallerRow::namespace)
+            .thenComparing(CallerRow::interactive);
+
     private final Environment environment;
 
     @Mixin
     private RegistryOptions registry = new RegistryOptions();
 
     @Mixin
-    private NamespaceOption namespace = new NamespaceOption();
+    private ListingScope scope = new ListingScope();
 
     @Mixin
     private JsonOption json = new JsonOption();
@@ -84,10 +95,9 @@ public final class CallersCommand implements Callable<Integer> {
                 unmet,
                 List.of(),
                 CallersQuery.LIMIT_DEFAULT);
-        CallerList found;
-        try (RegistryClient client = registry.connect(environment, namespace.value(environment))) {
-            found = client.inventory().callers(query);
-        }
+        Map<Optional<Namespace>, CallerList> lists = new LinkedHashMap<>();
+        scope.forEach(registry, environment, (name, client) -> lists.put(name, client.inventory().callers(query)));
+        CallerList found = merged(lists);
         if (json.isEnabled()) {
             environment.out().json(toJson(found));
         } else {
@@ -104,14 +114,41 @@ public final class CallersCommand implements Callable<Integer> {
         return found.incomplete().isEmpty() ? ExitCode.NOTHING_FOUND : ExitCode.UNAVAILABLE;
     }
 
+    /** A caller is also listed in the fallbacks of its namespace, but only the row in its own namespace has all that it finds. */
+    private static CallerList merged(Map<Optional<Namespace>, CallerList> lists) {
+        if (lists.isEmpty()) {
+            return new CallerList(List.of(), 0, System.currentTimeMillis(), List.of("The token may read no namespace."));
+        }
+        Map<CallerRow, CallerRow> rows = new TreeMap<>(ORDER);
+        List<String> incomplete = new ArrayList<>();
+        int omitted = 0;
+        long knownSinceMillis = 0;
+        for (Map.Entry<Optional<Namespace>, CallerList> entry : lists.entrySet()) {
+            CallerList list = entry.getValue();
+            for (CallerRow row : list.callers()) {
+                if (!rows.containsKey(row) || entry.getKey().equals(Optional.of(row.namespace()))) {
+                    rows.put(row, row);
+                }
+            }
+            incomplete.addAll(list.incomplete());
+            omitted += list.total() - list.callers().size();
+            knownSinceMillis = Math.max(knownSinceMillis, list.knownSinceMillis());
+        }
+        return new CallerList(
+                List.copyOf(rows.values()),
+                rows.size() + omitted,
+                knownSinceMillis,
+                incomplete.stream().distinct().toList());
+    }
+
     static OptionalLong millisBeforeNow(Duration duration) {
         return OptionalLong.of(Math.max(0, System.currentTimeMillis() - duration.toMillis()));
     }
 
     private void print(CallerList found, long sinceMillis) {
-        Instant from = Instant.ofEpochMilli(sinceMillis).truncatedTo(ChronoUnit.SECONDS);
+        String searched = Instant.ofEpochMilli(sinceMillis).truncatedTo(ChronoUnit.SECONDS) + " in " + scope.describe(environment);
         if (found.callers().isEmpty()) {
-            environment.printStatus("no " + (unmet ? "unmet " : "") + "lookup is recorded since " + from);
+            environment.printStatus("no " + (unmet ? "unmet " : "") + "lookup is recorded since " + searched + (scope.isAll() ? "" : "; --all-namespaces searches the others too"));
             return;
         }
         List<List<String>> rows = new ArrayList<>();
@@ -127,7 +164,7 @@ public final class CallersCommand implements Callable<Integer> {
         }
         Table.print(environment.out(), rows);
         environment.out().flush();
-        environment.printStatus("these are the lookups since " + from);
+        environment.printStatus("these are the lookups since " + searched);
     }
 
     static String lastSeen(CallerRow row) {

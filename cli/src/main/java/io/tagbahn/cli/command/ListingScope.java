@@ -32,6 +32,17 @@ final class ListingScope {
         return all;
     }
 
+    /** Names the selected namespaces, for a message. The registry does not say which one it has chosen for a token. */
+    String describe(Environment environment) {
+        if (all) {
+            return "the namespaces that the token may read";
+        }
+        return namespace
+                .value(environment)
+                .map(name -> "the namespace " + name)
+                .orElse("the namespace " + Namespace.DEFAULT + " (or the token's only one)");
+    }
+
     /** Runs a listing in each selected namespace. It receives the namespace only with {@code --all-namespaces}. */
     void forEach(
             RegistryOptions registry,
