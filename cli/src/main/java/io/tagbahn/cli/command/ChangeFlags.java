@@ -107,6 +107,9 @@ final class ChangeFlags {
         environment.printStatus(
                 receipt.impact().map(OntologyImpact::refusalReason).orElse("the change is refused")
                         + "; nothing was changed");
+        if (receipt.impact().filter(impact -> !impact.incomplete().isEmpty()).isPresent()) {
+            HarmCheck.adviseOnIncompleteReport(environment);
+        }
         return ExitCode.USAGE;
     }
 }
