@@ -19,15 +19,15 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "Callers that used to find {{ $labels.service }} in {{ $labels.namespace }} now find no instance."
-          command: "tagbahn callers --unmet --namespace {{ $labels.namespace }}"
-          description: "The instances crashed, fail their checks, were drained or have deregistered; `tagbahn services` shows which. If you are retiring the service, resume it until its callers have moved."
+          command: "tagbahn services --namespace {{ $labels.namespace }}"
+          description: "The instances crashed, fail their checks, were drained or have weight 0. A service that is not listed has deregistered. `tagbahn callers --unmet` names the callers in a namespace. If you are retiring the service, resume it until its callers have moved."
           runbook_url: docs/reference/alerts.md#tagbahncallersunmet
       - alert: TagbahnConceptUnavailable
         expr: max by (job, namespace, concept, service, cause) (tagbahn_concept_unavailable{cause=~"lost|failing"}) == 1
         labels: {severity: warning}
         annotations:
           summary: "No instance offers {{ $labels.concept }} in {{ $labels.namespace }}, because {{ $labels.service }} is {{ $labels.cause }}."
-          command: "tagbahn instances --namespace {{ $labels.namespace }}"
+          command: "tagbahn services --namespace {{ $labels.namespace }}"
           description: "The service has crashed or fails its checks, and no other service offers the concept. Only the narrowest concept is reported; broader ones may be empty too."
           runbook_url: docs/reference/alerts.md#tagbahnconceptunavailable
       - alert: TagbahnServiceLost

@@ -30,7 +30,8 @@ export function words(problem) {
  */
 export function degradedNote(reason) {
   return reason === 'EXPIRY_PAUSED'
-    ? 'Results may include dead instances: lease expiry is paused by self-preservation.'
+    ? 'Results may include dead instances: self-preservation has paused lease expiry, restored leases await a heartbeat,'
+      + ' or an importer has lost contact with its source.'
     : 'Results may be incomplete: some nodes did not respond or are not up to date.';
 }
 

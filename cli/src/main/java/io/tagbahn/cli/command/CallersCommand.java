@@ -96,7 +96,10 @@ public final class CallersCommand implements Callable<Integer> {
                 List.of(),
                 CallersQuery.LIMIT_DEFAULT);
         Map<Optional<Namespace>, CallerList> lists = new LinkedHashMap<>();
-        scope.forEach(registry, environment, (name, client) -> lists.put(name, client.inventory().callers(query)));
+        scope.forEach(
+                registry,
+                environment,
+                (name, client) -> lists.put(name, client.inventory().callers(query)));
         CallerList found = merged(lists);
         if (json.isEnabled()) {
             environment.out().json(toJson(found));
@@ -117,7 +120,8 @@ public final class CallersCommand implements Callable<Integer> {
     /** A caller is also listed in the fallbacks of its namespace, but only the row in its own namespace has all that it finds. */
     private static CallerList merged(Map<Optional<Namespace>, CallerList> lists) {
         if (lists.isEmpty()) {
-            return new CallerList(List.of(), 0, System.currentTimeMillis(), List.of("The token may read no namespace."));
+            return new CallerList(
+                    List.of(), 0, System.currentTimeMillis(), List.of("The token may read no namespace."));
         }
         Map<CallerRow, CallerRow> rows = new TreeMap<>(ORDER);
         List<String> incomplete = new ArrayList<>();
@@ -146,9 +150,11 @@ public final class CallersCommand implements Callable<Integer> {
     }
 
     private void print(CallerList found, long sinceMillis) {
-        String searched = Instant.ofEpochMilli(sinceMillis).truncatedTo(ChronoUnit.SECONDS) + " in " + scope.describe(environment);
+        String searched = Instant.ofEpochMilli(sinceMillis).truncatedTo(ChronoUnit.SECONDS) + " in "
+                + scope.describe(environment);
         if (found.callers().isEmpty()) {
-            environment.printStatus("no " + (unmet ? "unmet " : "") + "lookup is recorded since " + searched + (scope.isAll() ? "" : "; --all-namespaces searches the others too"));
+            environment.printStatus("no " + (unmet ? "unmet " : "") + "lookup is recorded since " + searched
+                    + (scope.isAll() ? "" : "; --all-namespaces searches the others too"));
             return;
         }
         List<List<String>> rows = new ArrayList<>();

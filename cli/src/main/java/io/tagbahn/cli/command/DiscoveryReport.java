@@ -133,7 +133,7 @@ record DiscoveryReport(List<Found> matches, DegradedReason degradedReason, List<
             environment.printStatus("the result may be incomplete: some nodes did not respond or are not up to date");
         } else if (reason == DegradedReason.EXPIRY_PAUSED) {
             environment.printStatus("the result may include dead instances: self-preservation has paused lease expiry,"
-                    + " or an importer has lost contact with its source");
+                    + " restored leases await a heartbeat, or an importer has lost contact with its source");
         }
     }
 

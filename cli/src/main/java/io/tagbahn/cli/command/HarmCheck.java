@@ -126,8 +126,9 @@ final class HarmCheck {
     /** Says how to go on after {@code --if-safe} has refused a change because callers may be missing. */
     static void adviseOnIncompleteReport(Environment environment) {
         environment.printHint("To go ahead, read the report and then apply the change without --if-safe.");
-        environment.printHint("If a node has crashed, you can instead pass a --callers-since that begins after the crash"
-                + " and is still longer than the interval of your rarest caller.");
+        environment.printHint(
+                "If a node has crashed, you can instead pass a --callers-since that begins after the crash"
+                        + " and is still longer than the interval of your rarest caller.");
     }
 
     /** Says why the check may have missed callers. It follows a change, because a failed change has its own message. */

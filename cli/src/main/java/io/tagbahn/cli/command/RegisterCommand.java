@@ -445,7 +445,8 @@ public final class RegisterCommand implements Callable<Integer> {
 
         @Override
         public void onLost(Registration registration) {
-            environment.printStatus("lost: the registry no longer has " + registration.id() + "; registering it again");
+            environment.printStatus("lost: the lease of " + registration.id()
+                    + " was not renewed in time, or the registry no longer has it; registering it again");
         }
 
         @Override

@@ -137,7 +137,7 @@ final class ConceptImpact {
                 found.affected(),
                 (current.isPresent() ? "The former name '" : "The concept '") + name + "' is removed"
                         + use.map(how -> ", but is still used " + how + ".")
-                                .orElse(". No service, token or open watch uses it."),
+                                .orElse(". No service, token, open watch or recent lookup uses it."),
                 successor.map(target -> renameAdvice(concept, target)).or(() -> use.map(how -> advice)),
                 successor.map(after::nameOf));
     }
