@@ -142,7 +142,9 @@ final class TutorialTest {
                         .until(() -> copy.discover("mail").matches().isEmpty());
                 run("register --once --name smtp --id smtp-1 --address 127.0.0.1:25");
                 await().until(() -> copy.discover("mail").matches().size() == 1);
-                run("deregister --id smtp-1");
+                Outcome removal = TestingRun.at(node, "deregister", "--id", "smtp-1");
+                assertThat(removal.exitCode()).as(removal.err()).isZero();
+                assertThat(removal.err()).contains("asks for mail");
                 await().until(() -> copy.discover("mail").matches().isEmpty());
             } finally {
                 client.ontologies().remove(iri);
