@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param name empty for a caller that is known only by its {@code address}
  * @param isInferred whether the name is that of the one service at the caller's address
- * @param tokenId the {@link Principal#id} of the caller
+ * @param tokenId the id of the caller's token
  * @param fallback whether the namespace's fallback list may answer
  * @param interactive whether a person asked
  */

@@ -161,7 +161,7 @@ public final class Replay {
      *
      * @param caller whose token limits what is visible
      * @param standings the instances that count
-     * @throws InvalidArgument if a short name is ambiguous
+     * @throws io.tagbahn.model.InvalidArgument if a short name is ambiguous
      */
     public BitSet matches(
             Question question, Namespace namespace, Closure closure, Principal caller, Set<Standing> standings) {

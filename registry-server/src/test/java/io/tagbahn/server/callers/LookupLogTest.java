@@ -19,6 +19,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -171,6 +172,7 @@ final class LookupLogTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1_000, 100_000})
+    @Tag("slow")
     void aHundredThousandRowsFitInto32MiB(int callers) {
         log = new LookupLog(() -> nowMillis, 1_024 * MIB);
         for (int i = 0; i < 100_000; i++) {

@@ -21,7 +21,7 @@ public interface CheckpointStore {
     /** @param next is empty on the last page */
     record Page(List<Change> changes, OptionalInt next) {}
 
-    /** Replaces the checkpoint. See {@link Checkpoint} for the parameters. */
+    /** Replaces the checkpoint. See {@link io.tagbahn.server.protocol.Checkpoint} for the parameters. */
     void replace(Pages changes, Map<Namespace, Long> epochs);
 
     /** Adds the latest state of some instances. The end of a lease removes an instance from the checkpoint. */
