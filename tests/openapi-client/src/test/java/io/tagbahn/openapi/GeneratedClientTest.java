@@ -70,7 +70,7 @@ final class GeneratedClientTest {
                 .satisfies(error -> assertThat(error.getCode()).isEqualTo(409));
 
         instances.setStatus(id, new StatusChange().status(StatusWord.OUT_OF_SERVICE));
-        assertThat(instances.instance(id).getStatus()).isEqualTo(Status.OUT_OF_SERVICE);
+        assertThat(instances.instance(id, null).getStatus()).isEqualTo(Status.OUT_OF_SERVICE);
 
         instances.deregister(id, generation);
         assertThat(instances.heartbeat(heartbeat).getUnknown()).hasSize(1);
