@@ -49,7 +49,8 @@ async function loadCaseStudy() {
 }
 
 before(async () => {
-  node = await TestingNode.start();
+  // One test restarts the node to see the pages of an empty registry.
+  node = await TestingNode.start('lease.checkpoint=false');
   browser = await chromium.launch({ executablePath: BROWSER, args: ['--no-sandbox'] });
   await loadCaseStudy();
 }, { timeout: 180_000 });
