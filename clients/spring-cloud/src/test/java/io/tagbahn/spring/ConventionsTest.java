@@ -126,7 +126,7 @@ class ConventionsTest {
         first = startServer("first");
         second = startServer("second");
         cluster = open(RegistryCluster.start(folder, 1));
-        cluster.kill(0);
+        cluster.stop(0);
         List<String> arguments = new ArrayList<>(List.of(
                 "--tagbahn.token=",
                 "--tagbahn.registration.service-name=gateway",
