@@ -249,6 +249,8 @@ test('a known outage gives the stale result without a call', async () => {
   const isFresh = () => client.discover('steady').then(({ stale }) => !stale, () => false);
   await until(isFresh);
   await whileFrozen(async () => {
+    // A response that was already on its way can arrive during the first call, which then shows no outage.
+    assert.ok((await client.discover('steady')).stale);
     assert.ok((await client.discover('steady')).stale);
     const result = await Promise.race([client.discover('steady'), new Promise(setImmediate)]);
     assert.deepEqual([result?.stale, result?.pick().id], [true, id]);
