@@ -53,7 +53,8 @@ public final class Redeploy {
             tomcat.destroy();
         }
         if (!loaders.isEmpty()) {
-            throw new AssertionError(loaders.size() + " of " + DEPLOYMENTS + " class loaders remain");
+            System.err.println(loaders.size() + " of " + DEPLOYMENTS + " class loaders remain");
+            System.exit(1); // a thread that holds one may also keep the process alive
         }
         System.out.println("No class loader remains after " + DEPLOYMENTS + " deployments.");
     }
