@@ -390,7 +390,7 @@ final class HistoryScenario {
             cluster.run(upTo(8_000));
             powerCut();
         }
-        // A message that is delivered again starts the lease anew.
+        // A message that is delivered again restarts the lease.
         restoration.ended(HistoryWorkload.LEASE.plus(cluster.echoAfterMax).plusSeconds(2));
         cluster.run(CONVERGENCE);
     }
