@@ -5,6 +5,7 @@ import io.tagbahn.concurrent.Futures;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.LeaseRef;
 import io.tagbahn.server.cluster.ownership.ClusterContext;
+import io.tagbahn.server.cluster.replica.CopyTransfer;
 import io.tagbahn.server.cluster.replica.Replica;
 import io.tagbahn.server.cluster.view.ClusterView;
 import io.tagbahn.server.protocol.ApplyOutcome;

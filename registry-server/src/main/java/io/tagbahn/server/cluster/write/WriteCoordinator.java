@@ -11,7 +11,7 @@ import io.tagbahn.model.RegisterMode;
 import io.tagbahn.model.StaleGeneration;
 import io.tagbahn.server.cluster.ownership.ClusterContext;
 import io.tagbahn.server.cluster.ownership.Ownership;
-import io.tagbahn.server.cluster.repair.CopyTransfer;
+import io.tagbahn.server.cluster.replica.CopyTransfer;
 import io.tagbahn.server.cluster.replica.LocalStore;
 import io.tagbahn.server.cluster.replica.Replica;
 import io.tagbahn.server.cluster.replica.Replicas;

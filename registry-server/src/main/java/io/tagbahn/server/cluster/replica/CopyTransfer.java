@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.tagbahn.server.cluster.repair;
+package io.tagbahn.server.cluster.replica;
 
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.RegistryFault;
-import io.tagbahn.server.cluster.replica.Replica;
 import io.tagbahn.server.protocol.ApplyResponse;
 import io.tagbahn.server.protocol.Change;
 import io.tagbahn.server.protocol.CopyPage;
@@ -30,7 +29,7 @@ public final class CopyTransfer {
         this.bytesMax = bytesMax;
     }
 
-    int bytesMax() {
+    public int bytesMax() {
         return bytesMax;
     }
 
@@ -73,7 +72,7 @@ public final class CopyTransfer {
      *
      * @param onResponse handles the response to each message before the next is sent
      */
-    CompletionStage<Integer> send(
+    public CompletionStage<Integer> send(
             Replica to,
             List<? extends Change> changes,
             long deadlineNanos,
