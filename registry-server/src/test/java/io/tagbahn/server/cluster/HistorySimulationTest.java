@@ -236,6 +236,13 @@ class HistorySimulationTest {
         assertThat(scenario.finish().violations()).isEmpty();
     }
 
+    /** With this seed, an owner loses its last posting of an instance while a query reads the new tag's owner too early. */
+    @Tag("slow")
+    @Test
+    void queryFindsAnInstanceWhoseTagsMoveToAnotherNode() {
+        assertThat(HistoryScenario.random(368).violations()).isEmpty();
+    }
+
     /** With this seed, the node that takes the request cannot read the instance's record until the partition heals. */
     @Tag("slow")
     @Test
