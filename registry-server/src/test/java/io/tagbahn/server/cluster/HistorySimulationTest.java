@@ -243,6 +243,13 @@ class HistorySimulationTest {
         assertThat(HistoryScenario.random(368).violations()).isEmpty();
     }
 
+    /** With this seed, a node that catches up after a partition first gets a new version from an owner of only some of its tags. */
+    @Tag("slow")
+    @Test
+    void stateTransferRemovesNoInstanceFromATagThatItKeeps() {
+        assertThat(HistoryScenario.random(1259).violations()).isEmpty();
+    }
+
     /** With this seed, the node that takes the request cannot read the instance's record until the partition heals. */
     @Tag("slow")
     @Test

@@ -11,6 +11,8 @@ import io.tagbahn.server.cluster.replica.Replica;
 import io.tagbahn.server.cluster.replica.Replicas;
 import io.tagbahn.server.cluster.view.ClusterView;
 import io.tagbahn.server.cluster.view.Membership;
+import io.tagbahn.server.protocol.ApplyOutcome;
+import io.tagbahn.server.protocol.Change;
 import io.tagbahn.server.protocol.CopyPage;
 import io.tagbahn.server.protocol.RecoveryStatus;
 import io.tagbahn.server.protocol.ReplicaStatus;
@@ -187,6 +189,7 @@ public final class StateTransfer {
 
         private final BiConsumer<String, RecoveryStatus> recoveries;
         private final UnconfirmedCopies unconfirmed;
+        private final DeferredPostings deferred = new DeferredPostings(local);
         /** The nodes that responded and see the same rings. */
         private final Set<String> responsive = ConcurrentHashMap.newKeySet();
 
@@ -261,6 +264,7 @@ public final class StateTransfer {
 
         private CompletionStage<Void> copyAndVerify(List<String> from) {
             return forEach(from, (source, copied) -> copy(source, ScanCursor.START, copied))
+                    .thenCompose(done -> retried(() -> deferred.merge(walkDeadlineNanos())))
                     .thenCompose(done -> retried(() -> unconfirmed.byHome(walkDeadlineNanos())))
                     .thenCompose(byHome -> forEach(
                             from, (home, verified) -> verify(home, byHome.getOrDefault(home, List.of()), verified)));
@@ -272,7 +276,10 @@ public final class StateTransfer {
         }
 
         private void copy(String source, ScanCursor cursor, Runnable copied) {
-            fetch(source, peer -> peer.copies(view.self(), cursor, held, deadlineNanos()))
+            fetch(
+                            source,
+                            peer -> peer.copies(view.self(), cursor, held, deadlineNanos()),
+                            changes -> deferred.takeFrom(changes, deadlineNanos()))
                     .thenAccept(page -> page.next().ifPresentOrElse(next -> copy(source, next, copied), copied));
         }
 
@@ -282,7 +289,7 @@ public final class StateTransfer {
                 return;
             }
             List<InstanceId> batch = List.copyOf(ids.subList(0, Math.min(IDS_MAX, ids.size())));
-            fetch(home, peer -> peer.copiesOf(view.self(), batch, deadlineNanos()))
+            fetch(home, peer -> peer.copiesOf(view.self(), batch, deadlineNanos()), CompletableFuture::completedFuture)
                     .thenAccept(page -> {
                         int covered = page.next()
                                 .flatMap(ScanCursor::after)
@@ -292,13 +299,22 @@ public final class StateTransfer {
                     });
         }
 
-        /** Requests a page and merges it into the store. */
-        private CompletionStage<CopyPage> fetch(String source, Function<Replica, CompletionStage<CopyPage>> request) {
+        /**
+         * Requests a page and merges it into the store.
+         *
+         * @param select returns the changes to merge
+         */
+        private CompletionStage<CopyPage> fetch(
+                String source,
+                Function<Replica, CompletionStage<CopyPage>> request,
+                Function<List<Change>, CompletionStage<List<Change>>> select) {
             return retried(() -> peer(source)
                     .map(request)
                     .orElseGet(CompletableFuture::new)
                     .thenCompose(page -> !cancelled && hasSameRings(page.node())
-                            ? merge(source, page).thenApply(done -> page)
+                            ? select.apply(page.changes())
+                                    .thenCompose(changes -> merge(source, page.node(), changes))
+                                    .thenApply(done -> page)
                             : CompletableFuture.failedFuture(
                                     new NotReady("node " + source + " sees other rings", Optional.empty()))));
         }
@@ -322,16 +338,16 @@ public final class StateTransfer {
             }
         }
 
-        private CompletionStage<?> merge(String source, CopyPage page) {
-            boolean isComplete = page.node().completeRings().contains(view.hash());
+        private CompletionStage<List<ApplyOutcome>> merge(String source, ReplicaStatus node, List<Change> changes) {
+            boolean isComplete = node.completeRings().contains(view.hash());
             if (!isComplete) {
                 incomplete.add(source);
             }
-            if (page.node().hasLostData()) {
+            if (node.hasLostData()) {
                 sourceLostData = true;
             }
             return local.merge(
-                    page.changes(),
+                    changes,
                     change -> isComplete && view.homes(change.id()).contains(source)
                             ? LocalStore.Source.HOME
                             : LocalStore.Source.HEARSAY,
