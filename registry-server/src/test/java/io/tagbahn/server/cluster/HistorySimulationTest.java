@@ -250,6 +250,13 @@ class HistorySimulationTest {
         assertThat(HistoryScenario.random(1259).violations()).isEmpty();
     }
 
+    /** With this seed, the clocks are skewed, and an instance registers before the node with its latest checkpoint starts. */
+    @Tag("slow")
+    @Test
+    void lateCheckpointReplacesNoRegistrationMadeSinceTheRestart() {
+        assertThat(HistoryScenario.random(273).violations()).isEmpty();
+    }
+
     /** With this seed, the node that takes the request cannot read the instance's record until the partition heals. */
     @Tag("slow")
     @Test

@@ -2,9 +2,11 @@
 package io.tagbahn.server.cluster.ownership;
 
 import io.tagbahn.model.InstanceId;
+import io.tagbahn.server.cluster.replica.CopyTransfer;
 import io.tagbahn.server.cluster.view.ClusterView;
 import io.tagbahn.server.protocol.ApplyOutcome;
 import io.tagbahn.server.protocol.Change;
+import io.tagbahn.server.protocol.CopyPage;
 import io.tagbahn.server.protocol.RecordFingerprint;
 import io.tagbahn.server.replication.BatchLimits;
 import io.tagbahn.server.store.ContentHash;
@@ -21,6 +23,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 
 /**
  * Writes the changes of a checkpoint to the nodes that should have them, one batch at a time. The usual merge rules then unite
@@ -28,6 +31,9 @@ import java.util.function.BooleanSupplier;
  *
  * <p>A record goes to its homes first, and to the owners of its entries only if no home knows better. An owner cannot tell by
  * itself that a record is outdated. A deregistration goes to all nodes, because its entries are unknown.
+ *
+ * <p>An instance that has registered or sent a heartbeat since the restart is left alone. Its generation can be lower than the
+ * checkpoint's, if the node with the fastest clock is the last to start.
  */
 final class CheckpointReplay {
 
@@ -64,7 +70,9 @@ final class CheckpointReplay {
         List<Change> batch =
                 BatchLimits.first(left, CHANGES_MAX, context.config().copyBytesMax(), BatchLimits::bytesOf);
         ClusterView view = context.view();
-        CompletionStage<Void> written = view.isAlone() ? writeLocally(batch) : write(batch, view);
+        CompletionStage<Void> written = view.isAlone()
+                ? writeLocally(batch)
+                : withoutConfirmed(batch, view).thenCompose(rest -> write(rest, view));
         written.whenComplete((any, error) -> {
             if (error == null && context.view().writeRings().equals(view.writeRings())) {
                 removed.clear();
@@ -89,6 +97,33 @@ final class CheckpointReplay {
             refused = true;
         }
         return outcome.kind() == ApplyOutcome.Kind.TAKEN;
+    }
+
+    /** Omits the changes that would replace a record which is not restored. Fails if a home does not respond. */
+    private CompletionStage<List<Change>> withoutConfirmed(List<Change> batch, ClusterView view) {
+        Map<String, List<InstanceId>> byHome = new LinkedHashMap<>();
+        for (Change change : batch) {
+            view.homes(change.id())
+                    .forEach(home -> byHome.computeIfAbsent(home, first -> new ArrayList<>())
+                            .add(change.id()));
+        }
+        CopyTransfer transfer = new CopyTransfer(context.config().copyBytesMax());
+        long deadlineNanos = context.deadlineAfter(BATCH_DEADLINE);
+        Map<InstanceId, Long> confirmed = new ConcurrentHashMap<>();
+        Function<CopyPage, CompletionStage<?>> onPage = page -> {
+            page.changes().stream()
+                    .filter(change -> change instanceof Change.RecordCopy record && !record.restored())
+                    .forEach(change -> confirmed.merge(change.id(), change.generation(), Math::max));
+            return CompletableFuture.completedFuture(null);
+        };
+        List<CompletableFuture<Void>> calls = new ArrayList<>();
+        byHome.forEach((home, ids) -> calls.add(context.peers()
+                .call(home, view, peer -> transfer.fetch(peer, home, ids, deadlineNanos, onPage))
+                .toCompletableFuture()));
+        return CompletableFuture.allOf(calls.toArray(CompletableFuture<?>[]::new))
+                .thenApply(any -> batch.stream()
+                        .filter(change -> change.generation() <= confirmed.getOrDefault(change.id(), Long.MAX_VALUE))
+                        .toList());
     }
 
     private CompletionStage<Void> write(List<Change> batch, ClusterView view) {
