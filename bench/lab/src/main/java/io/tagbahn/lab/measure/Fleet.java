@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /** The clients of {@link FleetBench}, which run until the process exits. A few are Java clients, and the others are models. */
 final class Fleet {
@@ -39,7 +40,10 @@ final class Fleet {
 
     Fleet(int clients, int javaClients, List<HostPort> nodes) {
         watches = (clients - javaClients) * FleetMember.WATCHES + javaClients * JavaFleetClient.WATCHES;
-        EventLoops loops = EventLoops.start("fleet", 1, System::nanoTime);
+        // Several nodes would starve a single thread, so that its calls would time out before they were sent.
+        List<EventLoops> threads = Stream.generate(() -> EventLoops.start("fleet", 1, System::nanoTime))
+                .limit(nodes.size())
+                .toList();
         for (int i = 0; i < clients; i++) {
             FleetMember member = new FleetMember(i, clients);
             members.add(member);
@@ -47,6 +51,7 @@ final class Fleet {
             if ((long) i * javaClients % clients < javaClients) {
                 JavaFleetClient.start(member, nodes);
             } else {
+                EventLoops loops = threads.get(i % threads.size());
                 loops.group().execute(() -> new FleetClient(member, nodes, loops, () -> release).start());
             }
         }

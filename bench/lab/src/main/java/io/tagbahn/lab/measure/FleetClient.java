@@ -39,7 +39,7 @@ final class FleetClient {
     /** The client that is modelled. */
     enum Release {
         CURRENT,
-        /** Learns of a lost lease only from its next heartbeat. The model spares the node this client's pings. */
+        /** Learns of a lost lease only from its next heartbeat, and ends no backoff early. The model spares the node this client's pings. */
         EARLIER
     }
 
@@ -63,6 +63,8 @@ final class FleetClient {
     /** The last one is in use. The others stay open until their polls have ended. */
     private final List<FleetConnection> connections = new ArrayList<>();
 
+    private final List<Watch> watches = new ArrayList<>();
+
     private boolean connectionLost;
     private @Nullable LeaseRef lease;
     private @Nullable Future<?> nextHeartbeat;
@@ -83,8 +85,9 @@ final class FleetClient {
         after(random.nextLong(HEARTBEAT_MILLIS), () -> {
             register(0);
             for (int watch = 0; watch < FleetMember.WATCHES; watch++) {
-                new Watch(watch).poll(0);
+                watches.add(new Watch(watch));
             }
+            watches.forEach(watch -> watch.poll(0));
             ping();
             returnToFavourite();
         });
@@ -114,11 +117,16 @@ final class FleetClient {
 
     private void renew() {
         nextHeartbeat = null;
+        sendHeartbeat(nodes.size());
+    }
+
+    /** A failed attempt is repeated at once on the next node. */
+    private void sendHeartbeat(int attempts) {
         call(
                 "heartbeat",
                 new Discovery.heartbeat_args(new HeartbeatQuery(Collections.singletonList(lease))),
                 Discovery.heartbeat_result::new,
-                TIMEOUT,
+                nodes.size() == 1 ? TIMEOUT : TIMEOUT.dividedBy(2),
                 result -> {
                     if (result.getSuccess().getUnknown().isEmpty()) {
                         renewAfter(random.nextLong(HEARTBEAT_MILLIS * 4 / 5, HEARTBEAT_MILLIS));
@@ -127,7 +135,13 @@ final class FleetClient {
                         after(random.nextLong(REGISTER_SPREAD_MILLIS), () -> register(0));
                     }
                 },
-                pauseMillis -> renewAfter(pauseMillis + random.nextLong(HEARTBEAT_MILLIS / 2)));
+                pauseMillis -> {
+                    if (pauseMillis == 0 && attempts > 1) {
+                        sendHeartbeat(attempts - 1);
+                    } else {
+                        renewAfter(pauseMillis + random.nextLong(HEARTBEAT_MILLIS / 2));
+                    }
+                });
     }
 
     /** Checks the uptime of the node that has responded first after a lost connection. */
@@ -135,9 +149,12 @@ final class FleetClient {
         connectionLost = false;
         connection.status(Duration.ofMillis(500)).whenComplete((status, error) -> {
             boolean restarted = status == null || status.getUptimeMillis() < GRACE_PERIOD.toMillis();
-            if (restarted && release.get() == Release.CURRENT && nextHeartbeat != null) {
-                nextHeartbeat.cancel(false);
-                renew();
+            if (restarted && release.get() == Release.CURRENT) {
+                if (nextHeartbeat != null) {
+                    nextHeartbeat.cancel(false);
+                    renew();
+                }
+                watches.forEach(Watch::endBackoff);
             }
         });
     }
@@ -149,6 +166,7 @@ final class FleetClient {
         private @Nullable String token;
         private int instances;
         private @Nullable Future<?> endOfGrace;
+        private @Nullable Future<?> retry;
 
         Watch(int index) {
             this.index = index;
@@ -156,6 +174,7 @@ final class FleetClient {
 
         /** After a failure, the node is asked to respond at once, even if nothing has changed. */
         void poll(int failures) {
+            retry = null;
             WatchQuery query = new WatchQuery(WatchTarget.serviceTags(List.of(member.watched(index))))
                     .setToken(token)
                     .setWaitMillis(failures == 0 ? WAIT.toMillis() : 0);
@@ -165,7 +184,15 @@ final class FleetClient {
                     Discovery.watch_result::new,
                     WAIT.plus(TIMEOUT),
                     result -> responded(result.getSuccess()),
-                    pauseMillis -> after(pauseMillis + backoffMillis(failures), () -> poll(failures + 1)));
+                    pauseMillis -> retry = timer.schedule(
+                            () -> poll(failures + 1), pauseMillis + backoffMillis(failures), TimeUnit.MILLISECONDS));
+        }
+
+        void endBackoff() {
+            if (retry != null) {
+                retry.cancel(false);
+                poll(1);
+            }
         }
 
         private void responded(WatchResult result) {
