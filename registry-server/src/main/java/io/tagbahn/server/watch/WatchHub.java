@@ -28,6 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
@@ -619,10 +620,12 @@ public final class WatchHub implements WatchPeer, AutoCloseable {
 
     private void stop() {
         stopping = true;
+        // One exception for all, because a stack trace for each of many polls would take seconds.
+        CompletionException failure = new CompletionException(WatchThread.stopping());
         for (Subscription subscription : subscriptions.values()) {
             for (Subscription.Reader reader : List.copyOf(subscription.readers)) {
                 leave(subscription, reader);
-                reader.response.completeExceptionally(WatchThread.stopping());
+                reader.response.completeExceptionally(failure);
             }
         }
         entryWaiters.stop();

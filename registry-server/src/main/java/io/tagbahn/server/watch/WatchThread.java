@@ -34,21 +34,17 @@ final class WatchThread {
 
     /** Runs a task in submission order. If the thread is closed, fails {@code waiting} instead. */
     void submit(CompletableFuture<?> waiting, Runnable task) {
-        boolean taken;
-        synchronized (this) {
-            taken = !closed;
-            if (taken) {
-                soon(NOW, task);
-            }
-        }
-        if (!taken) {
+        if (!submit(task)) {
             waiting.completeExceptionally(stopping());
         }
     }
 
-    /** Runs a task that nothing waits for. Drops it if the thread is closed. */
-    void submit(Runnable task) {
-        submit(new CompletableFuture<>(), task);
+    /** Runs a task that nothing waits for. Drops it, and returns false, if the thread is closed. */
+    synchronized boolean submit(Runnable task) {
+        if (!closed) {
+            soon(NOW, task);
+        }
+        return !closed;
     }
 
     /** Runs a task if a poll fails, which its caller may bring about on any thread. */
@@ -98,7 +94,7 @@ final class WatchThread {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (ExecutionException | TimeoutException e) {
-            log.warn("failed to notify some watchers of the shutdown", e);
+            log.warn("some watchers were not notified of the shutdown within {} ms", most.toMillis());
         }
     }
 
