@@ -63,6 +63,11 @@ public final class AdaptiveConcurrencyLimit {
         return used < (criticality == Criticality.SHEDDABLE ? SHEDDABLE_PART : 1);
     }
 
+    /** Returns whether as many calls are waiting as the upper bound of the limit allows. */
+    public synchronized boolean isAtMaximum() {
+        return waiting >= limitMax;
+    }
+
     /** Records that a call started to wait. */
     public synchronized void begin() {
         waiting++;

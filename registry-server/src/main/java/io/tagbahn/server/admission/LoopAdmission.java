@@ -127,6 +127,15 @@ public final class LoopAdmission {
      * @param totalWaitNanos upper bound of the time since the call arrived
      */
     public AdmissionDecision decide(Criticality criticality, long totalWaitNanos, long nowNanos) {
+        return decide(criticality, true, totalWaitNanos, nowNanos);
+    }
+
+    /** Like {@link #decide}, for a call that is rejected only if it has queued for too long. */
+    public AdmissionDecision decideByDelay(Criticality criticality, long totalWaitNanos, long nowNanos) {
+        return decide(criticality, false, totalWaitNanos, nowNanos);
+    }
+
+    private AdmissionDecision decide(Criticality criticality, boolean mayShed, long totalWaitNanos, long nowNanos) {
         if (!begun) {
             begun = true;
             windowNanos = nowNanos;
@@ -144,7 +153,7 @@ public final class LoopAdmission {
             return AdmissionDecision.LATE;
         }
         // Shares lag behind the load. Without this check, a loop that has caught up would shed calls and then sit idle.
-        if (waited >= of.targetNanos / CAUGHT_UP_PART && !passes(of.share)) {
+        if (mayShed && waited >= of.targetNanos / CAUGHT_UP_PART && !passes(of.share)) {
             return AdmissionDecision.SHED;
         }
         admitted++;

@@ -220,14 +220,14 @@ public final class AdmissionController {
         /**
          * Runs the first check, and returns a rejection if the request must be shed.
          *
-         * @param criticality the operation's criticality
+         * @param operation one that has a criticality
          * @param waitedNanos an upper bound on the time the request has been queued
          */
-        public Optional<Rejection> reject(Criticality criticality, long waitedNanos, long nowNanos) {
-            current = criticality;
-            AdmissionDecision decision = limitFor(current).hasCapacity(current)
-                    ? loop.decide(current, waitedNanos, nowNanos)
-                    : AdmissionDecision.CROWDED;
+        public Optional<Rejection> reject(Operation operation, long waitedNanos, long nowNanos) {
+            current = operation.criticality().orElseThrow();
+            AdmissionDecision decision = operation == Operation.HEARTBEAT
+                    ? decideRenewal(waitedNanos, nowNanos)
+                    : decide(waitedNanos, nowNanos);
             counts.count(decision, current);
             if (decision == AdmissionDecision.ADMITTED) {
                 return Optional.empty();
@@ -239,6 +239,23 @@ public final class AdmissionController {
             boolean elsewhere = isBetterElsewhere();
             (elsewhere ? sentElsewhere : sentLater).increment();
             return Optional.of(new Rejection(elsewhere, WAIT_MILLIS * loop.excess()));
+        }
+
+        private AdmissionDecision decide(long waitedNanos, long nowNanos) {
+            return limitFor(current).hasCapacity(current)
+                    ? loop.decide(current, waitedNanos, nowNanos)
+                    : AdmissionDecision.CROWDED;
+        }
+
+        /**
+         * Only the configured maximums apply to a heartbeat. Shedding one saves little, and a lost lease adds a registration
+         * and wakes all its watchers twice, which can keep the node overloaded for good.
+         */
+        private AdmissionDecision decideRenewal(long waitedNanos, long nowNanos) {
+            if (writes.isAtMaximum()) {
+                return AdmissionDecision.CROWDED;
+            }
+            return loop.decideByDelay(current, waitedNanos, nowNanos);
         }
 
         /**

@@ -16,8 +16,8 @@ import java.util.Optional;
  */
 final class DnsAdmission {
 
-    private static final Criticality CRITICALITY =
-            Operation.DISCOVER.criticality().orElseThrow();
+    private static final Operation OPERATION = Operation.DISCOVER;
+    private static final Criticality CRITICALITY = OPERATION.criticality().orElseThrow();
 
     private final AdmissionController admission;
     private final LoopTimes times;
@@ -49,7 +49,7 @@ final class DnsAdmission {
      * @param sinceNanos earliest possible arrival time of the query, on the same clock as {@code nowNanos}
      */
     boolean admits(SocketAddress sender, long sinceNanos, long nowNanos) {
-        if (gate().flatMap(loop -> loop.reject(CRITICALITY, nowNanos - sinceNanos, nowNanos))
+        if (gate().flatMap(loop -> loop.reject(OPERATION, nowNanos - sinceNanos, nowNanos))
                 .isPresent()) {
             return false;
         }

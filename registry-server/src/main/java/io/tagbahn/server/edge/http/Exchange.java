@@ -230,7 +230,7 @@ final class Exchange {
         if (shared.counters.outboundBytes.get() > shared.limits.outboundBytesMax()) {
             return Optional.of(response(memoryExhausted()));
         }
-        return gate.flatMap(loop -> loop.reject(operation.criticality().get(), waitedNanos, nowNanos))
+        return gate.flatMap(loop -> loop.reject(operation, waitedNanos, nowNanos))
                 .map(shed -> response(Problems.of(new Overloaded(
                         OVERLOADED_MESSAGE,
                         shed.elsewhere() ? Signal.TRY_ELSEWHERE : Signal.RETRY_AFTER,

@@ -30,14 +30,12 @@ final class OverloadResponses {
 
     private static final Map<String, OverloadResponses> BY_METHOD = byMethod();
 
-    private final Criticality criticality;
-    private final boolean feedsConcurrencyLimit;
+    private final Operation operation;
     private final Optional<EncodedResponse> elsewhere;
     private final List<Optional<EncodedResponse>> later = new ArrayList<>();
 
     private <R extends TBase<R, F>, F extends TFieldIdEnum> OverloadResponses(Operation operation, Supplier<R> result) {
-        this.criticality = operation.criticality().orElseThrow();
-        this.feedsConcurrencyLimit = operation.feedsConcurrencyLimit();
+        this.operation = operation;
         this.elsewhere = response(result, Signal.TRY_ELSEWHERE, Optional.empty());
         for (long millis : WAITS_MILLIS) {
             later.add(response(result, Signal.RETRY_AFTER, Optional.of(Duration.ofMillis(millis))));
@@ -82,12 +80,16 @@ final class OverloadResponses {
         return Optional.ofNullable(BY_METHOD.get(method));
     }
 
+    Operation operation() {
+        return operation;
+    }
+
     Criticality criticality() {
-        return criticality;
+        return operation.criticality().orElseThrow();
     }
 
     boolean feedsConcurrencyLimit() {
-        return feedsConcurrencyLimit;
+        return operation.feedsConcurrencyLimit();
     }
 
     /** Returns the response that redirects the caller to another node. */

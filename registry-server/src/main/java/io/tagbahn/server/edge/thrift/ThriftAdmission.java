@@ -52,7 +52,7 @@ public final class ThriftAdmission implements AdmissionHook {
                 return Optional.empty();
             }
             OverloadResponses of = responses.get();
-            return loop.reject(of.criticality(), waitedNanos, nowNanos)
+            return loop.reject(of.operation(), waitedNanos, nowNanos)
                     .flatMap(rejection -> rejection.elsewhere() ? of.elsewhere() : of.later(rejection.waitMillis()));
         }
 

@@ -161,6 +161,27 @@ final class AdmissionControllerTest {
     }
 
     @Test
+    void registrationsThatOverloadTheNodeCostNoHeartbeat() {
+        int registrationsShed = 0;
+        for (int i = 0; i < 5_000; i++) {
+            nowNanos += MILLI;
+            registrationsShed +=
+                    door.reject("advertise", 1_500 * MILLI, nowNanos).isPresent() ? 1 : 0;
+            assertThat(door.reject("heartbeat", 1_500 * MILLI, nowNanos)).isEmpty();
+        }
+        assertThat(registrationsShed).isGreaterThan(1_000);
+    }
+
+    @Test
+    void waitingHeartbeatsAreBoundedByTheConfiguredMaximum() {
+        for (int i = 0; i < 100; i++) {
+            assertThat(door.reject("heartbeat", 0, nowNanos)).isEmpty();
+            door.onWait("heartbeat");
+        }
+        assertThat(door.reject("heartbeat", 0, nowNanos)).isPresent();
+    }
+
+    @Test
     void concurrencyLimitBoundsCallsWaitingForOtherNodes() {
         for (int i = 0; i < 100; i++) {
             assertThat(door.reject("tagDiscover", 0, nowNanos)).isEmpty();
