@@ -87,7 +87,7 @@ final class FleetClient {
             for (int watch = 0; watch < FleetMember.WATCHES; watch++) {
                 watches.add(new Watch(watch));
             }
-            watches.forEach(watch -> watch.poll(0));
+            watches.forEach(Watch::poll);
             ping();
             returnToFavourite();
         });
@@ -167,13 +167,14 @@ final class FleetClient {
         private int instances;
         private @Nullable Future<?> endOfGrace;
         private @Nullable Future<?> retry;
+        private int failures;
 
         Watch(int index) {
             this.index = index;
         }
 
         /** After a failure, the node is asked to respond at once, even if nothing has changed. */
-        void poll(int failures) {
+        void poll() {
             retry = null;
             WatchQuery query = new WatchQuery(WatchTarget.serviceTags(List.of(member.watched(index))))
                     .setToken(token)
@@ -184,18 +185,19 @@ final class FleetClient {
                     Discovery.watch_result::new,
                     WAIT.plus(TIMEOUT),
                     result -> responded(result.getSuccess()),
-                    pauseMillis -> retry = timer.schedule(
-                            () -> poll(failures + 1), pauseMillis + backoffMillis(failures), TimeUnit.MILLISECONDS));
+                    pauseMillis -> retry =
+                            timer.schedule(this::poll, pauseMillis + backoffMillis(failures++), TimeUnit.MILLISECONDS));
         }
 
         void endBackoff() {
             if (retry != null) {
                 retry.cancel(false);
-                poll(1);
+                poll();
             }
         }
 
         private void responded(WatchResult result) {
+            failures = 0;
             token = result.getToken();
             if (result.isSetTags()) {
                 member.results.incrementAndGet();
@@ -205,7 +207,7 @@ final class FleetClient {
                         .size());
             }
             member.confirmed(index, instances);
-            after(POLL_PAUSE_MILLIS, () -> poll(0));
+            after(POLL_PAUSE_MILLIS, this::poll);
         }
 
         private void listed(int count) {
