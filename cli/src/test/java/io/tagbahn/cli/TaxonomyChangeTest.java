@@ -11,6 +11,7 @@ import io.tagbahn.client.Registration;
 import io.tagbahn.client.RegistryClient;
 import io.tagbahn.client.calls.CallTarget;
 import io.tagbahn.client.calls.InstanceWatch;
+import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceQuery;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.LeaseRef;
@@ -180,6 +181,22 @@ final class TaxonomyChangeTest {
             assertThat(shop.delete("/eureka/apps/BUFFET/b1", token)).startsWith("200");
             assertThatThrownBy(() -> admin.tagDiscover("buffet")).isInstanceOf(NoPeersAvailable.class);
         }
+    }
+
+    @Test
+    void registrationUnderAMovedConceptCanBeUpdatedAndDeregistered() throws IOException {
+        shop.put("spa", "bathing:\nresting:\nsauna: {is-a: bathing}");
+        RegistryClient team = shop.client(shop.token("register concept=bathing"), LEASE);
+        Registration sauna = team.register("steam", "127.0.0.1:1", "https://spa.example/ns#sauna");
+        shop.put("spa", "bathing:\nresting:\nsauna: {is-a: resting}");
+
+        sauna.update(sauna.instance().withWeight(7));
+        assertThat(admin.tagDiscover("steam").allInstances())
+                .extracting(Instance::weight)
+                .containsExactly(7);
+        sauna.deregister();
+
+        assertThatThrownBy(() -> admin.tagDiscover("steam")).isInstanceOf(NoPeersAvailable.class);
     }
 
     @Test

@@ -15,6 +15,7 @@ import io.tagbahn.model.RegisterRequest;
 import io.tagbahn.model.Scope;
 import io.tagbahn.model.StaleGeneration;
 import io.tagbahn.model.StoreKeys;
+import io.tagbahn.model.Tag;
 import io.tagbahn.server.access.Permission;
 import io.tagbahn.server.access.Permissions;
 import io.tagbahn.server.access.Principal;
@@ -87,9 +88,11 @@ public final class Writes {
                                     .thenCompose(untilNanos -> request.persistent()
                                             ? coordinator().registerPersistent(chosen, untilNanos)
                                             : coordinator().register(chosen, untilNanos)));
-            if (request.generation().isPresent()
-                    || request.mode() != RegisterMode.REPLACE
-                    || mayRegisterAnew(request)) {
+            if (request.mode() != RegisterMode.REPLACE || mayRegisterAnew(request)) {
+                return write.apply(command);
+            }
+            if (request.generation().isPresent()) {
+                known.ifPresent(stored -> checkStaysWithinLimits(request, stored));
                 return write.apply(command);
             }
             // Only an earlier meaning allows this registration. With a generation from the clock, its token could not
@@ -103,6 +106,19 @@ public final class Writes {
                             ? after.apply(stale.current())
                             : CompletableFuture.failedFuture(error));
         });
+    }
+
+    /** The client libraries then count up from the stored generation. */
+    private void checkStaysWithinLimits(RegisterRequest request, Change.RecordCopy stored) {
+        long generation = request.generation().orElseThrow();
+        List<String> tags = request.tags().stream().map(Tag::spelling).toList();
+        if (generation - 1 > stored.generation()
+                && !Permissions.mayModify(caller, request.instance(), tags, generation, guard::closure)) {
+            throw new InvalidArgument(
+                    "generation",
+                    "only earlier ontologies let this token register these tags, so it could not change or end a registration of generation "
+                            + generation + "; use " + (stored.generation() + 1) + " or omit the generation");
+        }
     }
 
     private boolean mayRegisterAnew(RegisterRequest request) {
