@@ -781,6 +781,8 @@ struct LookupRow {
   12: required i64 lastSeenMillis
   13: required bool watching
   14: required list<string> lastFound
+  /** A watch keeps the meanings that its terms have lost after this version of the ontologies. */
+  15: optional i64 meaningSince
 }
 
 /** What has become of the rows of one run of a node. */

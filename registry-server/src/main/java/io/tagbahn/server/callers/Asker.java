@@ -5,6 +5,7 @@ import io.tagbahn.model.Host;
 import io.tagbahn.model.Namespace;
 import io.tagbahn.model.Origin;
 import io.tagbahn.server.access.Access;
+import io.tagbahn.server.inference.MeaningSince;
 import java.net.InetAddress;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -17,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param tokenId the id of the caller's token
  * @param fallback whether the namespace's fallback list may answer
  * @param interactive whether a person asked
+ * @param since the changes of the ontologies that its terms outlive while it watches
  */
 public record Asker(
         String name,
@@ -26,7 +28,8 @@ public record Asker(
         Origin.Api api,
         Namespace namespace,
         boolean fallback,
-        boolean interactive)
+        boolean interactive,
+        MeaningSince since)
         implements Comparable<Asker> {
 
     /** The ids of the callers that have no token of their own. */
@@ -34,7 +37,7 @@ public record Asker(
 
     /** Returns this caller as the service that is registered at its address. */
     public Asker as(String service) {
-        return new Asker(service, true, null, tokenId, api, namespace, fallback, interactive);
+        return new Asker(service, true, null, tokenId, api, namespace, fallback, interactive, since);
     }
 
     /** Returns the name, or else the token, or else the address. */

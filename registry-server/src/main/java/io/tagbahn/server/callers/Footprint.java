@@ -3,6 +3,7 @@ package io.tagbahn.server.callers;
 
 import io.tagbahn.model.Selector;
 import io.tagbahn.model.TagPattern;
+import io.tagbahn.server.inference.MeaningSince;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -23,7 +24,11 @@ public final class Footprint {
     }
 
     static long of(Asker asker) {
-        return ENTRY + 40 + of(asker.name()) + (asker.address() == null ? 0 : ADDRESS);
+        return ENTRY
+                + 48
+                + of(asker.name())
+                + (asker.since().equals(MeaningSince.EVER) ? 0 : 24)
+                + (asker.address() == null ? 0 : ADDRESS);
     }
 
     /** Includes the {@link Topic}. */

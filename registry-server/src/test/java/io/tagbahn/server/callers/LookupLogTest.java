@@ -12,6 +12,7 @@ import io.tagbahn.model.Selector;
 import io.tagbahn.model.ServiceName;
 import io.tagbahn.model.Where;
 import io.tagbahn.semantics.MatchQuery;
+import io.tagbahn.server.inference.MeaningSince;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,7 +35,7 @@ final class LookupLogTest {
     private LookupLog log = new LookupLog(() -> nowMillis, 16 * MIB);
 
     private static Asker asker(String name, Namespace namespace) {
-        return new Asker(name, false, null, "open", Origin.Api.HTTP, namespace, true, false);
+        return new Asker(name, false, null, "open", Origin.Api.HTTP, namespace, true, false, MeaningSince.EVER);
     }
 
     private static Instance instance(String service) {
@@ -148,7 +149,15 @@ final class LookupLogTest {
     @Test
     void aCallerKeepsTheNameOfItsServiceWhenItsAddressChangesHands() {
         Asker nameless = new Asker(
-                "", false, instance("any").host().address().orElseThrow(), "open", Origin.Api.DNS, PROD, true, false);
+                "",
+                false,
+                instance("any").host().address().orElseThrow(),
+                "open",
+                Origin.Api.DNS,
+                PROD,
+                true,
+                false,
+                MeaningSince.EVER);
         find(nameless, "cards", 1);
         assertThat(callers()).containsExactly("127.0.0.7");
         assertThat(log.takeNamespacesToName()).containsExactly(PROD);

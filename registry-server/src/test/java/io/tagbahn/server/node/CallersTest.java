@@ -281,16 +281,20 @@ final class CallersTest {
     }
 
     @Test
-    void aWatchThatOutlivesItsConceptIsNotUnmet() throws IOException {
+    void onlyAWatchThatOutlivesItsConceptIsNotUnmet() throws IOException {
         TestingWeb web = shop();
         ok(ask(web, "polling", "matches?concept=payment"));
+        ok(ask(web, "polling", "query?all=payment"));
         try (Socket stream = open("watching", "watch?concept=payment", "text/event-stream")) {
             readUntil(stream, "cards-1");
             ok(web.send(web.request("/v1/ontologies/" + TestingWeb.encoded("https://shop.example/ns"))
                     .header("content-type", "application/yaml")
                     .PUT(TestingWeb.body(TAXONOMY.replace("payment", "billing")))));
 
-            assertThat(rows(web, "unmet=true")).containsExactly("polling: payment");
+            try (Socket later = open("restarted", "watch?all=payment", "text/event-stream")) {
+                readUntil(later, "data:");
+                assertThat(rows(web, "unmet=true")).containsExactly("polling: payment", "restarted: payment");
+            }
         }
     }
 

@@ -13,6 +13,7 @@ import io.tagbahn.server.callers.LookupPage;
 import io.tagbahn.server.callers.LookupSelection;
 import io.tagbahn.server.callers.Question;
 import io.tagbahn.server.callers.RecordedLookup;
+import io.tagbahn.server.inference.MeaningSince;
 import io.tagbahn.thrift.peer.LookupFilter;
 import io.tagbahn.thrift.peer.LookupLedger;
 import io.tagbahn.thrift.peer.LookupPart;
@@ -144,6 +145,7 @@ public final class WireLookups {
                 .setNs(asker.namespace().name())
                 .setFallback(asker.fallback())
                 .setInteractive(asker.interactive())
+                .setMeaningSince(asker.since().version())
                 .setQuestion(toWire(lookup.question()))
                 .setNetwork(lookup.network())
                 .setFirstSeenMillis(lookup.firstSeenMillis())
@@ -161,7 +163,8 @@ public final class WireLookups {
                 constant(Origin.Api.class, "api", wire.getApi()),
                 namespace,
                 wire.isFallback(),
-                wire.isInteractive());
+                wire.isInteractive(),
+                wire.getMeaningSince() == 0 ? MeaningSince.EVER : new MeaningSince(wire.getMeaningSince()));
         return new RecordedLookup(
                 asker,
                 fromWire(wire.getQuestion()),

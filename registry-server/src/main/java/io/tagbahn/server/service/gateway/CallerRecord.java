@@ -20,6 +20,7 @@ import io.tagbahn.server.callers.LookupSelection;
 import io.tagbahn.server.callers.Question;
 import io.tagbahn.server.callers.ServicesByAddress;
 import io.tagbahn.server.callers.cluster.ClusterRecord;
+import io.tagbahn.server.inference.MeaningSince;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -94,7 +95,7 @@ public final class CallerRecord {
             return lookup.get();
         }
         Origin origin = context.origin().get();
-        Asker asker = asker(caller, context, origin);
+        Asker asker = asker(caller, context, origin, MeaningSince.EVER);
         CompletionStage<T> result;
         try {
             result = lookup.get();
@@ -116,10 +117,11 @@ public final class CallerRecord {
             Principal caller,
             CallContext context,
             Question question,
+            MeaningSince since,
             Supplier<CompletionStage<T>> poll,
             Function<T, Stream<Instance>> found) {
         Runnable end = context.origin()
-                .map(origin -> lookups.watching(asker(caller, context, origin), question, network(origin)))
+                .map(origin -> lookups.watching(asker(caller, context, origin, since), question, network(origin)))
                 .orElse(() -> {});
         CompletionStage<T> result;
         try {
@@ -143,14 +145,16 @@ public final class CallerRecord {
 
     /** Records a question whose result is either irrelevant or passed to {@link #found}. */
     void asked(Principal caller, CallContext context, Question question) {
-        context.origin().ifPresent(origin -> lookups.asked(asker(caller, context, origin), question, network(origin)));
+        context.origin()
+                .ifPresent(origin ->
+                        lookups.asked(asker(caller, context, origin, MeaningSince.EVER), question, network(origin)));
     }
 
     void found(Principal caller, CallContext context, Question question, Supplier<Stream<Instance>> found) {
         lookups.found(caller.namespace(), context.fallback(), question, found);
     }
 
-    private static Asker asker(Principal caller, CallContext context, Origin origin) {
+    private static Asker asker(Principal caller, CallContext context, Origin origin, MeaningSince since) {
         return new Asker(
                 context.caller().orElse(""),
                 false,
@@ -159,7 +163,8 @@ public final class CallerRecord {
                 origin.api(),
                 caller.namespace(),
                 context.fallback(),
-                context.callerKind() == CallerKind.PERSON);
+                context.callerKind() == CallerKind.PERSON,
+                since);
     }
 
     private static int network(Origin origin) {

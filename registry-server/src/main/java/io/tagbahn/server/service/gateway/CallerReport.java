@@ -70,8 +70,7 @@ final class CallerReport {
     /** A question with the namespaces that may answer it, in order. */
     private record Topic(Question question, List<Namespace> namespaces) {}
 
-    /** @param isWatch whether the terms keep the meanings that they have lost */
-    private record Asked(Topic topic, String tokenId, boolean isWatch) {}
+    private record Asked(Topic topic, String tokenId, MeaningSince since) {}
 
     /** What the reader is shown of a question's result. */
     private record Answer(String query, Set<String> services, Set<String> unavailable, boolean unmet) {}
@@ -166,7 +165,8 @@ final class CallerReport {
         ServicesByAddress none = new ServicesByAddress();
         for (RecordedLookup lookup : recorded.lookups()) {
             checkDeadline.run();
-            answers.computeIfAbsent(new Asked(topic(lookup), lookup.asker().tokenId(), lookup.watching()), this::answer)
+            MeaningSince since = lookup.watching() ? lookup.asker().since() : MeaningSince.NOW;
+            answers.computeIfAbsent(new Asked(topic(lookup), lookup.asker().tokenId(), since), this::answer)
                     .ifPresent(answer -> {
                         Asker asker = addresses
                                 .getOrDefault(lookup.asker().namespace(), none)
@@ -315,12 +315,9 @@ final class CallerReport {
 
     private BitSet matches(Asked asked, Namespace namespace, Principal holder, Set<Standing> standings) {
         Topic topic = asked.topic();
-        // A row does not say when its watch began. A watch that has moved to another node is older than its row there,
-        // so the row's first time would take away meanings that the watch still has, and hide that it needs a service.
-        MeaningSince since = asked.isWatch() ? MeaningSince.EVER : MeaningSince.NOW;
         Principal asking = holder.in(topic.namespaces().get(0)).inFallback(namespace);
         try {
-            return replay.matches(topic.question(), since, namespace, closure, asking, standings);
+            return replay.matches(topic.question(), asked.since(), namespace, closure, asking, standings);
         } catch (InvalidArgument | InvalidServiceName | NotReady e) {
             return new BitSet(); // the lookup fails too
         }

@@ -17,6 +17,7 @@ import io.tagbahn.server.access.Permissions;
 import io.tagbahn.server.access.Principal;
 import io.tagbahn.server.callers.Question;
 import io.tagbahn.server.cluster.read.RecordMirror;
+import io.tagbahn.server.inference.MeaningSince;
 import io.tagbahn.server.protocol.Change;
 import io.tagbahn.server.protocol.MirrorLag;
 import java.time.Duration;
@@ -265,7 +266,7 @@ public final class RegistryMirror implements AutoCloseable {
         /** Like {@link #lookUp}, for a long poll. */
         public <T> CompletionStage<T> watch(
                 Question question, Supplier<CompletionStage<T>> poll, Function<T, Stream<Instance>> found) {
-            return guard.callers().watch(caller, context, question, poll, found);
+            return guard.callers().watch(caller, context, question, MeaningSince.EVER, poll, found);
         }
 
         /** Records a lookup whose response may come from a cache. Whoever fills the cache passes the result to {@link #found}. */

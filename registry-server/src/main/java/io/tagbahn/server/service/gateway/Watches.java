@@ -119,6 +119,7 @@ public final class Watches {
                         caller,
                         context,
                         question(target),
+                        target.terms().isEmpty() ? MeaningSince.EVER : target.since(),
                         () -> poll(target, poll),
                         update -> update.answer().stream().flatMap(WatchAnswer::instances));
     }
@@ -169,6 +170,7 @@ public final class Watches {
                         caller,
                         context,
                         Question.Everything.WITH_CONCEPTS,
+                        MeaningSince.EVER,
                         () -> catalog(Optional.of(caller.namespace()), limit, limits, poll),
                         page -> Stream.empty());
     }

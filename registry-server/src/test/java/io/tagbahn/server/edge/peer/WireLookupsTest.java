@@ -16,6 +16,7 @@ import io.tagbahn.server.callers.Ledger;
 import io.tagbahn.server.callers.LookupPage;
 import io.tagbahn.server.callers.Question;
 import io.tagbahn.server.callers.RecordedLookup;
+import io.tagbahn.server.inference.MeaningSince;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.util.List;
@@ -30,9 +31,18 @@ final class WireLookupsTest {
     private static LookupPage page() {
         Where where = new Where(Map.of("zone", "eu-1"));
         Selector selector = new Selector(where, List.of(Tag.parse("tls")));
-        Asker named = new Asker("café", true, null, "open", Origin.Api.CONSUL, new Namespace("prod"), false, true);
+        Asker named = new Asker(
+                "café", true, null, "open", Origin.Api.CONSUL, new Namespace("prod"), false, true, new MeaningSince(5));
         Asker nameless = new Asker(
-                "", false, InetAddress.getLoopbackAddress(), "abc", Origin.Api.DNS, Namespace.DEFAULT, true, false);
+                "",
+                false,
+                InetAddress.getLoopbackAddress(),
+                "abc",
+                Origin.Api.DNS,
+                Namespace.DEFAULT,
+                true,
+                false,
+                MeaningSince.EVER);
         List<RecordedLookup> rows = Stream.<Question>of(
                         Question.Everything.INSTANCES,
                         Question.Everything.WITH_CONCEPTS,
