@@ -102,6 +102,30 @@ final class UnsafeChangeTest {
     }
 
     @Test
+    void serviceOfTheSameNameInAnotherNamespaceIsNoReplacement() throws IOException {
+        shop.put("find", "finding:\nindexed: {is-a: finding}\nexperimental:");
+        String register = "register --once --ttl 1h --address 127.0.0.1:1 --name search --namespace ";
+        shop.succeed(register + "base --concept indexed");
+        shop.succeed(register + "prod --concept experimental");
+
+        assertThat(refusal("find", "finding:\nindexed: {is-a: finding}\nexperimental: {is-a: finding}"))
+                .contains("[prod] 'finding' no longer finds the service search of the namespace base.");
+    }
+
+    @Test
+    void instanceOfWeightZeroIsNoReplacement() throws IOException {
+        shop.put("send", "sending:\nsmtp: {is-a: sending}\nrelay: {is-a: sending}");
+        shop.succeed("register --once --ttl 1h --address 127.0.0.1:1 --name mailer --concept smtp");
+        shop.succeed("register --once --ttl 1h --address 127.0.0.1:2 --name mailer --concept relay --weight 0");
+
+        assertThat(refusal("send", "sending:\nsmtp:\nrelay: {is-a: sending}"))
+                .contains("'sending' no longer finds the service mailer.");
+        assertThat(check(shop, "", "send", "sending:\nsmtp: {is-a: sending}\nrelay:")
+                        .exitCode())
+                .isZero();
+    }
+
+    @Test
     void drainedInstancesCount() throws IOException {
         shop.put("data", "database: {services: postgres}");
         register("default", "postgres");

@@ -5,6 +5,7 @@ import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Namespace;
 import io.tagbahn.model.NotReady;
 import io.tagbahn.model.Unauthorized;
+import io.tagbahn.model.Where;
 import io.tagbahn.semantics.Closure;
 import io.tagbahn.semantics.Concepts;
 import io.tagbahn.server.access.Principal;
@@ -45,6 +46,8 @@ final class Comparison {
 
     /** @param failure why the request fails, as a clause */
     private record Answer(BitSet groups, Optional<String> failure) {}
+
+    private record Service(Namespace namespace, String name) {}
 
     /** A namespace as {@link Fallback} knows it. The replay applies the token's limits. */
     private record Place(Namespace namespace) implements Visibility {
@@ -123,8 +126,42 @@ final class Comparison {
                 lost,
                 gained,
                 admitted,
-                servicesOnlyIn(lost, next.groups()),
+                lostServices(lost, next.groups(), request.question().selector().where()),
                 servicesOnlyIn(gained, old.groups()));
+    }
+
+    /** A service of the same name in another namespace is another service, and instances of weight 0 replace no others. */
+    private Set<String> lostServices(BitSet lost, BitSet remaining, Where where) {
+        if (lost.isEmpty()) {
+            return Set.of();
+        }
+        Map<Service, Boolean> getsCalls = new HashMap<>();
+        remaining.stream()
+                .forEach(group -> getsCalls.merge(service(group), replay.getsCalls(group, where), Boolean::logicalOr));
+        return lost.stream()
+                .filter(group -> {
+                    Boolean isCalled = getsCalls.get(service(group));
+                    return isCalled == null || (!isCalled && replay.getsCalls(group, where));
+                })
+                .mapToObj(group -> replay.group(group).service())
+                .collect(Collectors.toSet());
+    }
+
+    private Service service(int group) {
+        return new Service(replay.group(group).namespace(), replay.group(group).service());
+    }
+
+    /** Returns the words that tell lost services from those of the same names that replace them, or else an empty string. */
+    String whereLost(Difference difference) {
+        Set<Service> gained =
+                difference.gained().stream().mapToObj(this::service).collect(Collectors.toSet());
+        Set<String> names = services(difference.gained());
+        return difference.lost().stream()
+                .mapToObj(this::service)
+                .filter(lost -> names.contains(lost.name()) && !gained.contains(lost))
+                .findFirst()
+                .map(lost -> " of the namespace " + lost.namespace())
+                .orElse("");
     }
 
     private Set<String> servicesOnlyIn(BitSet some, BitSet others) {

@@ -11,7 +11,7 @@ import java.util.Set;
  *
  * @param failure why the question fails afterwards, as a clause; empty if it does not, or already fails
  * @param admitted the gained groups that the question excludes today
- * @param lostServices the services of which it finds no instance any longer
+ * @param lostServices the services of which it finds no instance any longer, or only instances of weight 0
  * @param gainedServices the services of which it finds no instance today
  */
 record Difference(

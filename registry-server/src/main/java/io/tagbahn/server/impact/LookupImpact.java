@@ -185,7 +185,7 @@ final class LookupImpact {
 
         List<String> outcomes = new ArrayList<>();
         difference.failure().ifPresent(reason -> outcomes.add("fails, because " + reason));
-        describe("loses ", difference.lostServices(), "", outcomes);
+        describe("loses ", difference.lostServices(), comparison.whereLost(difference), outcomes);
         describe("gains ", admitted, ", which it excludes today", outcomes);
         Set<String> unnamed = dropped.values().stream().flatMap(Set::stream).collect(Collectors.toSet());
         describe(

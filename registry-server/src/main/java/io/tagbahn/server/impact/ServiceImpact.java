@@ -210,7 +210,8 @@ final class ServiceImpact {
                 Optional.of(name),
                 Optional.empty(),
                 Dependents.of(lost, tokens).affected(),
-                "'" + name + "' no longer finds " + lost.phrase("service", "services") + "."
+                "'" + name + "' no longer finds " + lost.phrase("service", "services")
+                        + comparison.whereLost(difference) + "."
                         + (tokens.isEmpty()
                                 ? ""
                                 : " That narrows the reach of " + tokens.phrase("token", "tokens") + "."),

@@ -66,7 +66,9 @@ final class ImpactSafetyTest {
     /** @param excluded the instances under the excluded term, in any namespace */
     private record Result(boolean fails, Set<Registered> found, Set<Registered> excluded) {
         Set<String> services() {
-            return found.stream().map(Registered::service).collect(Collectors.toSet());
+            return found.stream()
+                    .map(each -> each.namespace() + "/" + each.service())
+                    .collect(Collectors.toSet());
         }
     }
 
