@@ -16,6 +16,7 @@ import io.tagbahn.server.callers.RecordedLookup;
 import io.tagbahn.server.callers.Replay;
 import io.tagbahn.server.inference.MeaningSince;
 import io.tagbahn.server.watch.OpenWatch;
+import io.tagbahn.server.watch.Watcher;
 import io.tagbahn.text.Plural;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -62,10 +63,22 @@ final class LookupImpact {
     private final Map<Key, Callers> lookups = new LinkedHashMap<>();
 
     LookupImpact(List<OpenWatch> open, List<RecordedLookup> recorded, Reviewer reviewer) {
+        Map<Watched, List<String>> recordedNames = recorded.stream()
+                .filter(RecordedLookup::watching)
+                .collect(Collectors.groupingBy(
+                        lookup -> new Watched(lookup.asker().namespace(), lookup.question()),
+                        Collectors.mapping(lookup -> lookup.asker().label(), Collectors.toList())));
         Set<Watched> watched = new HashSet<>();
         for (OpenWatch watch : open) {
             Question question = WatchText.question(watch.target());
-            watched.add(new Watched(watch.namespace(), question));
+            Watched key = new Watched(watch.namespace(), question);
+            watched.add(key);
+            // Event streams share their polls, so only the record knows their callers.
+            List<String> names = watch.callers().stream()
+                    .flatMap(name -> name.equals(Watcher.UNKNOWN.name())
+                            ? recordedNames.getOrDefault(key, List.of(name)).stream()
+                            : Stream.of(name))
+                    .toList();
             // A watch ends with its token.
             reviewer.holders()
                     .apply(watch.tokenId())
@@ -77,7 +90,7 @@ final class LookupImpact {
                                     holder.in(watch.namespace()),
                                     watch.target().since()),
                             WatchText.query(watch.target()),
-                            watch.callers()));
+                            names));
         }
         for (RecordedLookup lookup : recorded) {
             Asker asker = lookup.asker();

@@ -287,6 +287,13 @@ final class CallersTest {
         ok(ask(web, "polling", "query?all=payment"));
         try (Socket stream = open("watching", "watch?concept=payment", "text/event-stream")) {
             readUntil(stream, "cards-1");
+            String impact = ok(web.send(
+                            web.request("/v1/ontologies/" + TestingWeb.encoded("https://shop.example/ns") + "?dryRun")
+                                    .header("content-type", "application/yaml")
+                                    .PUT(TestingWeb.body(TAXONOMY.replace("cards", "coupons")))))
+                    .response()
+                    .body();
+            assertThat(impact).containsPattern("The watch [^\"]* of the caller watching loses");
             ok(web.send(web.request("/v1/ontologies/" + TestingWeb.encoded("https://shop.example/ns"))
                     .header("content-type", "application/yaml")
                     .PUT(TestingWeb.body(TAXONOMY.replace("payment", "billing")))));
