@@ -174,7 +174,7 @@ final class CallersCommandTest {
         assertThat(shop.succeed("set-status cards-2 draining -n last").err())
                 .containsSubsequence("will be left with no instance", "checkout", "refunds", "cards-2 is draining");
         assertThat(shop.succeed("callers --unmet -n last").out())
-                .containsPattern("refunds .* unmet \\(unavailable: cards\\)");
+                .containsPattern("refunds .* unmet \\(missing: cards\\)");
         assertThat(shop.succeed("set-status cards-2 up --if-safe -n last").err())
                 .doesNotContain("warning");
     }

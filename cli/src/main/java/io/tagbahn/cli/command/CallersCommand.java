@@ -197,7 +197,7 @@ public final class CallersCommand implements Callable<Integer> {
         String nothing = row.unmet() ? "unmet" : "nothing";
         return row.unavailableServices().isEmpty()
                 ? nothing
-                : nothing + " (unavailable: " + abridged(row.unavailableServices(), row.servicesOmitted()) + ")";
+                : nothing + " (missing: " + abridged(row.unavailableServices(), row.servicesOmitted()) + ")";
     }
 
     private static String abridged(List<String> names, int omitted) {
