@@ -3,6 +3,7 @@ package io.tagbahn.server.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tagbahn.concurrent.Futures;
 import io.tagbahn.model.HostPort;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceId;
@@ -560,7 +561,7 @@ class WatchSimulationTest {
         assertThat(Thread.interrupted()).isTrue();
         assertThat(failure(watch(hub, target, Optional.empty(), LONG))).isInstanceOf(NotReady.class);
         cluster.run(Duration.ofMillis(10));
-        assertThat(failure(before)).isInstanceOf(NotReady.class);
+        assertThat(Futures.cause(failure(before))).isInstanceOf(NotReady.class);
         assertThat(failure(entries)).isInstanceOf(NotReady.class);
     }
 
