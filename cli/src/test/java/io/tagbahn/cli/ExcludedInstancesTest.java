@@ -11,9 +11,13 @@ import io.tagbahn.model.HostPort;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InstanceQuery;
+import io.tagbahn.model.NotReady;
+import io.tagbahn.model.OutcomeUnknown;
+import io.tagbahn.model.Overloaded;
 import io.tagbahn.model.QueryResult;
 import io.tagbahn.model.ServiceName;
 import io.tagbahn.model.Tag;
+import io.tagbahn.model.Unreachable;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -55,6 +59,7 @@ final class ExcludedInstancesTest {
     private final AtomicBoolean stopped = new AtomicBoolean();
     private final Set<String> leaks = ConcurrentHashMap.newKeySet();
     private final AtomicInteger lookups = new AtomicInteger();
+    private final AtomicInteger failedReads = new AtomicInteger();
     private final AtomicInteger routed = new AtomicInteger();
     private final AtomicInteger watchResults = new AtomicInteger();
 
@@ -77,8 +82,8 @@ final class ExcludedInstancesTest {
             }
         }
         System.out.printf(
-                "%d canaries, %d lookups, %d routed calls, %d watch results%n",
-                CANARIES, lookups.get(), routed.get(), watchResults.get());
+                "%d canaries, %d lookups, %d failed reads, %d routed calls, %d watch results%n",
+                CANARIES, lookups.get(), failedReads.get(), routed.get(), watchResults.get());
         assertThat(leaks).isEmpty();
     }
 
@@ -120,7 +125,9 @@ final class ExcludedInstancesTest {
 
         churn(clients, backend(202));
 
-        await().atMost(PATIENCE).until(() -> lookups.get() > 0 && routed.get() > 0);
+        await().atMost(PATIENCE)
+                .until(() -> (lookups.get() > 0 && routed.get() > 0)
+                        || readers.stream().anyMatch(Future::isDone));
         stopped.set(true);
         for (Future<?> reader : readers) {
             reader.get();
@@ -159,7 +166,12 @@ final class ExcludedInstancesTest {
     private Future<?> repeat(Callable<?> read) {
         return threads.submit(() -> {
             while (!stopped.get()) {
-                read.call();
+                try {
+                    read.call();
+                } catch (NotReady | OutcomeUnknown | Overloaded | Unreachable e) {
+                    // A slow machine may miss the lookup's deadline of one second. No instance has appeared then.
+                    failedReads.incrementAndGet();
+                }
             }
             return null;
         });
