@@ -6,18 +6,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.sun.net.httpserver.HttpServer;
+import io.tagbahn.client.CallConfig;
 import io.tagbahn.client.RegistryClient;
 import io.tagbahn.model.HostPort;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InstanceQuery;
-import io.tagbahn.model.NotReady;
-import io.tagbahn.model.OutcomeUnknown;
-import io.tagbahn.model.Overloaded;
 import io.tagbahn.model.QueryResult;
 import io.tagbahn.model.ServiceName;
 import io.tagbahn.model.Tag;
-import io.tagbahn.model.Unreachable;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -59,7 +56,6 @@ final class ExcludedInstancesTest {
     private final AtomicBoolean stopped = new AtomicBoolean();
     private final Set<String> leaks = ConcurrentHashMap.newKeySet();
     private final AtomicInteger lookups = new AtomicInteger();
-    private final AtomicInteger failedReads = new AtomicInteger();
     private final AtomicInteger routed = new AtomicInteger();
     private final AtomicInteger watchResults = new AtomicInteger();
 
@@ -82,8 +78,8 @@ final class ExcludedInstancesTest {
             }
         }
         System.out.printf(
-                "%d canaries, %d lookups, %d failed reads, %d routed calls, %d watch results%n",
-                CANARIES, lookups.get(), failedReads.get(), routed.get(), watchResults.get());
+                "%d canaries, %d lookups, %d routed calls, %d watch results%n",
+                CANARIES, lookups.get(), routed.get(), watchResults.get());
         assertThat(leaks).isEmpty();
     }
 
@@ -104,19 +100,21 @@ final class ExcludedInstancesTest {
 
     private void run(TestingShop shop) throws Exception {
         List<RegistryClient> clients = nodes.stream()
-                .map(node -> shop.client(node, shop.root(), LEASE))
+                .map(node -> shop.client(
+                        node, shop.root(), LEASE, CallConfig.defaults().withReadTimeout(PATIENCE)))
                 .toList();
         clients.get(0).register(Instance.of(new ServiceName("stable"), backend(200)), List.of(Tag.parse(PAYMENT)));
         List<Future<?>> readers = new ArrayList<>();
         for (RegistryClient client : clients) {
             client.watch(QUERY, result -> check("a watch", result, watchResults));
         }
-        readers.add(repeat(() ->
-                check("a lookup", clients.get(lookups.get() % clients.size()).query(QUERY), lookups)));
+
         String router = shop.route(shop.root(), "routes: [{to: {query: {all: [payment], not: [canary]}}}]")
                 .http();
         await().atMost(PATIENCE)
                 .until(() -> shop.get(router).startsWith("200") && watchResults.get() >= clients.size());
+        readers.add(repeat(() ->
+                check("a lookup", clients.get(lookups.get() % clients.size()).query(QUERY), lookups)));
         readers.add(repeat(() -> {
             String response = shop.get(router);
             routed.incrementAndGet();
@@ -166,12 +164,7 @@ final class ExcludedInstancesTest {
     private Future<?> repeat(Callable<?> read) {
         return threads.submit(() -> {
             while (!stopped.get()) {
-                try {
-                    read.call();
-                } catch (NotReady | OutcomeUnknown | Overloaded | Unreachable e) {
-                    // A slow machine may miss the lookup's deadline of one second. No instance has appeared then.
-                    failedReads.incrementAndGet();
-                }
+                read.call();
             }
             return null;
         });

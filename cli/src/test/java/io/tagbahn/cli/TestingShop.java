@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import io.tagbahn.cli.TestingRun.Outcome;
 import io.tagbahn.cli.command.AccessOptions;
 import io.tagbahn.cli.command.RegistryOptions;
+import io.tagbahn.client.CallConfig;
 import io.tagbahn.client.LeaseConfig;
 import io.tagbahn.client.RegistryClient;
 import io.tagbahn.client.RegistryClientConfig;
@@ -110,7 +111,12 @@ final class TestingShop implements AutoCloseable {
     }
 
     RegistryClient client(TestingNode at, String token, Duration lease) {
+        return client(at, token, lease, CallConfig.defaults());
+    }
+
+    RegistryClient client(TestingNode at, String token, Duration lease, CallConfig calls) {
         RegistryClient client = RegistryClient.connect(RegistryClientConfig.defaults()
+                .withCall(calls)
                 .withRegistries(at.address())
                 .withToken(token)
                 .withLease(LeaseConfig.defaults().withDuration(lease)));
