@@ -119,6 +119,7 @@ final class ReplicaMerge {
                     state.tombstones.put(copy.id(), copy.generation(), true, Long.MAX_VALUE, now.nanos());
                 }
             } else if (!(order == Order.SAME && known.isHome())) {
+                // Unlike a drop alone, this lets a query that overlaps the change of tags find the instance.
                 state.postOnly(known, state.postingDiff(known, List.of()));
                 state.drop(known, copy.generation(), true, now);
             }

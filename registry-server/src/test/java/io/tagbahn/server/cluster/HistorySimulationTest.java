@@ -236,20 +236,6 @@ class HistorySimulationTest {
         assertThat(scenario.finish().violations()).isEmpty();
     }
 
-    /** With this seed, an owner loses its last posting of an instance while a query reads the new tag's owner too early. */
-    @Tag("slow")
-    @Test
-    void queryFindsAnInstanceWhoseTagsMoveToAnotherNode() {
-        assertThat(HistoryScenario.random(368).violations()).isEmpty();
-    }
-
-    /** With this seed, a node that catches up after a partition first gets a new version from an owner of only some of its tags. */
-    @Tag("slow")
-    @Test
-    void stateTransferRemovesNoInstanceFromATagThatItKeeps() {
-        assertThat(HistoryScenario.random(1259).violations()).isEmpty();
-    }
-
     /** With this seed, the clocks are skewed, and an instance registers before the node with its latest checkpoint starts. */
     @Tag("slow")
     @Test

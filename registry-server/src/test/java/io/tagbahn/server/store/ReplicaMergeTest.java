@@ -386,4 +386,14 @@ class ReplicaMergeTest {
         assertThat(small.apply(posted(1, 6, "a", "b", "s", "e"), NOW).kind()).isEqualTo(ApplyOutcome.Kind.REFUSED);
         assertThat(state(small)).startsWith("5 1 true [a, b, s]");
     }
+
+    @Test
+    void ownerRemembersTheLastPostingThatAChangeOfTagsRemoves() {
+        apply(posted(1, 5, "wallet"));
+
+        apply(posted(1, 6));
+
+        assertThat(store.snapshot(ID, NOW)).isEmpty();
+        assertThat(store.formerPostings().under(List.of("wallet")).atNanos()).containsOnlyKeys(ID);
+    }
 }

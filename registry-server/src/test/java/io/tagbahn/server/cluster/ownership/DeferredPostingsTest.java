@@ -1,0 +1,85 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.server.cluster.ownership;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tagbahn.model.HostPort;
+import io.tagbahn.model.Instance;
+import io.tagbahn.model.ServiceName;
+import io.tagbahn.server.cluster.replica.LocalStore;
+import io.tagbahn.server.node.NodeConfig;
+import io.tagbahn.server.protocol.Change;
+import io.tagbahn.server.protocol.StatusOverride;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+final class DeferredPostingsTest {
+
+    private static final Instance CARDS = Instance.of(new ServiceName("cards"), HostPort.parse("10.0.0.1:80"));
+
+    /** The store's clock stands still, so this deadline never passes. */
+    private static final long DEADLINE_NANOS = 60_000_000_000L;
+
+    private final LocalStore local = new LocalStore(
+            NodeConfig.defaults().limits().store(),
+            NodeConfig.defaults().lease(),
+            100,
+            () -> 0,
+            InstantSource.system(),
+            List.of(),
+            overrides -> CompletableFuture.completedFuture(null));
+    private final DeferredPostings deferred = new DeferredPostings(local);
+
+    @BeforeEach
+    void start() {
+        local.start();
+    }
+
+    @AfterEach
+    void stop() {
+        local.close();
+    }
+
+    private static <T> T join(CompletionStage<T> stage) {
+        return stage.toCompletableFuture().join();
+    }
+
+    /** Merges one source's part of a version, as a state transfer does. */
+    private void receive(long generation, String... entries) {
+        Change part = new Change.PostedCopy(CARDS, List.of(entries), generation, StatusOverride.NONE, 0);
+        join(local.merge(join(deferred.takeFrom(List.of(part), DEADLINE_NANOS)), DEADLINE_NANOS));
+    }
+
+    private List<String> posted() {
+        return Stream.of("beta", "cards", "wallet").filter(local::hasEntry).toList();
+    }
+
+    @Test
+    void instanceStaysUnderItsNameWhileThePartsOfANewVersionArrive() {
+        receive(1, "cards", "wallet");
+
+        receive(2, "beta");
+        assertThat(posted()).containsExactly("cards", "wallet");
+        receive(2, "cards");
+        join(deferred.merge(DEADLINE_NANOS));
+
+        assertThat(posted()).containsExactly("beta", "cards");
+    }
+
+    @Test
+    void partsOfDifferentVersionsAreNotUnited() {
+        receive(1, "cards");
+
+        receive(3, "beta", "cards");
+        receive(2, "wallet");
+        join(deferred.merge(DEADLINE_NANOS));
+
+        assertThat(posted()).containsExactly("beta", "cards");
+    }
+}
