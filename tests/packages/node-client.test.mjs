@@ -122,18 +122,20 @@ test('watches apply changes and survive their listeners', async () => {
     Array.from({ length: 30 }, (_, n) => client.register('express', ADDRESS, { id: `e${n}`, concepts: ['shipping'] })));
   const targets = ['express', { concept: 'shipping' }, { allOf: ['shipping'], prefer: ['eu'] }];
   const watches = await Promise.all(targets.map((target) => client.watch(target, async () => assert.fail('listener'))));
-  const before = watches.map(({ result }) => result.instances);
+  const keptCounts = watches.map(() => []);
   for (const number of [3, 17, 29]) {
+    const before = watches.map(({ result }) => result.instances);
     await registrations[number].close();
     await client.register('express', ADDRESS, { id: `e${number}x`, tags: ['eu'] });
     const expected = await Promise.all(targets.map((target) => client.discover(target)));
     await until(() => isDeepStrictEqual(watches.map(({ result }) => result), expected));
+    watches.forEach(({ result }, index) => {
+      assert.equal(result.instances.length, 30);
+      keptCounts[index].push(result.instances.filter((instance) => before[index].includes(instance)).length);
+    });
   }
-  watches.forEach(({ result }, index) => {
-    assert.equal(result.instances.length, 30);
-    // A whole result would have replaced every object.
-    assert.equal(result.instances.filter((instance) => before[index].includes(instance)).length, 27);
-  });
+  // A delta keeps the other 29 objects. A new client may move to its favourite node once, which then sends a whole result.
+  keptCounts.forEach((counts) => assert.match(counts.sort().join(), /^(0|29),29,29$/));
   assert.match(warnings.join(), /the listener of the watch of express failed/);
 });
 

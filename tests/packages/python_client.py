@@ -113,16 +113,19 @@ class ClientTest(unittest.TestCase):
         targets = [{"service": "express"}, {"concept": "shipping"}, {"all_of": ["shipping"], "prefer": ["eu"]}]
         with self.assertLogs("tagbahn", "ERROR"):
             watches = [client.watch(on_change=lambda _: 1 / 0, **target) for target in targets]
-            before = [set(map(id, watch.result.instances)) for watch in watches]
-            kept = [watch.result for watch in watches]
+            kept_counts = [[] for _ in watches]
             for number in (3, 17, 29):
+                before = [watch.result.instances for watch in watches]
                 registrations[number].close()
                 client.register("express", ADDRESS, id=f"e{number}x", tags=["eu"])
                 until(lambda: [watch.result for watch in watches] == [client.discover(**each) for each in targets])
-        for watch, objects, old in zip(watches, before, kept, strict=True):
-            self.assertEqual((30, 30), (len(old.instances), len(watch.result.instances)))
-            # A whole result would have replaced every object.
-            self.assertEqual(27, len(objects.intersection(map(id, watch.result.instances))))
+                for watch, old, counts in zip(watches, before, kept_counts, strict=True):
+                    self.assertEqual((30, 30), (len(old), len(watch.result.instances)))
+                    counts.append(len(set(map(id, old)) & set(map(id, watch.result.instances))))
+        # A delta keeps the other 29 objects. A new client may move to its favourite node once, which then sends a
+        # whole result.
+        for counts in kept_counts:
+            self.assertIn(sorted(counts), ([29, 29, 29], [0, 29, 29]))
 
     def test_a_slow_listener_delays_only_itself_and_then_gets_the_latest_result(self):
         client, counts, released = self.client(), [], threading.Event()
