@@ -281,8 +281,7 @@ public final class ConceptHistory {
         if (named.isEmpty() && shape.isPresent()) {
             return lastMeaning(shape.get(), now);
         }
-        Optional<Iri> concept =
-                named.map(fact -> new Iri(fact.term())).or(() -> Concepts.iri(text.replaceFirst("^<(.*)>$", "$1")));
+        Optional<Iri> concept = concept(text, named);
         long removal = concept.map(iri -> removal(iri, now)).orElse(0L);
         if (removal == 0) {
             return named.map(fact -> new LastMeaning(
@@ -309,6 +308,15 @@ public final class ConceptHistory {
                 true,
                 until,
                 warning(text, now, concept.get().value())));
+    }
+
+    /** Returns the removed concept for which a name or an IRI stood. Empty if the text resolves now, or never did. */
+    public Optional<Iri> removedConcept(String text, Closure now) {
+        return concept(text, lostName(text, now)).filter(iri -> removal(iri, now) > 0);
+    }
+
+    private static Optional<Iri> concept(String text, Optional<Fact> named) {
+        return named.map(fact -> new Iri(fact.term())).or(() -> Concepts.iri(text.replaceFirst("^<(.*)>$", "$1")));
     }
 
     private Optional<LastMeaning> lastMeaning(TagPattern.NamedShape shape, Closure now) {

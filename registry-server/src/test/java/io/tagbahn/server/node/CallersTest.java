@@ -262,6 +262,26 @@ final class CallersTest {
     }
 
     @Test
+    void aRemovedConceptSelectsThoseWhoStillAskForIt() {
+        TestingWeb web = shop();
+        String iri = TestingWeb.encoded("https://shop.example/ns#payment");
+        ok(ask(web, "by-name", "query?all=payment"));
+        ok(ask(web, "by-iri", "matches?concept=" + iri));
+        ok(ask(web, "legacy", "health/service/PAYMENT"));
+        ok(ask(web, "refunds", "services/cards/instances"));
+
+        ok(web.send(web.request("/v1/ontologies/" + TestingWeb.encoded("https://shop.example/ns"))
+                .header("content-type", "application/yaml")
+                .PUT(TestingWeb.body(TAXONOMY.replace("payment", "billing")))));
+
+        for (String concept : List.of("payment", iri)) {
+            assertThat(callers(web, "concept=" + concept).findValuesAsText("caller"))
+                    .containsExactly("by-iri", "by-name", "legacy");
+        }
+        assertThat(rows(web, "concept=billing")).contains("refunds: cards");
+    }
+
+    @Test
     void streamsThatShareTheirPollsAndBlockingQueriesAreWatching() throws IOException {
         TestingWeb web = shop();
         String index = ok(web.get("/v1/health/service/wallet?consistent")).header("x-consul-index");

@@ -106,7 +106,7 @@ final class CallerReport {
     private ClusterLookups recorded = new ClusterLookups(List.of(), 0, List.of());
     private Replay replay = new Replay(List.of());
 
-    /** @throws InvalidArgument if the query's concept is unknown or ambiguous */
+    /** @throws InvalidArgument if the query's concept is ambiguous, or is neither known nor removed */
     CallerReport(RequestGuard guard, Principal reader, CallersQuery query, long bytesMax) {
         this.guard = guard;
         this.reader = reader;
@@ -115,7 +115,9 @@ final class CallerReport {
         this.closure = guard.closure();
         this.without = Set.copyOf(query.without());
         try {
-            this.concept = query.concept().map(closure.concepts()::require);
+            this.concept = query.concept()
+                    .map(name -> removedConcept(name)
+                            .orElseGet(() -> closure.concepts().require(name)));
         } catch (InvalidArgument e) {
             throw e.at("concept");
         }
@@ -378,8 +380,12 @@ final class CallerReport {
                 && question.terms().stream().anyMatch(isExact ? service::equals : service::equalsIgnoreCase);
     }
 
-    /** A former name selects only the questions that still use it, so that one can wait until there are none. */
+    /** A former name or a removed concept selects only the questions that still use it, so that one can wait until there are none. */
     private boolean isOfConcept(Question question, List<Group> groups, Iri wanted) {
+        if (!closure.knows(wanted)) {
+            return question.terms().stream()
+                    .anyMatch(term -> removedConcept(term).equals(Optional.of(wanted)));
+        }
         Concepts concepts = closure.concepts();
         return question.terms().stream().anyMatch(term -> concepts(term).contains(wanted))
                 || (concepts.renamedTo(wanted).isEmpty()
@@ -389,6 +395,10 @@ final class CallerReport {
                                         first -> concepts.offeredThrough(concepts.advertisedTerms(
                                                         group.service(), Replay.visibleTags(group, closure, reader)))
                                                 .contains(wanted))));
+    }
+
+    private Optional<Iri> removedConcept(String term) {
+        return closure.history().removedConcept(term, closure);
     }
 
     /** Returns the concepts that a term may name. Every reader may see the ontologies. */
