@@ -27,6 +27,11 @@ public sealed interface Question {
         return Selector.NONE;
     }
 
+    /** Returns true if the caller may get only some of the instances that this question finds. */
+    default boolean hasUnrecordedFilter() {
+        return false;
+    }
+
     /** Returns what a token needs in order to ask. */
     default Permission permission() {
         return Permissions.READ;
@@ -150,8 +155,9 @@ public sealed interface Question {
      * The instances of the service with this name, in lower case, or else those of the concept.
      *
      * @param tags Consul's tags, which are any text and match in any case
+     * @param hasUnrecordedFilter whether the request has a {@code filter} or {@code node-meta}
      */
-    record ConsulName(String name, List<String> tags) implements Question {
+    record ConsulName(String name, List<String> tags, boolean hasUnrecordedFilter) implements Question {
         public ConsulName {
             tags = List.copyOf(tags);
         }

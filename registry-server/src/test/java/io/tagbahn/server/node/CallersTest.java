@@ -262,6 +262,30 @@ final class CallersTest {
     }
 
     @Test
+    void aChangeIsNotKnownToBeHarmlessToACallerWithAConsulFilter() {
+        TestingWeb web = shop();
+        ok(web.put("/v1/namespaces/staging", "{'fallback':['default']}"));
+        ok(web.put("/v1/instances/cards-2?ns=staging", "{'service':'cards','host':'127.0.0.9','port':81}"));
+        ok(ask(web, "plain", "health/service/payment?consistent&filter="));
+        ok(ask(web, "plain", "health/service/cards?consistent&ns=staging"));
+        assertThat(incomplete(web, "without=cards-1")).isEqualTo("[]");
+
+        String filter = "&filter=" + TestingWeb.encoded("Service.ID==\"cards-1\"");
+        ok(ask(web, "zonal", "catalog/service/payment?consistent&node-meta=zone:eu-1"));
+        assertThat(ok(ask(web, "picky", "health/service/cards?consistent&ns=staging" + filter))
+                        .json()
+                        .findValuesAsText("ID"))
+                .containsExactly("cards-1");
+
+        assertThat(rows(web, "service=cards")).containsExactly("picky: cards", "plain: payment", "zonal: payment");
+        assertThat(incomplete(web, "service=cards")).isEqualTo("[]");
+        assertThat(rows(web, "without=cards-1")).isEmpty();
+        assertThat(incomplete(web, "without=cards-1")).contains("may be left with none: picky, zonal.");
+        assertThat(incomplete(web, "without=wallet-1")).contains("may be left with none: zonal.");
+        assertThat(rows(web, "without=cards-1&without=wallet-1")).containsExactly("plain: payment", "zonal: payment");
+    }
+
+    @Test
     void aRemovedConceptSelectsThoseWhoStillAskForIt() {
         TestingWeb web = shop();
         String iri = TestingWeb.encoded("https://shop.example/ns#payment");

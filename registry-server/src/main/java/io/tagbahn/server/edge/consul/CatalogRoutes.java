@@ -79,7 +79,9 @@ record CatalogRoutes(RegistryMirror mirror, BlockingQueries queries, Documents d
     }
 
     private static Question question(HttpCall call) {
-        return Topic.question(name(call), call.parameters("tag"));
+        boolean isFiltered = !ConsulDialect.parameter(call, "filter").isEmpty()
+                || !call.parameters("node-meta").isEmpty();
+        return Topic.question(name(call), call.parameters("tag"), isFiltered);
     }
 
     private Route listing(String path, Read read) {

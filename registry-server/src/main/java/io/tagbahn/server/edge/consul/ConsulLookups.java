@@ -46,7 +46,7 @@ record ConsulLookups(
     @Override
     public CompletionStage<Collection<Instance>> service(
             String name, Optional<String> tag, Optional<String> port, Family family) {
-        Question question = Topic.question(name, tag.stream().toList());
+        Question question = Topic.question(name, tag.stream().toList(), false);
         return views.apply(context)
                 .thenCompose(lookupOrder -> lookupOrder
                         .get(0)

@@ -37,10 +37,11 @@ record Topic(Kind kind, String name) {
     }
 
     /** Returns what a lookup of a service name asks. */
-    static Question question(String name, List<String> tags) {
+    static Question question(String name, List<String> tags, boolean isFiltered) {
         return new Question.ConsulName(
                 name.toLowerCase(Locale.ROOT),
-                tags.stream().filter(tag -> !tag.isEmpty()).toList());
+                tags.stream().filter(tag -> !tag.isEmpty()).toList(),
+                isFiltered);
     }
 
     /** Returns the topics that a service name can stand for, in order of precedence. */

@@ -49,6 +49,7 @@ public final class WireLookups {
     private static final String QUERY = "query";
     private static final String DNS_LABEL = "dns-label";
     private static final String CONSUL_NAME = "consul-name";
+    private static final String FILTERED_CONSUL_NAME = "filtered-consul-name";
     private static final String EUREKA_VIP = "eureka-vip";
 
     private WireLookups() {}
@@ -207,7 +208,8 @@ public final class WireLookups {
         } else if (question instanceof Question.Semantic semantic) {
             return wire.setKind(SEMANTIC).setNames(List.of()).setSemantic(WireSemantics.toWire(semantic.query()));
         } else if (question instanceof Question.ConsulName consul) {
-            return wire.setKind(CONSUL_NAME).setTags(consul.tags());
+            return wire.setKind(consul.hasUnrecordedFilter() ? FILTERED_CONSUL_NAME : CONSUL_NAME)
+                    .setTags(consul.tags());
         } else if (question instanceof Question.DnsLabel) {
             return wire.setKind(DNS_LABEL);
         }
@@ -229,7 +231,8 @@ public final class WireLookups {
             case SERVICE, FOLDED_SERVICE ->
                 new Question.Service(name(wire), kind.equals(FOLDED_SERVICE), selector(wire));
             case DNS_LABEL -> new Question.DnsLabel(name(wire));
-            case CONSUL_NAME -> new Question.ConsulName(name(wire), wire.getTags());
+            case CONSUL_NAME, FILTERED_CONSUL_NAME ->
+                new Question.ConsulName(name(wire), wire.getTags(), kind.equals(FILTERED_CONSUL_NAME));
             case EUREKA_VIP -> new Question.EurekaVip(name(wire));
             default -> throw new InvalidArgument("kind", "is unknown, or lacks its query: " + kind);
         };

@@ -67,13 +67,20 @@ final class CallerReport {
 
     private static final int NAME_BYTES = 8;
 
+    private static final int UNCERTAIN_SHOWN_MAX = 5;
+
     /** A question with the namespaces that may answer it, in order. */
     private record Topic(Question question, List<Namespace> namespaces) {}
 
     private record Asked(Topic topic, String tokenId, MeaningSince since) {}
 
-    /** What the reader is shown of a question's result. */
-    private record Answer(String query, Set<String> services, Set<String> unavailable, boolean unmet) {}
+    /**
+     * What the reader is shown of a question's result.
+     *
+     * @param isUncertain whether the question's filter decides if its caller keeps an instance after the planned change
+     */
+    private record Answer(
+            String query, Set<String> services, Set<String> unavailable, boolean unmet, boolean isUncertain) {}
 
     private record RowKey(String caller, String query, Origin.Api api, Namespace namespace, boolean interactive) {}
 
@@ -86,7 +93,8 @@ final class CallerReport {
                             answer.query(),
                             union(answer.services(), other.answer.services()),
                             union(answer.unavailable(), other.answer.unavailable()),
-                            answer.unmet() || other.answer.unmet());
+                            answer.unmet() || other.answer.unmet(),
+                            false);
             return new Line(key, both, lookup.merge(other.lookup));
         }
     }
@@ -164,6 +172,7 @@ final class CallerReport {
         long nowMillis = guard.epochMillis();
         Map<Asked, Optional<Answer>> answers = new HashMap<>();
         Map<RowKey, Line> lines = new HashMap<>();
+        Set<String> uncertain = new TreeSet<>();
         ServicesByAddress none = new ServicesByAddress();
         for (RecordedLookup lookup : recorded.lookups()) {
             checkDeadline.run();
@@ -175,7 +184,11 @@ final class CallerReport {
                                 .named(lookup, nowMillis)
                                 .asker();
                         RowKey key = key(asker, answer.query());
-                        lines.merge(key, new Line(key, answer, lookup), Line::merge);
+                        if (!answer.isUncertain()) {
+                            lines.merge(key, new Line(key, answer, lookup), Line::merge);
+                        } else if (!key.interactive()) {
+                            uncertain.add(key.caller());
+                        }
                     });
         }
         List<CallerRow> rows = firstRows(lines.values());
@@ -183,11 +196,21 @@ final class CallerReport {
         if (scanned == DegradedReason.INCOMPLETE) {
             incomplete.add("Some registrations may be missing, because nodes are unreachable or still joining.");
         }
+        if (!uncertain.isEmpty()) {
+            incomplete.add(uncertainty(uncertain));
+        }
         if (rows.size() < lines.size()) {
             incomplete.add("Only " + rows.size() + " of " + lines.size()
                     + " rows are listed; select a service or raise the limit.");
         }
         return new CallerList(rows, lines.size(), recorded.knownSinceMillis(), incomplete);
+    }
+
+    private static String uncertainty(Set<String> callers) {
+        int more = callers.size() - UNCERTAIN_SHOWN_MAX;
+        return "These callers select instances with Consul's filter or node-meta, and may be left with none: "
+                + callers.stream().limit(UNCERTAIN_SHOWN_MAX).collect(Collectors.joining(", "))
+                + (more > 0 ? " and " + more + " more." : ".");
     }
 
     private RowKey key(Asker asker, String text) {
@@ -266,10 +289,15 @@ final class CallerReport {
         Principal holder = guard.access().byId(asked.tokenId()).orElse(UNLIMITED);
         BitSet result = find(asked, holder, AVAILABLE);
         List<Group> returned = groups(result);
-        if (!without.isEmpty()
-                && (returned.stream().noneMatch(group -> group.standing() == Standing.LEAVING)
-                        || question instanceof Question.Everything
-                        || !called(question, find(asked, holder, STAYING)).isEmpty())) {
+        boolean keepsInstance = false;
+        if (!without.isEmpty()) {
+            if (question instanceof Question.Everything
+                    || returned.stream().noneMatch(group -> group.standing() == Standing.LEAVING)) {
+                return Optional.empty();
+            }
+            keepsInstance = !called(question, find(asked, holder, STAYING)).isEmpty();
+        }
+        if (keepsInstance && !question.hasUnrecordedFilter()) {
             return Optional.empty();
         }
         List<Group> found = called(question, result);
@@ -289,7 +317,7 @@ final class CallerReport {
         if (query.unmet() && !unmet) {
             return Optional.empty();
         }
-        return shown(topic, found, matched, unmet);
+        return shown(topic, found, matched, unmet, keepsInstance);
     }
 
     private List<Group> groups(BitSet result) {
@@ -305,14 +333,19 @@ final class CallerReport {
                 .toList();
     }
 
-    /** Returns what a lookup returns. An instance of weight 0 is part of that, so it keeps the lookup from its fallback. */
+    /**
+     * Returns what a lookup returns. An instance of weight 0 is part of that, so it keeps the lookup from its fallback. A filter that is not
+     * recorded may pass over any namespace, so all of them count.
+     */
     private BitSet find(Asked asked, Principal holder, Set<Standing> standings) {
-        Topic topic = asked.topic();
-        return topic.namespaces().stream()
-                .map(namespace -> matches(asked, namespace, holder, standings))
-                .filter(groups -> !groups.isEmpty())
-                .findFirst()
-                .orElseGet(BitSet::new);
+        BitSet found = new BitSet();
+        for (Namespace namespace : asked.topic().namespaces()) {
+            found.or(matches(asked, namespace, holder, standings));
+            if (!found.isEmpty() && !asked.topic().question().hasUnrecordedFilter()) {
+                break;
+            }
+        }
+        return found;
     }
 
     private BitSet matches(Asked asked, Namespace namespace, Principal holder, Set<Standing> standings) {
@@ -327,7 +360,8 @@ final class CallerReport {
 
     // ------------------------------------------------------------ what the reader sees
 
-    private Optional<Answer> shown(Topic topic, List<Group> found, List<Group> matched, boolean unmet) {
+    private Optional<Answer> shown(
+            Topic topic, List<Group> found, List<Group> matched, boolean unmet, boolean isUncertain) {
         Question question = topic.question();
         Principal there = reader.in(topic.namespaces().get(0));
         boolean isOwn = there.namespace().equals(reader.namespace());
@@ -365,7 +399,11 @@ final class CallerReport {
                         && concept.map(wanted -> isOfConcept(question, groups, wanted))
                                 .orElse(true)
                 ? Optional.of(new Answer(
-                        new QuestionText(closure.concepts(), showsTerm).of(question), services, unavailable, unmet))
+                        new QuestionText(closure.concepts(), showsTerm).of(question),
+                        services,
+                        unavailable,
+                        unmet,
+                        isUncertain))
                 : Optional.empty();
     }
 

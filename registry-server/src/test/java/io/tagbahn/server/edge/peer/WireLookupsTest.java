@@ -63,7 +63,8 @@ final class WireLookupsTest {
                                 .substitutes(true)
                                 .build()),
                         new Question.DnsLabel("payment"),
-                        new Question.ConsulName("cards", List.of("any <text")),
+                        new Question.ConsulName("cards", List.of("any <text"), false),
+                        new Question.ConsulName("cards", List.of(), true),
                         new Question.EurekaVip("cards"))
                 .flatMap(question -> Stream.of(named, nameless)
                         .map(asker -> new RecordedLookup(asker, question, 7, 1, 2, true, List.of("cards"))))
