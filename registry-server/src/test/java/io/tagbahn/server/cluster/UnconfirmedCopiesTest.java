@@ -47,11 +47,13 @@ class UnconfirmedCopiesTest {
         }
     }
 
-    private void register(int i, String when) {
+    private void register(int i, String... whens) {
         List<Tag> tags = new ArrayList<>();
         Set<String> entries = new TreeSet<>();
-        for (int tag = 0; tag < TAGS; tag++) {
-            entries.add("http://example.org/" + when + "#" + i + "-" + tag);
+        for (String when : whens) {
+            for (int tag = 0; tag < TAGS; tag++) {
+                entries.add("http://example.org/" + when + "#" + i + "-" + tag);
+            }
         }
         entries.forEach(entry -> tags.add(Tag.parse(entry)));
         Instance instance =
@@ -222,5 +224,32 @@ class UnconfirmedCopiesTest {
         assertThat(cluster.runUntil(cluster::allReady, Duration.ofSeconds(5))).isTrue();
         // 6 seconds plus recovery, with five sources per transfer.
         assertThat(cluster.firstPages - before).isBetween(5, 5 * 5);
+    }
+
+    @Test
+    void instanceStaysUnderTheTagsThatItKeepsWhileANodeCatchesUp() {
+        SimulatedNode node = cluster.node("n1");
+        List<String> kept = posted(node).values().stream().flatMap(Set::stream).toList();
+        assertThat(kept).isNotEmpty();
+        node.process.pause(Duration.ofSeconds(20));
+        assertThat(cluster.runUntil(
+                        () -> cluster.node("n0").cluster.view().reachable().size() == 5, Duration.ofSeconds(15)))
+                .isTrue();
+        for (int i = 0; i < INSTANCES; i++) {
+            register(i, "before", "after");
+        }
+
+        // The pages of the sources then arrive far apart.
+        cluster.delayNanosMax = Duration.ofMillis(200).toNanos();
+        Set<String> missed = new TreeSet<>();
+        boolean hasCaughtUp = cluster.runUntil(
+                () -> {
+                    kept.stream().filter(tag -> !node.store.hasEntry(tag)).forEach(missed::add);
+                    return cluster.allReady() && posted(node).equals(wanted(node));
+                },
+                Duration.ofSeconds(60));
+
+        assertThat(hasCaughtUp).isTrue();
+        assertThat(missed).isEmpty();
     }
 }
