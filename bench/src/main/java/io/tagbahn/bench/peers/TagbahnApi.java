@@ -19,7 +19,7 @@ final class TagbahnApi implements RegistryApi {
 
     static final String GUARANTEES =
             "default settings. A registration has a lease, and is acknowledged from the memory "
-                    + "of its replicas, with no fsync: after a total loss, clients register again. Lookups see every "
+                    + "of its replicas, with no fsync: a checkpoint reaches the disk within five seconds. Lookups see every "
                     + "acknowledged write or are marked degraded, except across a partition.";
 
     /** Starts the nodes with the build's launcher, and so with its JVM options. */
