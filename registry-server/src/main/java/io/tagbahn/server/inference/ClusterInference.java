@@ -48,7 +48,7 @@ public final class ClusterInference {
     private final ReadCache cache;
     private final ReadMode mode;
     private final PeerLookup<InferencePeer> peers;
-    private final ExclusionCache exclusions;
+    private final MismatchCache mismatches;
 
     /**
      * Creates an instance that does not use the cache; see {@link #in}.
@@ -56,7 +56,7 @@ public final class ClusterInference {
      * @param peers all nodes, this one included
      */
     public ClusterInference(InferenceEngine engine, Cluster cluster, ReadCache cache, PeerLookup<InferencePeer> peers) {
-        this(engine, cluster, cache, ReadMode.UNCACHED, peers, new ExclusionCache());
+        this(engine, cluster, cache, ReadMode.UNCACHED, peers, new MismatchCache());
     }
 
     private ClusterInference(
@@ -65,8 +65,8 @@ public final class ClusterInference {
             ReadCache cache,
             ReadMode mode,
             PeerLookup<InferencePeer> peers,
-            ExclusionCache exclusions) {
-        this.exclusions = exclusions;
+            MismatchCache mismatches) {
+        this.mismatches = mismatches;
         this.engine = engine;
         this.cluster = cluster;
         this.peers = peers;
@@ -76,7 +76,7 @@ public final class ClusterInference {
 
     /** Returns the same queries with another use of the cache. */
     public ClusterInference in(ReadMode other) {
-        return new ClusterInference(engine, cluster, cache, other, peers, exclusions);
+        return new ClusterInference(engine, cluster, cache, other, peers, mismatches);
     }
 
     public InferenceEngine engine() {
@@ -112,7 +112,7 @@ public final class ClusterInference {
         Supplier<TermReads> reads = () -> termReads(closure, visibility, deadlineNanos);
         QueryPlan plan = QueryPlan.of(query, closure, since);
         RecordCheck records = recordCheck(closure, visibility, deadlineNanos);
-        return new QueryLookup(plan, engine, reads, records, () -> exclusions.of(plan, visibility), deadlineNanos)
+        return new QueryLookup(plan, engine, reads, records, deadlineNanos)
                 .find()
                 .thenCompose(result -> {
                     if (result.isPresent()) {
@@ -150,7 +150,7 @@ public final class ClusterInference {
             SemanticLookupResult visible = visibility.visible(found);
             boolean hiddenTookPlaces =
                     found.found().size() == query.limit() && visible.found().size() < query.limit();
-            if (!hiddenTookPlaces && !mayHaveMissed(found, records)) {
+            if (!hiddenTookPlaces && !mayHaveMissed(query, found, records)) {
                 return CompletableFuture.completedFuture(visible);
             }
             // Only the first lookup explains an empty result.
@@ -164,8 +164,12 @@ public final class ClusterInference {
     }
 
     /** Returns true if the result lacks an instance whose change of tags overlapped the lookup. */
-    private static boolean mayHaveMissed(SemanticLookupResult stored, RecordCheck records) {
-        List<InstanceId> retagged = records.overlapping(stored.retagged(), stored.by());
+    private static boolean mayHaveMissed(MatchQuery query, SemanticLookupResult stored, RecordCheck records) {
+        if (stored.retagged().isEmpty()) {
+            return false;
+        }
+        List<InstanceId> retagged =
+                records.overlapping(stored.retagged(), stored.by(), List.of(ResolvedTerm.matching(unexplained(query))));
         return !retagged.isEmpty()
                 && !records.missed(retagged, stored.found().stream().flatMap(each -> each.peers().stream()))
                         .isEmpty();
@@ -211,7 +215,7 @@ public final class ClusterInference {
     /** Matches the terms that were under a removed concept. No axiom explains these matches any longer. */
     private CompletionStage<SemanticLookupResult> matchRemoved(
             MatchQuery query, LastMeaning last, Selector selector, Visibility visibility, long deadlineNanos) {
-        MatchQuery unexplained = new MatchQuery(query.pattern(), query.mode(), query.subjects(), false, query.limit());
+        MatchQuery unexplained = unexplained(query);
         ResolvedTerm term = ResolvedTerm.kept("pattern", query.pattern().spelling(), last, unexplained::withPattern);
         Closure closure = closure();
         TermReads reads = termReads(closure, visibility, deadlineNanos);
@@ -238,7 +242,7 @@ public final class ClusterInference {
 
     private CompletionStage<SemanticLookupResult> matchAndFilter(
             MatchQuery query, Selector selector, Visibility visibility, long deadlineNanos) {
-        MatchQuery unexplained = new MatchQuery(query.pattern(), query.mode(), query.subjects(), false, query.limit());
+        MatchQuery unexplained = unexplained(query);
         Supplier<CompletionStage<Matched>> matched = () -> matchAll(unexplained, visibility, deadlineNanos)
                 .thenApply(all -> new Matched(
                         all.found().stream()
@@ -246,6 +250,10 @@ public final class ClusterInference {
                                 .toList(),
                         all));
         return select(query, ResolvedTerm.matching(unexplained), matched, selector, visibility, deadlineNanos);
+    }
+
+    private static MatchQuery unexplained(MatchQuery query) {
+        return new MatchQuery(query.pattern(), query.mode(), query.subjects(), false, query.limit());
     }
 
     /** The hits of a pattern, best first, and the lookup whose marks and diagnostics apply to them. */
@@ -272,7 +280,7 @@ public final class ClusterInference {
             return engine.submit(deadlineNanos, () -> {
                         hits.addAll(hits(selector.entries(), required));
                         List<InstanceId> retagged = records.overlapping(
-                                all.lookup().retagged(), all.lookup().by());
+                                all.lookup().retagged(), all.lookup().by(), List.of(term));
                         return records.addMissed(retagged, terms, hits)
                                 .thenCompose(done -> records.checkIntersection(terms, hits))
                                 .thenApply(done -> selected(query, hits, selector.where()));
@@ -351,7 +359,7 @@ public final class ClusterInference {
     }
 
     private RecordCheck recordCheck(Closure closure, Visibility visibility, long deadlineNanos) {
-        return new RecordCheck(cluster.context(), engine, closure, visibility, deadlineNanos);
+        return new RecordCheck(cluster.context(), engine, closure, visibility, mismatches, deadlineNanos);
     }
 
     /** Returns reads of terms from the cluster. */

@@ -54,8 +54,8 @@ final class QueryLookup {
     private final TermReads exclusionReads;
     private final RecordCheck records;
 
-    /** Null if the query excludes nothing. */
-    private final ExclusionCache.@Nullable Passed passed;
+    /** The records that meet no excluded term. Null if the query excludes nothing. */
+    private final MismatchCache.@Nullable Mismatches passed;
 
     private final long deadlineNanos;
 
@@ -70,13 +70,11 @@ final class QueryLookup {
     /** The fingerprints of which one instance's record has been requested. */
     private final Set<Long> sampled = new HashSet<>();
 
-    /** @param passed supplies the fingerprints that meet no excluded term */
     QueryLookup(
             QueryPlan plan,
             InferenceEngine engine,
             Supplier<TermReads> reads,
             RecordCheck records,
-            Supplier<ExclusionCache.Passed> passed,
             long deadlineNanos) {
         this.plan = plan;
         this.engine = engine;
@@ -84,7 +82,7 @@ final class QueryLookup {
         this.exclusionReads = reads.get();
         this.substitutes = new Substitutes(plan, this.reads, hits, this::join);
         this.records = records;
-        this.passed = plan.excluded().isEmpty() ? null : passed.get();
+        this.passed = plan.excluded().isEmpty() ? null : records.mismatchesOf(plan.excluded());
         this.deadlineNanos = deadlineNanos;
     }
 
@@ -162,8 +160,11 @@ final class QueryLookup {
 
     /** Returns the instances that may be missing from the rows only because their tags changed during the reads. */
     private List<InstanceId> missed(List<QueryJoin.Row> rows) {
-        return records.missed(
-                records.overlapping(reads.retagged(), reads.by()), rows.stream().map(QueryJoin.Row::view));
+        // An instance that meets none of the terms may still be a substitute.
+        List<InstanceId> retagged = plan.query().substitutes()
+                ? records.overlapping(reads.retagged(), reads.by())
+                : records.overlapping(reads.retagged(), reads.by(), plan.terms());
+        return records.missed(retagged, rows.stream().map(QueryJoin.Row::view));
     }
 
     private CompletionStage<Void> correct(List<InstanceId> doubtful) {
@@ -173,6 +174,7 @@ final class QueryLookup {
             if (records.isIncomplete()) {
                 reads.markIncomplete();
             }
+            records.rememberMismatches(used, plan.terms(), hits);
             if (passed != null) {
                 Set<InstanceId> unwanted =
                         Hit.peers(excluded).map(peer -> peer.instance().id()).collect(Collectors.toSet());

@@ -26,6 +26,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -44,6 +45,7 @@ final class RecordCheck {
     private final InferenceEngine engine;
     private final Closure closure;
     private final Visibility visibility;
+    private final MismatchCache mismatches;
     private final long deadlineNanos;
     private final long writesAtStart;
     private final boolean recovering;
@@ -57,11 +59,13 @@ final class RecordCheck {
             InferenceEngine engine,
             Closure closure,
             Visibility visibility,
+            MismatchCache mismatches,
             long deadlineNanos) {
         this.context = context;
         this.engine = engine;
         this.closure = closure;
         this.visibility = visibility;
+        this.mismatches = mismatches;
         this.deadlineNanos = deadlineNanos;
         this.writesAtStart = context.local().completedWrites();
         this.recovering = context.ownership().checkpointMark() == DegradedReason.INCOMPLETE;
@@ -89,6 +93,24 @@ final class RecordCheck {
      * @param by the nodes that supplied the reads
      */
     List<InstanceId> overlapping(RetaggedInstances retagged, Set<String> by) {
+        List<InstanceId> keys = overlappingKeys(retagged, by);
+        return keys.isEmpty() ? keys : keys.stream().map(StoreKeys::plain).toList();
+    }
+
+    /** Like {@link #overlapping(RetaggedInstances, Set)}, without the instances that are known to have met none of the terms after their change. */
+    List<InstanceId> overlapping(RetaggedInstances retagged, Set<String> by, List<ResolvedTerm> terms) {
+        List<InstanceId> keys = overlappingKeys(retagged, by);
+        if (keys.isEmpty()) {
+            return keys;
+        }
+        MismatchCache.Mismatches known = mismatchesOf(terms);
+        return keys.stream()
+                .filter(key -> !known.containsSince(StoreKeys.plain(key), retagged.nanosOf(key)))
+                .map(StoreKeys::plain)
+                .toList();
+    }
+
+    private List<InstanceId> overlappingKeys(RetaggedInstances retagged, Set<String> by) {
         if (retagged.isEmpty()) {
             return List.of();
         }
@@ -99,9 +121,30 @@ final class RecordCheck {
                         .peerTimeout()
                         .plus(ClusterConfig.STALE_READ_MAX)
                         .toNanos();
-        return retagged.since(startNanos - lagNanos).stream()
-                .map(StoreKeys::plain)
-                .toList();
+        return retagged.since(startNanos - lagNanos);
+    }
+
+    /** Returns the records that are known to meet none of the terms. */
+    MismatchCache.Mismatches mismatchesOf(List<ResolvedTerm> terms) {
+        return mismatches.of(terms, closure, visibility);
+    }
+
+    /**
+     * Remembers the instances whose records have left them without a hit.
+     *
+     * @param used the result of {@link #correct}
+     * @param hits for each term
+     */
+    void rememberMismatches(List<InstanceView> used, List<ResolvedTerm> terms, List<List<Hit>> hits) {
+        if (incomplete) {
+            return;
+        }
+        Set<InstanceId> ids =
+                used.stream().map(view -> view.instance().id()).collect(Collectors.toCollection(HashSet::new));
+        hits.stream()
+                .flatMap(Hit::peers)
+                .forEach(view -> ids.remove(view.instance().id()));
+        ids.forEach(id -> mismatchesOf(terms).add(id, startNanos));
     }
 
     /**
@@ -114,8 +157,10 @@ final class RecordCheck {
         List<InstanceId> missed = missed(retagged, Hit.peers(hits.get(0)));
         return missed.isEmpty()
                 ? CompletableFuture.completedFuture(null)
-                : correct(missed, hits, reads -> reads.readEach(terms))
-                        .thenCompose(used -> addMissed(missed, terms, hits));
+                : correct(missed, hits, reads -> reads.readEach(terms)).thenCompose(used -> {
+                    rememberMismatches(used, List.of(terms.get(0)), hits.subList(0, 1));
+                    return addMissed(missed, terms, hits);
+                });
     }
 
     /** Returns those of the plain ids that were neither found nor judged by their records. */

@@ -5,6 +5,7 @@ import io.tagbahn.model.InstanceId;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 
 /**
  * The instances that recently left the entries of a read because their tags changed. A request that reads several entries may
@@ -39,6 +40,11 @@ public record RetaggedInstances(Map<InstanceId, Long> atNanos) {
         Map<InstanceId, Long> both = new HashMap<>(atNanos);
         other.atNanos.forEach((id, nanos) -> both.merge(id, nanos, (one, two) -> one - two > 0 ? one : two));
         return new RetaggedInstances(both);
+    }
+
+    /** Returns when one of these instances left. */
+    public long nanosOf(InstanceId key) {
+        return Objects.requireNonNull(atNanos.get(key));
     }
 
     /** Returns the keys of the instances that left at or after a time, in order. */

@@ -230,6 +230,55 @@ class RecordVersionsTest {
                         node -> node.cluster.context().local().formerPostings().isEmpty());
     }
 
+    @Seeds(count = 4)
+    void recordOfAnInstanceThatHasDroppedItsTagIsReadOnlyAtFirst(long seed) {
+        start(seed, seed % 2 == 0 ? 3 : 1);
+        write("gone", RegisterMode.REPLACE, OptionalLong.empty(), CARD);
+        cluster.run(Duration.ofSeconds(1));
+        Runnable reads = () -> {
+            expect(InstanceQuery.builder().all(PAYMENT));
+            expectPayment(Selector.NONE);
+        };
+        write("gone", RegisterMode.REPLACE, OptionalLong.empty(), "eu");
+        cluster.run(Duration.ofMillis(300));
+        int before = cluster.recordReads;
+        duringWrite(reads);
+        duringWrite(reads);
+        int atFirst = cluster.recordReads - before;
+
+        duringWrite(reads);
+
+        assertThat(atFirst).isPositive();
+        assertThat(cluster.recordReads - before).isEqualTo(atFirst);
+        assertAllRight();
+    }
+
+    @Seeds(count = 4)
+    void instanceThatHasJustReturnedStaysWhileItReplacesItsTag(long seed) {
+        start(seed, 1);
+        Runnable reads = () -> {
+            expect(InstanceQuery.builder().all(PAYMENT), "moving");
+            expectPayment(Selector.NONE, "moving");
+        };
+        write("moving", RegisterMode.REPLACE, OptionalLong.empty(), CARD);
+        cluster.run(Duration.ofSeconds(1));
+
+        for (int i = 0; i < 12; i++) {
+            write("moving", RegisterMode.REPLACE, OptionalLong.empty(), "eu");
+            cluster.run(Duration.ofMillis(300));
+            duringWrite(() -> {
+                expect(InstanceQuery.builder().all(PAYMENT));
+                expectPayment(Selector.NONE);
+            });
+            write("moving", RegisterMode.REPLACE, OptionalLong.empty(), i % 2 == 0 ? CARD : WALLET);
+            cluster.run(Duration.ofMillis(200));
+            write("moving", RegisterMode.REPLACE, OptionalLong.empty(), i % 2 == 0 ? WALLET : CARD);
+            duringWrite(reads);
+        }
+
+        assertAllRight();
+    }
+
     private void expectPayment(Selector selector, String... ids) {
         anyInference()
                 .match(MatchQuery.parse(PAYMENT), selector, Visibility.ALL, cluster.deadline())

@@ -94,8 +94,10 @@ public final class SimulatedCluster {
     final SwimCluster members;
     final Map<String, SimulatedNode> nodes = new LinkedHashMap<>();
 
-    /** How often a node has read the change log of another. */
+    /** How often a node has read the change log of another, and records by their ids. */
     int changeLogReads;
+
+    int recordReads;
 
     /** The fractions of messages between nodes that are lost and that are duplicated. */
     double loss;

@@ -280,6 +280,7 @@ final class SimulatedLink implements RemoteReplica {
 
     @Override
     public CompletionStage<CopyPage> copiesOf(String asker, List<InstanceId> ids, long deadlineNanos) {
+        cluster.recordReads++;
         return call(deadlineNanos, node -> fitting(node.copiesOf(asker, ids, deadlineNanos)));
     }
 

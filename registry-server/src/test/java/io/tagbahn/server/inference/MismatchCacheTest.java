@@ -7,26 +7,26 @@ import io.tagbahn.model.InstanceQuery;
 import io.tagbahn.semantics.Closure;
 import org.junit.jupiter.api.Test;
 
-final class ExclusionCacheTest {
+final class MismatchCacheTest {
 
     private final Closure closure = Closure.empty();
-    private final ExclusionCache cache = new ExclusionCache();
+    private final MismatchCache cache = new MismatchCache();
 
-    private ExclusionCache.Passed excluding(String term) {
+    private MismatchCache.Mismatches excluding(String term) {
         InstanceQuery query = InstanceQuery.builder().all("cards").not(term).build();
-        return cache.of(QueryPlan.of(query, closure, MeaningSince.NOW), Visibility.ALL);
+        return cache.of(QueryPlan.of(query, closure, MeaningSince.NOW).excluded(), closure, Visibility.ALL);
     }
 
     @Test
     void fullCacheIsEmptiedButARunningQueryKeepsItsFingerprints() {
-        ExclusionCache.Passed running = excluding("canary");
+        MismatchCache.Mismatches running = excluding("canary");
         long fingerprint = 1;
-        while (fingerprint < ExclusionCache.FINGERPRINTS_MAX - 100) {
+        while (fingerprint < MismatchCache.FINGERPRINTS_MAX - 100) {
             running.add(fingerprint++);
         }
         assertThat(excluding("canary").contains(1)).isTrue();
 
-        while (fingerprint <= ExclusionCache.FINGERPRINTS_MAX) {
+        while (fingerprint <= MismatchCache.FINGERPRINTS_MAX) {
             running.add(fingerprint++);
         }
 
@@ -41,7 +41,7 @@ final class ExclusionCacheTest {
         excluding("canary").add(1);
         assertThat(excluding("beta").contains(1)).isFalse();
 
-        for (int i = 0; i < ExclusionCache.FINGERPRINTS_MAX / 32; i++) {
+        for (int i = 0; i < MismatchCache.FINGERPRINTS_MAX / 32; i++) {
             excluding("build-" + i);
         }
 
