@@ -1,0 +1,82 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.server.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/**
+ * The lease checkpoint and the record of callers that a release wrote survive an upgrade. Both expire, so the node's clock is set
+ * to just after the recording, which only this package can do.
+ */
+final class ReleasedRestartTest {
+
+    private static final Path FIXTURES = Path.of("../cli/src/test/resources/io/tagbahn/cli/released");
+
+    @ParameterizedTest
+    @ValueSource(strings = "d340ca40")
+    void singleNodeKeepsItsLeasesAndCallers(String release, @TempDir Path folder) throws IOException {
+        Path fixture = FIXTURES.resolve(release);
+        JsonNode recorded =
+                new ObjectMapper().readTree(fixture.resolve("callers.json").toFile());
+        try (Node node = restart(fixture, folder.resolve("data"))) {
+            TestingWeb web = new TestingWeb(node.httpAddress().orElseThrow(), Optional.of(Duration.ofSeconds(20)));
+            await().until(() -> web.get("/health/ready").status() == 200);
+
+            assertThat(rows(web.get("/v1/callers").json())).isNotEmpty().containsAll(rows(recorded));
+
+            JsonNode products = web.get("/v1/query?all=Product").json();
+            assertThat(products.findValuesAsText("id")).containsExactly("books-1");
+            assertThat(products.findValuesAsText("weight")).containsExactly("7");
+            assertThat(products.findValuesAsText("title")).containsExactly("Bücher");
+            assertThat(products.findValuesAsText("degraded")).containsExactly("false");
+            assertThat(web.get("/v1/services/cards/instances?ns=prod").json().findValuesAsText("id"))
+                    .containsExactly("cards-1");
+        }
+    }
+
+    private static List<List<JsonNode>> rows(JsonNode listing) {
+        return listing.get("callers")
+                .valueStream()
+                .map(row -> Stream.of("caller", "query", "services")
+                        .map(row::required)
+                        .toList())
+                .toList();
+    }
+
+    private static Node restart(Path fixture, Path data) throws IOException {
+        Path recorded = fixture.resolve("single-data");
+        try (Stream<Path> files = Files.walk(recorded)) {
+            for (Path file : files.toList()) {
+                Files.copy(file, data.resolve(recorded.relativize(file)));
+            }
+        }
+        Instant stopped = Instant.parse(
+                Files.readString(fixture.resolve("single-stopped-at")).strip());
+        InstantSource clock =
+                InstantSource.offset(InstantSource.system(), Duration.between(Instant.now(), stopped.plusSeconds(5)));
+        NodeConfig config = NodeConfig.parse(Map.of(
+                "node.data-dir", data.toString(),
+                "node.listen", "127.0.0.1:0",
+                "node.drain", "0s",
+                "cluster.listen", "127.0.0.1:0",
+                "http.listen", "127.0.0.1:0"));
+        return Node.start(config, new Node.Sources(System::nanoTime, clock, new SecureRandom()));
+    }
+}
