@@ -43,6 +43,8 @@ struct NodeView {
   6: optional i32 recoveryMillis
   /** The namespaces in which the node has restored leases that no heartbeat has confirmed. Only `hello` sends them. */
   7: optional list<string> restoredIn
+  /** The ids of those leases. If a namespace has none here, any of its instances may have such a lease. */
+  10: optional list<string> restoredIds
 }
 
 /** An operator's status override. The higher version wins. */

@@ -2,7 +2,6 @@
 package io.tagbahn.server.cluster;
 
 import io.tagbahn.concurrent.Scheduler;
-import io.tagbahn.model.DegradedReason;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InstanceSelector;
 import io.tagbahn.model.Namespace;
@@ -204,11 +203,6 @@ public final class Cluster implements AutoCloseable {
     /** Returns true if this is the only node and its local store can answer every query completely. */
     public boolean isAlone() {
         return view().isAlone() && !ownership.isDegraded() && !ownership.isStale();
-    }
-
-    /** See {@link Ownership#checkpointMark}. */
-    public DegradedReason checkpointMark() {
-        return ownership.checkpointMark();
     }
 
     /** See {@link Ownership#mayLackLeases}. */

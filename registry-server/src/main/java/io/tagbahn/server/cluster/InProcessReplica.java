@@ -38,6 +38,7 @@ import io.tagbahn.server.protocol.OverridePage;
 import io.tagbahn.server.protocol.PersistentCopy;
 import io.tagbahn.server.protocol.RenewResponse;
 import io.tagbahn.server.protocol.ReplicaStatus;
+import io.tagbahn.server.protocol.RestoredLeases;
 import io.tagbahn.server.protocol.ScanCursor;
 import io.tagbahn.server.protocol.StatusOverride;
 import io.tagbahn.server.protocol.VoterOffer;
@@ -189,6 +190,7 @@ final class InProcessReplica implements Replica {
     public CompletionStage<LookupResponse<InstanceView>> lookup(List<String> entries, long deadlineNanos) {
         // Read the coverage before the data. Otherwise data that state transfer adds in between would be missing.
         Coverage coverage = ownership.coverage();
+        RestoredLeases restored = local.restored().all();
         List<LookupResponse.Found<InstanceView>> found = new ArrayList<>(entries.size());
         for (String entry : entries) {
             boolean complete = coverage.covers(entry);
@@ -200,8 +202,16 @@ final class InProcessReplica implements Replica {
         }
         // A lookup is for one namespace.
         Namespace namespace = entries.isEmpty() ? Namespace.DEFAULT : StoreKeys.namespace(entries.get(0));
+        boolean mayHoldDead = local.mayHoldDead(
+                namespace,
+                restored,
+                () -> found.stream()
+                        .flatMap(each -> each.peers().stream())
+                        .map(peer -> peer.instance().id()));
         return CompletableFuture.completedFuture(new LookupResponse<>(
-                ownership.status(namespace), found, local.formerPostings().under(entries)));
+                ownership.status().withSelfPreserving(mayHoldDead),
+                found,
+                local.formerPostings().under(entries)));
     }
 
     @Override
@@ -261,8 +271,13 @@ final class InProcessReplica implements Replica {
             Set<String> among,
             int limit,
             long deadlineNanos) {
-        return records(
-                ownership.status(namespace), Optional.of(namespace), selector, cursor, among, limit, deadlineNanos);
+        RestoredLeases restored = local.restored().all();
+        return records(ownership.status(), Optional.of(namespace), selector, cursor, among, limit, deadlineNanos)
+                .thenApply(page -> {
+                    boolean mayHoldDead = local.mayHoldDead(
+                            namespace, restored, () -> page.changes().stream().map(Change::id));
+                    return new CopyPage(page.node().withSelfPreserving(mayHoldDead), page.changes(), page.next());
+                });
     }
 
     private CompletionStage<CopyPage> records(

@@ -2,6 +2,8 @@
 package io.tagbahn.server.edge;
 
 import io.tagbahn.model.CallContext;
+import io.tagbahn.model.Degradable;
+import io.tagbahn.model.DegradedReason;
 import io.tagbahn.model.Instance;
 import java.util.Collection;
 import java.util.Optional;
@@ -17,6 +19,9 @@ public interface ConsulDirectory {
         IPV6
     }
 
+    /** The instances that a lookup has found, and its mark. */
+    record Found(Collection<Instance> instances, DegradedReason degradedReason) implements Degradable {}
+
     String datacenter();
 
     /** Returns the lookups of one request. They fail with {@link io.tagbahn.model.NotFound} if its namespace does not exist. */
@@ -29,13 +34,12 @@ public interface ConsulDirectory {
      * @param port selects the instances that have a port of this name, and makes it their main port
      * @return fails with {@link io.tagbahn.model.NotFound} if no instance has the name, whatever its health
      */
-    CompletionStage<Collection<Instance>> service(
-            String name, Optional<String> tag, Optional<String> port, Family family);
+    CompletionStage<Found> service(String name, Optional<String> tag, Optional<String> port, Family family);
 
     /**
      * Returns an instance with the node's address and metadata.
      *
      * @return fails with {@link io.tagbahn.model.NotFound} if there is no such node
      */
-    CompletionStage<Collection<Instance>> node(String name, Family family);
+    CompletionStage<Found> node(String name, Family family);
 }

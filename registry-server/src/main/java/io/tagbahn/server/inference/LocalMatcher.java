@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.inference;
 
+import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.Match;
 import io.tagbahn.model.Namespace;
 import io.tagbahn.model.NotReady;
@@ -13,6 +14,8 @@ import io.tagbahn.server.cluster.replica.LocalStore;
 import io.tagbahn.server.protocol.MatchRequest;
 import io.tagbahn.server.protocol.MatchResponse;
 import io.tagbahn.server.protocol.OntologyVersion;
+import io.tagbahn.server.protocol.ReplicaStatus;
+import io.tagbahn.server.protocol.RestoredLeases;
 import io.tagbahn.server.protocol.RetaggedInstances;
 import io.tagbahn.server.store.FormerPostings;
 import io.tagbahn.server.store.InstanceView;
@@ -26,6 +29,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * Matches queries against this node's own tags, for the local coordinator and for other nodes.
@@ -109,7 +114,7 @@ public final class LocalMatcher implements InferencePeer {
                 .fill(index.get())
                 .flatMap(result -> retagged(request, briefly)
                         .map(retagged -> new MatchResponse<>(
-                                scope.status(),
+                                collector.status(),
                                 version,
                                 collector.found,
                                 result.diagnostics(),
@@ -142,6 +147,7 @@ public final class LocalMatcher implements InferencePeer {
         private final ScanScope scope;
         private final boolean briefly;
         private final List<MatchResponse.Found<InstanceView>> found = new ArrayList<>();
+        private final RestoredLeases restored = local.restored().all();
         private long bytes;
         private long instances;
 
@@ -149,6 +155,13 @@ public final class LocalMatcher implements InferencePeer {
             this.request = request;
             this.scope = scope;
             this.briefly = briefly;
+        }
+
+        ReplicaStatus status() {
+            Supplier<Stream<InstanceId>> ids = () -> found.stream()
+                    .flatMap(each -> each.peers().stream())
+                    .map(peer -> peer.instance().id());
+            return scope.status().withSelfPreserving(local.mayHoldDead(request.namespace(), restored, ids));
         }
 
         /** Returns the index's last result, or empty after giving up. */

@@ -68,7 +68,7 @@ final class RecordCheck {
         this.mismatches = mismatches;
         this.deadlineNanos = deadlineNanos;
         this.writesAtStart = context.local().completedWrites();
-        this.recovering = context.ownership().checkpointMark() == DegradedReason.INCOMPLETE;
+        this.recovering = context.ownership().isRecovering();
         this.startNanos = context.nowNanos();
     }
 

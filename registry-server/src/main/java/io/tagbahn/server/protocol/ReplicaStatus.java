@@ -9,8 +9,8 @@ import java.util.OptionalLong;
  *
  * @param ring hash of its pending ring
  * @param bootstrapped whether it is bootstrapped for that ring
- * @param selfPreserving whether self-preservation is pausing lease expiry in the namespace that was read, or in any
- *     namespace if the call has none
+ * @param selfPreserving whether the response may hold a dead instance. If the call has no namespace, whether any
+ *     response may.
  * @param completeRings hashes of the rings for which it has complete data, which may include previous ones
  * @param layout hash of its pending and its current ring; nodes of earlier releases do not send it
  * @param recovery its recovery from checkpoints
@@ -32,7 +32,9 @@ public record ReplicaStatus(
     }
 
     public ReplicaStatus withSelfPreserving(boolean paused) {
-        return new ReplicaStatus(ring, bootstrapped, paused, completeRings, layout, recovery);
+        return paused == selfPreserving
+                ? this
+                : new ReplicaStatus(ring, bootstrapped, paused, completeRings, layout, recovery);
     }
 
     public ReplicaStatus withCompleteRings(List<Long> rings) {

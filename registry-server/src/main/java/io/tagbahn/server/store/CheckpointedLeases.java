@@ -3,15 +3,12 @@ package io.tagbahn.server.store;
 
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.Namespace;
-import io.tagbahn.model.StoreKeys;
 import io.tagbahn.server.protocol.Change;
 import io.tagbahn.server.protocol.StatusOverride;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 
 /**
@@ -25,8 +22,7 @@ public final class CheckpointedLeases {
 
     private final StoreState state;
 
-    /** The number of restored leases in each namespace that has any. */
-    private final Map<Namespace, Integer> restored = new ConcurrentHashMap<>();
+    private final RestoredIndex restored = new RestoredIndex();
 
     /** The instances that have changed in this round. Some may be there twice. */
     private List<InstanceId> changed = new ArrayList<>();
@@ -120,10 +116,7 @@ public final class CheckpointedLeases {
     void restored(StoredInstance stored, boolean isRestored) {
         if (stored.isRestored() != isRestored) {
             stored.restored(isRestored);
-            restored.merge(
-                    StoreKeys.namespace(stored.id()),
-                    isRestored ? 1 : -1,
-                    (count, change) -> count + change == 0 ? null : count + change);
+            restored.set(stored.id(), isRestored);
         }
     }
 
@@ -149,13 +142,17 @@ public final class CheckpointedLeases {
 
     /** Returns a live view of the namespaces that have restored leases. Thread-safe. */
     public Set<Namespace> restoredIn() {
-        return restored.keySet();
+        return restored.namespaces();
+    }
+
+    public RestoredIndex index() {
+        return restored;
     }
 
     /** Removes the restored leases without leaving tombstones, and returns their records. */
     public List<Change> withdraw(Now now) {
         List<Change> withdrawn = new ArrayList<>();
-        for (int bucket = 0; bucket < Buckets.COUNT && !restored.isEmpty(); bucket++) {
+        for (int bucket = 0; bucket < Buckets.COUNT && !restoredIn().isEmpty(); bucket++) {
             for (StoredInstance stored : state.sorted(bucket)) {
                 if (stored.isRestored()) {
                     withdrawn.add(record(stored, state.leftMillis(stored, now)));

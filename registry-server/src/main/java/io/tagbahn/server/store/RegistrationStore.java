@@ -334,6 +334,7 @@ public final class RegistrationStore {
             }
         }
         state.formerPostings.tick(now.nanos());
+        state.checkpointed.index().tick();
         boolean more = state.showImported(EXPIRED_PER_TICK_MAX) || due.size() == EXPIRED_PER_TICK_MAX;
         if (!more) {
             state.tombstones.forget(now.nanos());

@@ -3,7 +3,6 @@ package io.tagbahn.server.watch;
 
 import io.tagbahn.concurrent.Futures;
 import io.tagbahn.concurrent.Scheduler;
-import io.tagbahn.model.DegradedReason;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Namespace;
 import io.tagbahn.model.NotReady;
@@ -532,8 +531,8 @@ public final class WatchHub implements WatchPeer, AutoCloseable {
     private void onResult(Subscription subscription, WatchAnswer result, long nowNanos) {
         subscription.failure = null;
         // The mark of a restored checkpoint lasts for a whole lease, so waiting for it to pass is pointless.
-        DegradedReason restored = cluster.checkpointMark();
-        boolean mayPass = result.mayBeIncomplete() && restored != DegradedReason.INCOMPLETE;
+        boolean isLasting = cluster.ownership().isRecovering();
+        boolean mayPass = result.mayBeIncomplete() && !isLasting;
         subscription.stale = mayPass && isHeldBack(subscription, nowNanos);
         subscription.incomplete = mayPass;
         if (!subscription.stale) {
@@ -555,7 +554,7 @@ public final class WatchHub implements WatchPeer, AutoCloseable {
             rerunLater(subscription, POLL_INTERVAL); // the feed lacks the changes on nodes that it does not follow
         } else if (result.degraded()) {
             // The feed does not report the end of a mark.
-            rerunLater(subscription, restored.isDegraded() ? MARK_INTERVAL : POLL_INTERVAL);
+            rerunLater(subscription, isLasting ? MARK_INTERVAL : POLL_INTERVAL);
         }
     }
 

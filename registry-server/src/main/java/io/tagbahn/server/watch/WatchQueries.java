@@ -4,6 +4,7 @@ package io.tagbahn.server.watch;
 import io.tagbahn.model.StoreKeys;
 import io.tagbahn.server.cluster.Cluster;
 import io.tagbahn.server.cluster.read.LookupResult;
+import io.tagbahn.server.cluster.read.ReadGap;
 import io.tagbahn.server.inference.ClusterInference;
 import io.tagbahn.server.inference.Fallback;
 import io.tagbahn.server.ontology.cluster.OntologyReplicator;
@@ -47,6 +48,8 @@ record WatchQueries(Cluster cluster, ClusterInference inference, OntologyReplica
                             target.visibility(),
                             visibility -> inference.match(
                                     semantic.query(), semantic.selector(), semantic.since(), visibility, deadlineNanos))
+                    .thenApply(
+                            found -> ReadGap.refuseIfEmpty(found, found.found().isEmpty(), found.diagnostics()))
                     .thenApply(WatchAnswer::of);
         }
         if (target instanceof WatchTarget.Query query) {

@@ -156,7 +156,7 @@ enum ReadPath {
                         .directory()
                         .in(context)
                         .service(SERVICE, Optional.empty(), Optional.empty(), ConsulDirectory.Family.ANY)
-                        .thenApply(found -> answer(found.stream(), DegradedReason.NONE));
+                        .thenApply(found -> answer(found.instances().stream(), found.degradedReason()));
             case EUREKA_APPLICATION ->
                 at.get("/eureka/apps/" + SERVICE, context).thenApply(ReadPath::answer);
             case EUREKA_LISTING -> at.get("/eureka/apps", context).thenApply(ReadPath::answer);

@@ -165,11 +165,11 @@ class CheckpointTest {
         eventually(() -> mark().equals("EXPIRY_PAUSED") && !ids("").contains("silent"));
         assertThat(ids("")).containsExactlyInAnyOrder("renewed", "late-heartbeat");
         assertThat(renews("late-heartbeat", late)).isTrue();
-        assertThat(mark()).isEqualTo("NONE");
+        eventually(() -> mark().equals("NONE"));
     }
 
     @Test
-    void consulServesACheckpointAfterACrashButKnowsNoLeader() {
+    void consulServesACheckpointAfterACrashAndKnowsItsLeader() {
         register("cards-1");
         awaitSaved("cards-1");
         node.kill();
@@ -180,7 +180,7 @@ class CheckpointTest {
         eventually(() -> consul.get("health/service/cards").status() == 200);
         assertThat(consul.ids("cards")).containsExactly("cards-1");
         assertThat(consul.get("health/service/cards").header("x-consul-knownleader"))
-                .isEqualTo("false");
+                .isEqualTo("true");
         assertThat(mark()).isEqualTo("INCOMPLETE");
     }
 

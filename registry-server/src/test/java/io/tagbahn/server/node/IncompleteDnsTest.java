@@ -32,7 +32,7 @@ final class IncompleteDnsTest {
     }
 
     @Test
-    void incompleteAnswerIsNotCachedAndDeniesNothing(@TempDir Path folder) {
+    void incompleteAnswerIsNotCachedAndDeniesNoName(@TempDir Path folder) {
         try (TestingCluster cluster = new TestingCluster(folder, 1, SETTINGS)) {
             cluster.startAndSettle("n1", "n2");
             TestingCaller caller = cluster.at("n1");
@@ -55,7 +55,7 @@ final class IncompleteDnsTest {
                 TestingDns.Answer partial = dns.udp(PAYMENT, Type.SRV);
                 assertThat(partial.answers()).extracting(Record::getTTL).containsExactly(0L);
                 assertThat(partial.additional()).extracting(Record::getTTL).containsExactly(0L);
-                assertThat(dns.udpOnce(dns.query(PAYMENT, Type.AAAA)).code()).isEqualTo(Rcode.SERVFAIL);
+                assertThat(dns.udpOnce(dns.query(PAYMENT, Type.AAAA)).code()).isEqualTo(Rcode.NOERROR);
                 // The silent node may have the name in another letter case.
                 await().atMost(Duration.ofSeconds(45))
                         .until(() -> dns.udpOnce(dns.query(unknown, Type.A)).code() == Rcode.SERVFAIL);

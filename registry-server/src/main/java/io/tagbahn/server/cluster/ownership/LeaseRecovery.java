@@ -12,6 +12,7 @@ import io.tagbahn.server.protocol.Change;
 import io.tagbahn.server.protocol.Checkpoint;
 import io.tagbahn.server.protocol.PersistentCopy;
 import io.tagbahn.server.protocol.RecoveryStatus;
+import io.tagbahn.server.protocol.RestoredLeases;
 import io.tagbahn.text.Plural;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -22,14 +23,12 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.Queue;
-import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -46,7 +45,7 @@ import org.slf4j.LoggerFactory;
  *   <li>If all are recovering, the node adds its checkpoint to theirs, and its recovery ends with theirs.
  * </ul>
  *
- * <p>A restored lease may belong to a deregistered instance, so its namespace stays marked until the lease is renewed or expires.
+ * <p>A restored lease may belong to a deregistered instance, so it marks the results that hold it until it is renewed or expires.
  * A complete checkpoint on a single node needs neither mark.
  *
  * <p>The node may only have been cut off from a running cluster. If serving members appear that it has never seen, it takes the
@@ -68,10 +67,11 @@ final class LeaseRecovery {
     private final LocalStore local;
     private final LongSupplier ticker;
     private final long leaseNanos;
+    private final boolean checkpointLost;
 
-    /** What each other member last reported as {@link RecoveryStatus#restoredIn}, unless that was nothing. */
+    /** What each other member last reported as {@link RecoveryStatus#restored}, unless that was nothing. */
     @GuardedBy("this")
-    private final Map<String, Set<Namespace>> restoredByMember = new HashMap<>();
+    private final Map<String, RestoredLeases> restoredByMember = new HashMap<>();
 
     /** What awaits the decision, if anything. */
     @GuardedBy("this")
@@ -96,12 +96,14 @@ final class LeaseRecovery {
     /** @param features whether the node has its ontologies and the tables of the reachable members */
     private record Started(ClusterContext context, BooleanSupplier features) {}
 
+    @SuppressWarnings("ReferenceEquality") // an empty checkpoint equals a lost one
     LeaseRecovery(LocalStore local, LongSupplier ticker) {
         this.local = local;
         this.ticker = ticker;
         this.leaseNanos = local.leaseDefault().toNanos();
         this.held = local.checkpoint().flatMap(LeaseCheckpoint::takeLoaded).orElse(null);
         this.starting = held != null;
+        this.checkpointLost = held == Checkpoint.LOST;
     }
 
     void start(ClusterContext context, BooleanSupplier features) {
@@ -134,12 +136,17 @@ final class LeaseRecovery {
         return forgetful;
     }
 
+    /** Returns true during a recovery for which the checkpoint was damaged or too old. */
+    boolean isRecoveringFromNothing() {
+        return checkpointLost && isIncomplete();
+    }
+
     RecoveryStatus status() {
         if (!isIncomplete()) {
             return RecoveryStatus.NONE;
         }
         long leftNanos = starting ? leaseNanos : recoveredNanos - ticker.getAsLong();
-        return new RecoveryStatus((int) Math.max(1, TimeUnit.NANOSECONDS.toMillis(leftNanos)), Set.of());
+        return new RecoveryStatus((int) Math.max(1, TimeUnit.NANOSECONDS.toMillis(leftNanos)), RestoredLeases.NONE);
     }
 
     /** Takes note of a response to {@code hello}. A node without a checkpoint learns from it that its cluster may be recovering. */
@@ -150,10 +157,10 @@ final class LeaseRecovery {
             starting = true;
             decideSoon(decision.incrementAndGet(), ticker.getAsLong());
         }
-        if (status.restoredIn().isEmpty()) {
+        if (status.restored().isEmpty()) {
             restoredByMember.remove(member);
         } else {
-            restoredByMember.put(member, status.restoredIn());
+            restoredByMember.put(member, status.restored());
             startPolling();
         }
         publishRestored(view);
@@ -162,8 +169,7 @@ final class LeaseRecovery {
     @GuardedBy("this")
     private void publishRestored(ClusterView view) {
         restoredByMember.keySet().retainAll(view.reachable().keySet());
-        local.restoredElsewhere(
-                restoredByMember.values().stream().flatMap(Set::stream).collect(Collectors.toSet()));
+        local.restored().elsewhere(RestoredLeases.union(restoredByMember.values()));
     }
 
     /** The withdrawal is queued at once, so that it precedes the new members' requests for copies. */

@@ -3,7 +3,6 @@ package io.tagbahn.server.cluster.ownership;
 
 import io.tagbahn.concurrent.Futures;
 import io.tagbahn.concurrent.Scheduler;
-import io.tagbahn.model.DegradedReason;
 import io.tagbahn.model.Namespace;
 import io.tagbahn.model.NotReady;
 import io.tagbahn.server.cluster.ClusterConfig;
@@ -218,7 +217,8 @@ public final class Ownership {
     /** Returns the status for the response to {@code hello}. */
     public ReplicaStatus fullStatus() {
         ReplicaStatus status = status();
-        return status.withRecovery(new RecoveryStatus(status.recovery().leftMillis(), local.restoredIn()));
+        return status.withRecovery(new RecoveryStatus(
+                status.recovery().leftMillis(), local.restored().own()));
     }
 
     /** Returns the status for the response to a read of one namespace. */
@@ -269,12 +269,31 @@ public final class Ownership {
         return recovery.isStarting();
     }
 
-    /** Returns how results in any namespace may be wrong, because they come from checkpoints that lack the latest writes. */
-    public DegradedReason checkpointMark() {
-        if (recovery.isIncomplete()) {
-            return DegradedReason.INCOMPLETE;
-        }
-        return local.hasRestoredLeases() ? DegradedReason.EXPIRY_PAUSED : DegradedReason.NONE;
+    /** Returns true while results are incomplete, because they come from checkpoints that may lack the latest writes. */
+    public boolean isRecovering() {
+        return recovery.isIncomplete();
+    }
+
+    /** Returns true if this node may lack most services, rather than only the latest registrations. */
+    public boolean mayLackServices() {
+        return isStale() || recovery.isRecoveringFromNothing();
+    }
+
+    /**
+     * Returns a member's status as the copies that follow the whole registry take it. After a restart no node has more to offer,
+     * so they load what there is. Whoever answers from such a copy must account for {@link #isDegraded} and {@link #isStale}.
+     */
+    public ReplicaStatus asBestKnown(ReplicaStatus member) {
+        boolean lacksMajority = isStale() && isBootstrapped() && !isRestoring() && !quorum().isReachable();
+        return lacksMajority || (member.bootstrapped() && member.recovery().isRecovering())
+                ? new ReplicaStatus(
+                        member.ring(),
+                        true,
+                        member.selfPreserving(),
+                        List.of(member.ring()),
+                        member.layout(),
+                        member.recovery())
+                : member;
     }
 
     /** Returns true if this is the only node of its cluster, and it has every registration. */

@@ -24,6 +24,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
+import java.util.function.UnaryOperator;
 
 /**
  * Reads the catalog of entries, and its additions and removals, from the change logs of a set of nodes that covers the
@@ -40,12 +41,23 @@ public final class CatalogReader {
     private final Ownership ownership;
     private final Replicas peers;
     private final int charsMax;
+    private final UnaryOperator<ReplicaStatus> statusOf;
 
     /** @param charsMax characters of entries after which the changes of further nodes are left to the next call */
     public CatalogReader(Ownership ownership, Replicas peers, int charsMax) {
+        this(ownership, peers, charsMax, UnaryOperator.identity());
+    }
+
+    private CatalogReader(Ownership ownership, Replicas peers, int charsMax, UnaryOperator<ReplicaStatus> statusOf) {
         this.ownership = ownership;
         this.peers = peers;
         this.charsMax = charsMax;
+        this.statusOf = statusOf;
+    }
+
+    /** Returns a reader that takes what is {@linkplain Ownership#asBestKnown best known} for complete. */
+    public CatalogReader bestKnown() {
+        return new CatalogReader(ownership, peers, charsMax, ownership::asBestKnown);
     }
 
     /**
@@ -83,7 +95,7 @@ public final class CatalogReader {
                         peers,
                         replica -> replica.changes(
                                 ChangeLogs.Log.ENTRIES, Optional.empty(), 0, Duration.ZERO, deadlineNanos),
-                        LoggedChanges::node,
+                        (LoggedChanges changes) -> statusOf.apply(changes.node()),
                         error -> false)
                 .send()
                 .thenApply(responses -> {
@@ -100,8 +112,8 @@ public final class CatalogReader {
                 });
     }
 
-    private static boolean isComplete(ReplicaStatus node, ClusterView.ListableRing ring) {
-        return node.completeRings().contains(ring.hash());
+    private boolean isComplete(ReplicaStatus node, ClusterView.ListableRing ring) {
+        return statusOf.apply(node).completeRings().contains(ring.hash());
     }
 
     /**
@@ -118,7 +130,7 @@ public final class CatalogReader {
                 .thenApply(lists -> lists.map(each -> page(view, position, each, limit)));
     }
 
-    private static Page page(ClusterView view, Position position, Map<String, EntryList> lists, int limit) {
+    private Page page(ClusterView view, Position position, Map<String, EntryList> lists, int limit) {
         Optional<String> last = Optional.empty();
         for (EntryList list : lists.values()) {
             if (!isComplete(list.node(), view.listableRings().get(0))) {

@@ -81,9 +81,7 @@ final class MirrorRefresh {
 
     MirrorLag staleness(long arrivalNanos) {
         long ageNanos = arrivalNanos - confirmedNanos;
-        return new MirrorLag(
-                Duration.ofNanos(ageNanos <= RECENT_NANOS ? 0 : ageNanos),
-                hadMajority && !context.ownership().checkpointMark().isDegraded());
+        return new MirrorLag(Duration.ofNanos(ageNanos <= RECENT_NANOS ? 0 : ageNanos), hadMajority);
     }
 
     private CompletionStage<Void> start() {

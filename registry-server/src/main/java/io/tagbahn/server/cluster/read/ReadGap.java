@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.cluster.read;
 
+import io.tagbahn.model.Degradable;
 import io.tagbahn.model.DegradedReason;
 import io.tagbahn.model.NotReady;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 
 /** The cause of an incomplete read. */
@@ -24,6 +26,21 @@ public enum ReadGap {
     /** Returns the error for a read that cannot be answered because of this gap. */
     public NotReady error() {
         return new NotReady(message, Optional.of(RETRY_AFTER));
+    }
+
+    /**
+     * Returns a result, unless it is empty and missing data may be the reason.
+     *
+     * @throws NotReady with the diagnostics in that case
+     */
+    public static <T extends Degradable> T refuseIfEmpty(T result, boolean isEmpty, List<String> diagnostics) {
+        if (isEmpty && result.mayBeIncomplete()) {
+            throw new NotReady(
+                    "no instance was found, but the result is incomplete; retry later or on another node"
+                            + (diagnostics.isEmpty() ? "" : " (" + String.join("; ", diagnostics) + ")"),
+                    Optional.of(RETRY_AFTER));
+        }
+        return result;
     }
 
     static DegradedReason degradedReason(boolean incomplete, boolean expiryPaused) {

@@ -390,7 +390,7 @@ public final class RecordMirror implements AutoCloseable {
         long deadlineNanos = context.deadlineAfter(CATCH_UP_MAX);
         run(
                 new RecordReader(context.ownership(), context.peers())
-                        .pageAsRestored(cursor, RecordPage.RECORDS_MAX, deadlineNanos),
+                        .bestKnownPage(cursor, RecordPage.RECORDS_MAX, deadlineNanos),
                 page -> {
                     if (page == null || page.mayBeIncomplete()) {
                         listing = new Listing.Due(context.deadlineAfter(RETRY));

@@ -14,7 +14,6 @@ import io.tagbahn.server.cluster.replica.Replicas;
 import io.tagbahn.server.cluster.view.ClusterView;
 import io.tagbahn.server.protocol.Change;
 import io.tagbahn.server.protocol.CopyPage;
-import io.tagbahn.server.protocol.ReplicaStatus;
 import io.tagbahn.server.protocol.ScanCursor;
 import io.tagbahn.server.replication.BatchLimits;
 import io.tagbahn.server.store.Buckets;
@@ -57,19 +56,13 @@ public final class RecordReader {
                 .thenApply(responses -> merged(responses, InstanceSelector.ALL, limit));
     }
 
-    /** Like {@link #page}, but takes what the nodes have restored from their checkpoints for complete. */
-    CompletionStage<RecordList> pageAsRestored(ScanCursor from, int limit, long deadlineNanos) {
+    /** Like {@link #page}, but takes what is {@linkplain Ownership#asBestKnown best known} for complete. */
+    CompletionStage<RecordList> bestKnownPage(ScanCursor from, int limit, long deadlineNanos) {
         return new FirstHomes(ownership, peers)
-                .ask((replica, among) ->
-                        replica.registrations(from, among, limit, deadlineNanos).thenApply(RecordReader::asRestored))
+                .ask((replica, among) -> replica.registrations(from, among, limit, deadlineNanos)
+                        .thenApply(
+                                page -> new CopyPage(ownership.asBestKnown(page.node()), page.changes(), page.next())))
                 .thenApply(responses -> merged(responses, InstanceSelector.ALL, limit));
-    }
-
-    private static CopyPage asRestored(CopyPage page) {
-        ReplicaStatus node = page.node();
-        return node.recovery().isRecovering()
-                ? new CopyPage(node.withCompleteRings(List.of(node.ring())), page.changes(), page.next())
-                : page;
     }
 
     /** Reads a page of a namespace's selected records. It scans on until the page is full, within {@link #SCANS_MAX}. */

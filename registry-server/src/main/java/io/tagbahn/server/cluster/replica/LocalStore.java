@@ -14,6 +14,7 @@ import io.tagbahn.server.protocol.Checkpoint;
 import io.tagbahn.server.protocol.OverrideCopy;
 import io.tagbahn.server.protocol.PersistentCopy;
 import io.tagbahn.server.protocol.RegisterCommand;
+import io.tagbahn.server.protocol.RestoredLeases;
 import io.tagbahn.server.protocol.StatusOverride;
 import io.tagbahn.server.protocol.WriteRequest;
 import io.tagbahn.server.store.BucketScan;
@@ -32,6 +33,7 @@ import io.tagbahn.server.store.Now;
 import io.tagbahn.server.store.OperatorStatus;
 import io.tagbahn.server.store.RegisterResult;
 import io.tagbahn.server.store.RegistrationStore;
+import io.tagbahn.server.store.RestoredIndex;
 import io.tagbahn.server.store.StoreLimits;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -50,6 +52,8 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -81,7 +85,7 @@ public final class LocalStore implements AutoCloseable {
     private volatile PersistentStore persistentStore = PersistentStore.NONE;
     private volatile Optional<LeaseCheckpoint> checkpoint = Optional.empty();
     private volatile boolean forgotLeases;
-    private volatile Set<Namespace> restoredElsewhere = Set.of();
+
     private volatile Consumer<Expiry> expiryListener = expiry -> {};
     private volatile Runnable rejectionListener = () -> {};
 
@@ -467,14 +471,13 @@ public final class LocalStore implements AutoCloseable {
         return store.checkpointed().restoredIn();
     }
 
-    /** Returns true while any node has such leases. */
-    public boolean hasRestoredLeases() {
-        return !restoredIn().isEmpty() || !restoredElsewhere.isEmpty();
+    public RestoredIndex restored() {
+        return store.checkpointed().index();
     }
 
-    /** Sets the namespaces in which other nodes have such leases. This node may have their postings. */
-    public void restoredElsewhere(Set<Namespace> namespaces) {
-        restoredElsewhere = Set.copyOf(namespaces);
+    /** Returns true while a lapsed lease waits for a silent home. */
+    public boolean hasOverdueLeases() {
+        return !store.overdueNamespaces().isEmpty();
     }
 
     /**
@@ -482,14 +485,30 @@ public final class LocalStore implements AutoCloseable {
      * or come from a checkpoint.
      */
     public boolean isExpiryPaused() {
-        return isSelfPreserving() || !store.overdueNamespaces().isEmpty() || hasRestoredLeases();
+        return isSelfPreserving() || hasOverdueLeases() || !restored().all().isEmpty();
     }
 
+    /** Returns true if a summary of a namespace may count dead instances. */
     public boolean isExpiryPaused(Namespace namespace) {
+        return retainsLapsedLeases(namespace) || restored().all().namespaces().contains(namespace);
+    }
+
+    /**
+     * Returns true if the result of a read may hold a dead instance. A restored lease counts only if the result has its instance.
+     *
+     * @param before the restored leases of all nodes when the read began, because one may have expired since
+     * @param found returns the store keys of the result's instances
+     */
+    public boolean mayHoldDead(Namespace namespace, RestoredLeases before, Supplier<Stream<InstanceId>> found) {
+        RestoredLeases after = restored().all();
+        return retainsLapsedLeases(namespace)
+                || (!(before.isEmpty() && after.isEmpty())
+                        && found.get().anyMatch(id -> before.includes(id) || after.includes(id)));
+    }
+
+    private boolean retainsLapsedLeases(Namespace namespace) {
         return store.expiryPauses().containsKey(namespace)
-                || store.overdueNamespaces().contains(namespace)
-                || restoredIn().contains(namespace)
-                || restoredElsewhere.contains(namespace);
+                || store.overdueNamespaces().contains(namespace);
     }
 
     /** Returns the number of leases on this node, as of the last tick. */

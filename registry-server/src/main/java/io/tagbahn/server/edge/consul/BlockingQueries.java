@@ -209,6 +209,7 @@ final class BlockingQueries implements AutoCloseable {
     /** @param changed whether the result has changed while the request waited */
     private static HttpReply response(Request request, Cached cached, boolean changed, MirrorLag staleness) {
         Result result = cached.result();
+        request.viewer().checkMayAnswer(result.finding());
         QueryIndex sent = request.options().index();
         long next =
                 !changed && sent.matches(result.digest()) ? sent.given() : sent.next(cached.tick(), result.digest());

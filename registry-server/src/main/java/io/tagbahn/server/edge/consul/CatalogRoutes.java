@@ -9,6 +9,7 @@ import io.tagbahn.server.edge.Operation;
 import io.tagbahn.server.edge.http.HttpCall;
 import io.tagbahn.server.edge.http.Route;
 import io.tagbahn.server.protocol.CheckStatus;
+import io.tagbahn.server.service.gateway.Finding;
 import io.tagbahn.server.service.gateway.RegistryMirror;
 import io.tagbahn.server.service.gateway.RegistryMirror.Viewer;
 import java.util.HashSet;
@@ -23,6 +24,7 @@ import java.util.TreeSet;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** The reads of {@code catalog} and {@code health}. */
@@ -112,7 +114,9 @@ record CatalogRoutes(RegistryMirror mirror, BlockingQueries queries, Documents d
             };
             return query(call, topics, Viewer::lookupOrder, candidates -> {
                 Selection selection = Viewer.answering(candidates, available);
-                return Result.json(selection.documents(instances.apply(selection, topics), document));
+                Supplier<Stream<Map<String, Object>>> found =
+                        () -> selection.documents(instances.apply(selection, topics), document);
+                return Result.json(found.get()).withFinding(finding(selection, topics, found.get()));
             });
         });
     }
@@ -122,7 +126,17 @@ record CatalogRoutes(RegistryMirror mirror, BlockingQueries queries, Documents d
     }
 
     private Query query(HttpCall call, List<Topic> topics, Function<Selection, Result> result) {
-        return query(call, topics, Query.OWN_NAMESPACE, own -> result.apply(own.get(0)));
+        return query(call, topics, Query.OWN_NAMESPACE, own -> {
+            Selection selection = own.get(0);
+            return result.apply(selection).withFinding(finding(selection, topics, selection.instances(topics)));
+        });
+    }
+
+    private static Finding finding(Selection selection, List<Topic> topics, Stream<?> found) {
+        if (found.findAny().isEmpty()) {
+            return selection.view().nothingIn(topics);
+        }
+        return topics.equals(ALL) ? Finding.LISTING : Finding.INSTANCES;
     }
 
     /** @param result receives a selection for each of the namespaces */

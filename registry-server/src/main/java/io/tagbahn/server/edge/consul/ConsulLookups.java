@@ -2,6 +2,7 @@
 package io.tagbahn.server.edge.consul;
 
 import io.tagbahn.model.CallContext;
+import io.tagbahn.model.DegradedReason;
 import io.tagbahn.model.Host;
 import io.tagbahn.model.HostPort;
 import io.tagbahn.model.Instance;
@@ -11,6 +12,7 @@ import io.tagbahn.model.ServiceName;
 import io.tagbahn.server.callers.Question;
 import io.tagbahn.server.edge.ConsulDirectory;
 import io.tagbahn.server.edge.ConsulDirectory.Family;
+import io.tagbahn.server.service.gateway.Finding;
 import io.tagbahn.server.service.gateway.RegistryMirror.Viewer;
 import java.net.Inet4Address;
 import java.util.Collection;
@@ -44,8 +46,7 @@ record ConsulLookups(
     }
 
     @Override
-    public CompletionStage<Collection<Instance>> service(
-            String name, Optional<String> tag, Optional<String> port, Family family) {
+    public CompletionStage<Found> service(String name, Optional<String> tag, Optional<String> port, Family family) {
         Question question = Topic.question(name, tag.stream().toList(), false);
         return views.apply(context)
                 .thenCompose(lookupOrder -> lookupOrder
@@ -57,28 +58,36 @@ record ConsulLookups(
                                 found -> ConsulView.available(lookupOrder, question)));
     }
 
-    private Collection<Instance> service(
+    private Found service(
             List<ConsulView> lookupOrder, String name, Optional<String> tag, Optional<String> port, Family family) {
+        ConsulView own = lookupOrder.get(0);
         List<Topic> topics = Topic.named(name);
         List<Collection<ConsulInstance>> candidates =
                 lookupOrder.stream().map(view -> view.first(topics)).toList();
         if (candidates.stream().allMatch(Collection::isEmpty)) {
             if (!name.equalsIgnoreCase(SERVERS.value())) {
-                throw unknown(topics.get(0));
+                throw unknown(own, topics);
             }
-            return tag.isEmpty() && port.isEmpty()
-                    ? List.of(Instance.of(SERVERS, advertised.get()).withWeight(1))
-                    : List.of();
+            List<Instance> servers =
+                    List.of(Instance.of(SERVERS, advertised.get()).withWeight(1));
+            return new Found(tag.isEmpty() && port.isEmpty() ? servers : List.of(), DegradedReason.NONE);
         }
         Function<Collection<ConsulInstance>, Stream<ConsulInstance>> available = instances -> instances.stream()
                 .filter(each -> each.isAvailable()
                         && tag.map(each::hasTag).orElse(true)
                         && (port.isEmpty()
                                 || addresses(each, port, family).findAny().isPresent()));
-        return available
+        List<Instance> instances = available
                 .apply(Viewer.answering(candidates, available.andThen(found -> found.map(ConsulInstance::instance))))
                 .flatMap(each -> addresses(each, port, family))
                 .toList();
+        return found(own, topics, instances);
+    }
+
+    private static Found found(ConsulView view, List<Topic> topics, List<Instance> instances) {
+        Viewer viewer = view.viewer();
+        viewer.checkMayAnswer(instances.isEmpty() ? view.nothingIn(topics) : Finding.INSTANCES);
+        return new Found(instances, viewer.mayBeIncomplete() ? DegradedReason.INCOMPLETE : DegradedReason.NONE);
     }
 
     private static Stream<Instance> addresses(ConsulInstance of, Optional<String> port, Family family) {
@@ -137,13 +146,14 @@ record ConsulLookups(
     }
 
     @Override
-    public CompletionStage<Collection<Instance>> node(String name, Family family) {
+    public CompletionStage<Found> node(String name, Family family) {
         Topic node = Topic.node(name);
         return views.apply(context)
-                .thenApply(lookupOrder -> lookupOrder.get(0).in(node).stream()
+                .thenApply(lookupOrder -> lookupOrder.get(0))
+                .thenApply(own -> own.in(node).stream()
                         .min(NodeClaim.STRONGEST_FIRST)
-                        .map(instance -> List.of(nodeOf(instance, family)))
-                        .orElseThrow(() -> unknown(node)));
+                        .map(instance -> found(own, List.of(node), List.of(nodeOf(instance, family))))
+                        .orElseThrow(() -> unknown(own, List.of(node))));
     }
 
     private static Instance nodeOf(ConsulInstance of, Family family) {
@@ -155,7 +165,8 @@ record ConsulLookups(
                 .withMetadata(of.nodeMeta());
     }
 
-    private static NotFound unknown(Topic topic) {
-        return new NotFound("nothing is registered as " + topic.name());
+    private static NotFound unknown(ConsulView view, List<Topic> topics) {
+        view.viewer().checkMayAnswer(view.nothingIn(topics));
+        return new NotFound("nothing is registered as " + topics.get(0).name());
     }
 }

@@ -3,6 +3,7 @@ package io.tagbahn.server.edge.consul;
 
 import io.tagbahn.model.Instance;
 import io.tagbahn.server.callers.Question;
+import io.tagbahn.server.service.gateway.Finding;
 import io.tagbahn.server.service.gateway.RegistryMirror;
 import java.util.Collection;
 import java.util.List;
@@ -35,6 +36,15 @@ final class ConsulView {
                 .filter(each -> each.isAvailable() && named.tags().stream().allMatch(each::hasTag))
                 .map(ConsulInstance::instance);
         return available.apply(RegistryMirror.Viewer.answering(views, available));
+    }
+
+    /** Classifies a read of topics that has selected no instance. A service hides the concept of the same name. */
+    Finding nothingIn(List<Topic> topics) {
+        boolean mayBeConcept = topics.stream().anyMatch(topic -> topic.kind() == Topic.Kind.CONCEPT)
+                && topics.stream()
+                        .noneMatch(topic ->
+                                topic.kind() == Topic.Kind.SERVICE && !in(topic).isEmpty());
+        return mayBeConcept ? Finding.NOTHING_BY_CONCEPT : Finding.NOTHING;
     }
 
     /** Returns the instances of the first topic in which the reader may see any. */

@@ -11,6 +11,7 @@ import io.tagbahn.server.edge.http.HttpReply;
 import io.tagbahn.server.edge.http.Json;
 import io.tagbahn.server.edge.http.ResponseBody;
 import io.tagbahn.server.edge.http.WebResponse;
+import io.tagbahn.server.service.gateway.Finding;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -26,7 +27,8 @@ import java.util.zip.CRC32C;
  * @param digest changes with the result, and is the same at every node
  * @param contentHash present if clients wait for this result with {@code hash}
  */
-record Result(int status, String contentType, ByteBuffer body, int digest, Optional<String> contentHash) {
+record Result(
+        int status, String contentType, ByteBuffer body, int digest, Optional<String> contentHash, Finding finding) {
 
     static Result json(Object document) {
         return json(200, document);
@@ -46,22 +48,26 @@ record Result(int status, String contentType, ByteBuffer body, int digest, Optio
         String hash = HexFormat.of().toHexDigits(digest);
         Map<String, Object> withHash = new LinkedHashMap<>(document);
         withHash.put("ContentHash", hash);
-        return new Result(200, Json.TYPE, Documents.json(withHash), digest, Optional.of(hash));
+        return new Result(200, Json.TYPE, Documents.json(withHash), digest, Optional.of(hash), Finding.INSTANCES);
     }
 
     private static Result of(int status, String contentType, ByteBuffer body) {
         CRC32C digest = new CRC32C();
         digest.update(body.duplicate());
-        return new Result(status, contentType, body, (int) digest.getValue(), Optional.empty());
+        return new Result(status, contentType, body, (int) digest.getValue(), Optional.empty(), Finding.INSTANCES);
     }
 
     /** Returns a copy whose digest also changes with a fingerprint of something that the body does not show. */
     Result covering(long fingerprint) {
-        return new Result(status, contentType, body, digest ^ Long.hashCode(fingerprint), contentHash);
+        return new Result(status, contentType, body, digest ^ Long.hashCode(fingerprint), contentHash, finding);
+    }
+
+    Result withFinding(Finding found) {
+        return new Result(status, contentType, body, digest, contentHash, found);
     }
 
     private Result withBody(ByteBuffer other) {
-        return new Result(status, contentType, other, digest, contentHash);
+        return new Result(status, contentType, other, digest, contentHash, finding);
     }
 
     /** Returns a copy whose body is outside the heap. Connections send such a body without each making its own copy. */

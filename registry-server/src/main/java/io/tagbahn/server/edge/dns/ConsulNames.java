@@ -2,11 +2,10 @@
 package io.tagbahn.server.edge.dns;
 
 import io.netty.handler.codec.dns.DnsRecordType;
-import io.tagbahn.model.Instance;
 import io.tagbahn.model.Namespace;
 import io.tagbahn.server.edge.ConsulDirectory;
 import io.tagbahn.server.edge.ConsulDirectory.Family;
-import java.util.Collection;
+import io.tagbahn.server.edge.ConsulDirectory.Found;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -122,8 +121,7 @@ record ConsulNames(ConsulDirectory directory) {
         return listed((scoped, family) -> scoped.node(name, family), false);
     }
 
-    private Target listed(
-            BiFunction<ConsulDirectory, Family, CompletionStage<Collection<Instance>>> lookup, boolean hasPorts) {
+    private Target listed(BiFunction<ConsulDirectory, Family, CompletionStage<Found>> lookup, boolean hasPorts) {
         return new Target.Instances(
                 new Target.Listed((type, context) -> lookup.apply(directory.in(context), family(type)), hasPorts),
                 Target.Form.PLAIN,

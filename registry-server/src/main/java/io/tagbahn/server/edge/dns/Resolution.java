@@ -2,6 +2,7 @@
 package io.tagbahn.server.edge.dns;
 
 import io.netty.handler.codec.dns.DnsResponseCode;
+import io.tagbahn.model.Degradable;
 import java.util.List;
 import java.util.Optional;
 
@@ -10,8 +11,9 @@ import java.util.Optional;
  *
  * @param answers records in order of preference; empty if there are none of the requested type
  * @param ttlSeconds TTL of the records
+ * @param cacheable false if resolvers must cache neither the records nor their absence
  */
-record Resolution(DnsResponseCode code, List<RecordData> answers, long ttlSeconds) {
+record Resolution(DnsResponseCode code, List<RecordData> answers, long ttlSeconds, boolean cacheable) {
 
     static final Resolution NO_DATA = new Resolution(DnsResponseCode.NOERROR, List.of(), 0);
     static final Resolution NO_SUCH_NAME = new Resolution(DnsResponseCode.NXDOMAIN, List.of(), 0);
@@ -22,17 +24,19 @@ record Resolution(DnsResponseCode code, List<RecordData> answers, long ttlSecond
         answers = List.copyOf(answers);
     }
 
-    /**
-     * Returns this result as it may be sent if instances may be missing. Its records must not be cached, and a lack of
-     * records proves nothing.
-     */
-    Resolution incomplete() {
-        return answers.isEmpty() ? FAILED : uncached();
+    Resolution(DnsResponseCode code, List<RecordData> answers, long ttlSeconds) {
+        this(code, answers, ttlSeconds, true);
     }
 
-    /** Returns this result with records that must not be cached. */
-    Resolution uncached() {
-        return answers.isEmpty() ? this : new Resolution(code, answers, 0);
+    /**
+     * Translates the mark of the lookup. A record type that its instances lack stays an empty NOERROR, because nginx and musl
+     * fail a name if either its A or its AAAA query fails.
+     */
+    Resolution marked(Degradable lookup) {
+        if (lookup.mayBeIncomplete() && code.equals(DnsResponseCode.NXDOMAIN)) {
+            return FAILED;
+        }
+        return lookup.degraded() ? new Resolution(code, answers, 0, false) : this;
     }
 
     /** Returns the name that the queried one is an alias of, if it is one. */

@@ -5,22 +5,20 @@ import io.netty.handler.codec.dns.DnsRecordType;
 import io.netty.handler.codec.dns.DnsResponseCode;
 import io.tagbahn.concurrent.Futures;
 import io.tagbahn.model.CallContext;
-import io.tagbahn.model.DegradedReason;
 import io.tagbahn.model.Host;
 import io.tagbahn.model.Instance;
-import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.InvalidServiceName;
 import io.tagbahn.model.Namespace;
 import io.tagbahn.model.NoPeersAvailable;
 import io.tagbahn.model.NotFound;
-import io.tagbahn.model.NotReady;
 import io.tagbahn.model.Origin;
 import io.tagbahn.model.RegistryException;
 import io.tagbahn.model.Selector;
 import io.tagbahn.model.Tag;
 import io.tagbahn.model.Unauthorized;
 import io.tagbahn.semantics.MatchQuery;
+import io.tagbahn.server.edge.ConsulDirectory.Found;
 import io.tagbahn.server.service.lookup.DiscoverResult;
 import io.tagbahn.server.service.lookup.DiscoveryService;
 import io.tagbahn.server.service.lookup.QueryService;
@@ -41,7 +39,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.BiFunction;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.slf4j.Logger;
@@ -106,9 +103,7 @@ final class Resolver {
         DnsRecordType type = question.type();
         Target target = zone.locate(question.domainName());
         if (target instanceof Target.Instances instances) {
-            boolean mayBeDeregistered = discovery.checkpointMark().isDegraded();
-            CompletionStage<Resolution> found = instances(instances, question, origin, bytesMax / RECORD_BYTES_MIN + 1);
-            return mayBeDeregistered ? found.thenApply(Resolution::uncached) : found;
+            return instances(instances, question, origin, bytesMax / RECORD_BYTES_MIN + 1);
         }
         if (target instanceof Target.NamespaceRoot root) {
             // Any read tells whether a namespace that DNS may answer for exists.
@@ -159,17 +154,6 @@ final class Resolver {
 
     // ------------------------------------------------------------ instances
 
-    /** The instances that a lookup has found. */
-    private record Found(Collection<Instance> instances, boolean mayBeIncomplete) {
-
-        Found with(Found other) {
-            Map<InstanceId, Instance> all = new LinkedHashMap<>();
-            instances.forEach(instance -> all.put(instance.id(), instance));
-            other.instances.forEach(instance -> all.put(instance.id(), instance));
-            return new Found(all.values(), true);
-        }
-    }
-
     private CompletionStage<Resolution> instances(Target.Instances target, Question question, Origin origin, int max) {
         CompletionStage<Found> lookup;
         try {
@@ -177,30 +161,11 @@ final class Resolver {
         } catch (InvalidArgument | InvalidServiceName e) {
             return CompletableFuture.completedFuture(Resolution.NO_SUCH_NAME);
         }
-        return then(lookup, (found, error) -> {
-                    if (error != null) {
-                        return CompletableFuture.completedFuture(failed(error, target));
-                    }
-                    return found.mayBeIncomplete()
-                            ? lookAgain(found, target, question, origin, max)
-                            : CompletableFuture.completedFuture(toResolution(found.instances(), target, question, max));
-                })
-                .thenCompose(Function.identity());
-    }
-
-    /** DNS cannot mark a response, so an incomplete result is used only if a second lookup finds no complete one. */
-    private CompletionStage<Resolution> lookAgain(
-            Found first, Target.Instances target, Question question, Origin origin, int max) {
-        return then(of(target, question.type(), origin), (second, error) -> {
-            if (error == null && !second.mayBeIncomplete()) {
-                return toResolution(second.instances(), target, question, max);
-            }
-            if (error != null && Futures.cause(error) instanceof NoPeersAvailable) {
-                return noInstances(target);
-            }
-            Found best = error == null ? first.with(second) : first;
-            return toResolution(best.instances(), target, question, max).incomplete();
-        });
+        return then(
+                lookup,
+                (found, error) -> error != null
+                        ? failed(error, target)
+                        : toResolution(found.instances(), target, question, max).marked(found));
     }
 
     private <T> CompletionStage<T> then(CompletionStage<Found> lookup, BiFunction<Found, Throwable, T> handler) {
@@ -212,8 +177,7 @@ final class Resolver {
         Target.Source source = target.source();
         CallContext context = defaults.withNamespace(target.namespace()).withOrigin(origin);
         if (source instanceof Target.Listed listed) {
-            boolean mayBeIncomplete = discovery.checkpointMark() == DegradedReason.INCOMPLETE;
-            return listed.lookup().apply(type, context).thenApply(instances -> new Found(instances, mayBeIncomplete));
+            return listed.lookup().apply(type, context);
         }
         if (source instanceof Target.ShortName name) {
             return queries.matchesOfLabel(name.folded(), context).thenApply(Resolver::distinct);
@@ -230,7 +194,7 @@ final class Resolver {
         for (InstanceView peer : found.peers()) {
             instances.add(peer.instance());
         }
-        return new Found(instances, found.mayBeIncomplete());
+        return new Found(instances, found.degradedReason());
     }
 
     /** Returns the case variants to look up. A newly registered name may not be indexed yet. */
@@ -258,10 +222,8 @@ final class Resolver {
     private static Found distinct(SemanticDiscoverResult found) {
         Map<Object, Instance> instances = new LinkedHashMap<>();
         found.found().forEach(match -> addAll(match.peers(), instances));
-        if (instances.isEmpty() && found.mayBeIncomplete()) {
-            throw new NotReady("no instances found, but the result may be incomplete", Optional.empty());
-        }
-        return new Found(instances.values(), found.mayBeIncomplete());
+
+        return new Found(instances.values(), found.degradedReason());
     }
 
     private static void addAll(List<InstanceView> peers, Map<Object, Instance> instances) {

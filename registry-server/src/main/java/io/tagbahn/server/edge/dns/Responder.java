@@ -203,7 +203,7 @@ final class Responder {
         Resolution found = chain.get(0);
         Reply reply = new Reply(scratch, query, found.code(), bytesMax);
         if (found.isNegative()) {
-            reply.addAuthority(domain.zone(), domain.authority().get(), authoritySeconds);
+            reply.addAuthority(domain.zone(), domain.authority().get(), found.cacheable() ? authoritySeconds : 0);
         } else {
             reply.addAnswers(chain);
         }

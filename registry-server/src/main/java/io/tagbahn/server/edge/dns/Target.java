@@ -3,11 +3,10 @@ package io.tagbahn.server.edge.dns;
 
 import io.netty.handler.codec.dns.DnsRecordType;
 import io.tagbahn.model.CallContext;
-import io.tagbahn.model.Instance;
 import io.tagbahn.model.Namespace;
 import io.tagbahn.semantics.MatchQuery;
+import io.tagbahn.server.edge.ConsulDirectory.Found;
 import java.net.InetAddress;
-import java.util.Collection;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
 
@@ -88,8 +87,7 @@ sealed interface Target {
      *
      * @param hasPorts false if they stand for machines, which have an address, and their metadata as text records
      */
-    record Listed(
-            BiFunction<DnsRecordType, CallContext, CompletionStage<Collection<Instance>>> lookup, boolean hasPorts)
+    record Listed(BiFunction<DnsRecordType, CallContext, CompletionStage<Found>> lookup, boolean hasPorts)
             implements Source {}
 
     /** The syntactic form of a name, which determines the records it has. */

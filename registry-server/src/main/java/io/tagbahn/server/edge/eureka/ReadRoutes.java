@@ -14,6 +14,7 @@ import io.tagbahn.server.edge.http.HttpCall;
 import io.tagbahn.server.edge.http.HttpReply;
 import io.tagbahn.server.edge.http.Route;
 import io.tagbahn.server.edge.http.WebResponse;
+import io.tagbahn.server.service.gateway.Finding;
 import io.tagbahn.server.service.gateway.RegistryMirror.Viewer;
 import java.util.Comparator;
 import java.util.EnumMap;
@@ -91,6 +92,10 @@ record ReadRoutes(Function<CallContext, CompletionStage<List<EurekaView>>> reads
                 .map(EurekaInstance::instance);
         Viewer viewer = sources.get(0).viewer();
         question.ifPresent(viewer::asked);
+        // Only in doubt, because this scan is not cached.
+        if (question.isPresent() && viewer.mayBeIncomplete()) {
+            viewer.checkMayAnswer(finding(question.get(), matches.apply(Viewer.answering(sources, available))));
+        }
         return cache.get(
                 EurekaView.key(sources, Representation.of(call), resource),
                 () -> sources.stream().mapToLong(EurekaView::version).sum(),
@@ -102,6 +107,13 @@ record ReadRoutes(Function<CallContext, CompletionStage<List<EurekaView>>> reads
                             .map(Listed::added)
                             .toList()));
                 });
+    }
+
+    private static Finding finding(Question question, Stream<EurekaInstance> found) {
+        if (found.findAny().isEmpty()) {
+            return question instanceof Question.EurekaVip ? Finding.NOTHING_BY_CONCEPT : Finding.NOTHING;
+        }
+        return question instanceof Question.Everything ? Finding.LISTING : Finding.INSTANCES;
     }
 
     private CompletionStage<WebResponse> listing(
@@ -137,6 +149,7 @@ record ReadRoutes(Function<CallContext, CompletionStage<List<EurekaView>>> reads
         warmUp.check();
         EurekaView own = views.get(0);
         own.viewer().asked(Question.Everything.WITH_CONCEPTS);
+        own.viewer().checkMayAnswer(Finding.LISTING);
         if (!own.isLogComplete()) {
             return CompletableFuture.completedFuture(NO_DELTA);
         }

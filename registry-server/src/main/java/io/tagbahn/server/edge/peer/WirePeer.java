@@ -19,6 +19,7 @@ import io.tagbahn.server.protocol.LookupResponse;
 import io.tagbahn.server.protocol.RecoveryStatus;
 import io.tagbahn.server.protocol.RenewResponse;
 import io.tagbahn.server.protocol.ReplicaStatus;
+import io.tagbahn.server.protocol.RestoredLeases;
 import io.tagbahn.server.protocol.ScanCursor;
 import io.tagbahn.server.protocol.TokenPage;
 import io.tagbahn.server.protocol.WriteRequest;
@@ -50,7 +51,9 @@ public final class WirePeer {
         if (node.recovery().isRecovering()) {
             wire.setRecoveryMillis(node.recovery().leftMillis());
         }
-        node.recovery().restoredIn().forEach(namespace -> wire.addToRestoredIn(namespace.name()));
+        RestoredLeases restored = node.recovery().restored();
+        restored.namespaces().forEach(namespace -> wire.addToRestoredIn(namespace.name()));
+        restored.ids().forEach(id -> wire.addToRestoredIds(id.value()));
         return wire;
     }
 
@@ -69,8 +72,12 @@ public final class WirePeer {
             return RecoveryStatus.NONE;
         }
         List<String> names = wire.isSetRestoredIn() ? wire.getRestoredIn() : List.of();
+        List<String> ids = wire.isSetRestoredIds() ? wire.getRestoredIds() : List.of();
         return new RecoveryStatus(
-                wire.getRecoveryMillis(), names.stream().map(Namespace::new).collect(Collectors.toSet()));
+                wire.getRecoveryMillis(),
+                RestoredLeases.of(
+                        names.stream().map(Namespace::new).collect(Collectors.toSet()),
+                        ids.stream().map(InstanceId::new).collect(Collectors.toSet())));
     }
 
     // ------------------------------------------------------------ primary writes

@@ -3,6 +3,7 @@ package io.tagbahn.server.edge.rest;
 
 import io.tagbahn.concurrent.Futures;
 import io.tagbahn.model.CallContext;
+import io.tagbahn.model.Degradable;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InstanceSelector;
 import io.tagbahn.model.InstanceStatus;
@@ -12,6 +13,7 @@ import io.tagbahn.model.LeaseGrant;
 import io.tagbahn.model.LeaseRef;
 import io.tagbahn.model.NoPeersAvailable;
 import io.tagbahn.model.NotFound;
+import io.tagbahn.model.NotReady;
 import io.tagbahn.model.Selector;
 import io.tagbahn.model.ServiceName;
 import io.tagbahn.model.StaleGeneration;
@@ -266,6 +268,7 @@ final class InstanceRoutes {
         CompletionStage<Found> found = search.byService(call.pathVariable(), tags, filter, call.context())
                 .thenApply(result -> {
                     List<InstanceView> peers = filter.of(result.peers());
+                    checkNothingIsHidden(result, List.of(peers));
                     return new Found(List.of(peers), json -> {
                         json.writeStringField("service", call.pathVariable());
                         JsonViews.peers(json, "instances", peers);
@@ -293,12 +296,20 @@ final class InstanceRoutes {
                 .thenApply(result -> {
                     Map<String, List<InstanceView>> filtered = new LinkedHashMap<>();
                     result.peers().forEach((tag, peers) -> filtered.put(tag, filter.of(peers)));
+                    checkNothingIsHidden(result, filtered.values());
                     return new Found(filtered.values(), json -> {
                         JsonViews.byTag(json, filtered);
                         JsonViews.degraded(json, result);
                     });
                 });
         return reply(call, found, filter, () -> new Lookup.ByTags(Tag.parseAll("tags", tags)), List.of());
+    }
+
+    /** A result that the filter has emptied proves as little as one that was empty. */
+    private static void checkNothingIsHidden(Degradable result, Collection<List<InstanceView>> filtered) {
+        if (result.mayBeIncomplete() && filtered.stream().allMatch(List::isEmpty)) {
+            throw new NotReady("no instance matches, but instances may be missing; retry later", Optional.empty());
+        }
     }
 
     /** The instances that a lookup by name or by tags has found, and the fields of its response. */

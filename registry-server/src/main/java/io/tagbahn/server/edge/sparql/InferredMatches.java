@@ -7,7 +7,6 @@ import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.MatchMode;
 import io.tagbahn.model.NoPeersAvailable;
 import io.tagbahn.model.RegistryException;
-import io.tagbahn.model.Selector;
 import io.tagbahn.model.ServiceName;
 import io.tagbahn.model.Tag;
 import io.tagbahn.semantics.MatchQuery;
@@ -17,7 +16,6 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.apache.jena.graph.Node;
@@ -94,8 +92,8 @@ final class InferredMatches {
         try {
             MatchQuery query = MatchQuery.parse(pattern).inMode(mode).limitedTo(MatchQuery.LIMIT_MAX);
             Duration left = Duration.ofNanos(Math.max(1, budget.nanosLeft()));
-            SemanticDiscoverResult result = BlockingCalls.await(
-                    queries.matches(query, Selector.NONE, Optional.empty(), context.withDeadline(left)), left);
+            SemanticDiscoverResult result =
+                    BlockingCalls.await(queries.matchesToJoin(query, context.withDeadline(left)), left);
             degradedReason = degradedReason.worst(result.degradedReason());
             return result.found().stream().flatMap(InferredMatches::resources).toList();
         } catch (NoPeersAvailable e) {

@@ -48,13 +48,17 @@ record CatalogPages(
                 : changes(known.get().position(), limit, wait);
     }
 
+    /** The keys of all namespaces are for this node's index of names, which lookups also need while results are marked. */
+    private CatalogReader reader() {
+        return scope.isPresent() ? cluster.catalog() : cluster.catalog().bestKnown();
+    }
+
     private String entry(String key) {
         return scope.isPresent() ? StoreKeys.plain(key) : key;
     }
 
     private CompletionStage<CatalogPage> begin(int limit) {
-        return cluster.catalog()
-                .position(deadlineNanos)
+        return reader().position(deadlineNanos)
                 .thenCompose(position -> read(position, Optional.empty(), limit)
                         .thenApply(page -> toPage(position, page.orElseThrow(ReadGap.RING_CHANGED::error), true)));
     }
@@ -69,8 +73,7 @@ record CatalogPages(
 
     private CompletionStage<Optional<CatalogReader.Page>> read(
             CatalogReader.Position position, Optional<String> after, int limit) {
-        return cluster.catalog()
-                .page(
+        return reader().page(
                         position,
                         scope.map(only -> StoreKeys.prefix(only, "")).orElse(""),
                         scope.map(only -> StoreKeys.after(only, after)).orElse(after),
@@ -104,7 +107,7 @@ record CatalogPages(
         long untilNanos = ticker.getAsLong() + wait.toNanos();
         int pageSize = Math.min(limit, CHANGES_PER_PAGE);
         long version = hub.entriesVersion();
-        return cluster.catalog().since(position, pageSize, deadlineNanos).thenCompose(part -> {
+        return reader().since(position, pageSize, deadlineNanos).thenCompose(part -> {
             if (part.isEmpty()) {
                 return begin(limit);
             }

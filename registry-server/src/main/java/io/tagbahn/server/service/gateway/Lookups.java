@@ -3,6 +3,7 @@ package io.tagbahn.server.service.gateway;
 
 import io.tagbahn.model.CallContext;
 import io.tagbahn.model.DegradedReason;
+import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InstanceQuery;
 import io.tagbahn.model.NamesPage;
 import io.tagbahn.model.QueryResult;
@@ -22,6 +23,7 @@ import io.tagbahn.server.inference.QueryLookupResult;
 import io.tagbahn.server.inference.QueryPlan;
 import io.tagbahn.server.inference.SemanticLookupResult;
 import io.tagbahn.server.inference.Visibility;
+import io.tagbahn.server.protocol.RestoredLeases;
 import io.tagbahn.server.store.InstanceView;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -32,6 +34,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ForkJoinPool;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** The part of a {@link Gateway} that finds live instances. A lookup that finds none continues in the fallback list. */
 public final class Lookups {
@@ -43,12 +47,14 @@ public final class Lookups {
     private final Principal caller;
     private final CallContext context;
     private final Visibility visibility;
+    private final RestoredLeases restored;
 
     Lookups(RequestGuard guard, Principal caller, CallContext context) {
         this.guard = guard;
         this.caller = caller;
         this.context = context;
         this.visibility = guard.lookupVisibility(caller, context);
+        this.restored = guard.data().store().restored().all();
     }
 
     /** Returns true if {@link #findLocally} gives the whole result of a lookup. */
@@ -67,7 +73,10 @@ public final class Lookups {
 
     /** Returns the reason for what {@link #findLocally} found. The store of a single node is complete, but it may retain dead instances. */
     public DegradedReason localReason(Collection<List<InstanceView>> found) {
-        boolean mayBeDead = guard.data().store().isExpiryPaused(visibility.namespace());
+        Supplier<Stream<InstanceId>> keys = () -> found.stream()
+                .flatMap(List::stream)
+                .map(peer -> StoreKeys.key(caller.namespace(), peer.instance().id()));
+        boolean mayBeDead = guard.data().store().mayHoldDead(caller.namespace(), restored, keys);
         for (List<InstanceView> peers : found) {
             mayBeDead = mayBeDead || InstanceView.anyUnconfirmed(peers);
         }
@@ -144,7 +153,9 @@ public final class Lookups {
         PageBuilder page = new PageBuilder(limit, bytesMax, guard.visibility(caller)::lists);
         if (cluster().isAlone() && caller.isUnlimited()) {
             guard.data().store().visitEntries(keyPrefix, after, page);
-            return CompletableFuture.completedFuture(page.build(false, localReason(List.of())));
+            boolean mayBeDead = guard.data().store().isExpiryPaused(caller.namespace());
+            return CompletableFuture.completedFuture(
+                    page.build(false, mayBeDead ? DegradedReason.EXPIRY_PAUSED : DegradedReason.NONE));
         }
         int batch = caller.isUnlimited() ? limit : Math.max(limit, FILTERED_BATCH_MIN);
         long untilNanos = caller.isUnlimited() || context.deadline().isPresent()

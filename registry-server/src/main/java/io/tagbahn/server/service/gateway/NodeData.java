@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.service.gateway;
 
-import io.tagbahn.model.DegradedReason;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Member;
 import io.tagbahn.server.cache.ReadCache;
@@ -100,11 +99,6 @@ public final class NodeData {
     /** Returns the version of this node's set of ontologies, whether or not it is current. */
     public String ontologyVersion() {
         return ontologies().repository().active().closure().version();
-    }
-
-    /** See {@link Cluster#checkpointMark}. */
-    public DegradedReason checkpointMark() {
-        return cluster().checkpointMark();
     }
 
     /** Returns the members that this node knows of. */

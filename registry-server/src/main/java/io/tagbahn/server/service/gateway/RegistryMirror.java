@@ -16,6 +16,7 @@ import io.tagbahn.semantics.Closure;
 import io.tagbahn.server.access.Permissions;
 import io.tagbahn.server.access.Principal;
 import io.tagbahn.server.callers.Question;
+import io.tagbahn.server.cluster.ownership.Ownership;
 import io.tagbahn.server.cluster.read.RecordMirror;
 import io.tagbahn.server.inference.MeaningSince;
 import io.tagbahn.server.protocol.Change;
@@ -295,6 +296,28 @@ public final class RegistryMirror implements AutoCloseable {
 
         void checkComplete() {
             RegistryMirror.this.checkComplete();
+        }
+
+        /** Returns true if a native lookup would now be marked as incomplete. The APIs of other registries have no such mark. */
+        public boolean mayBeIncomplete() {
+            Ownership ownership = guard.data().cluster().ownership();
+            return ownership.isDegraded() || ownership.isStale();
+        }
+
+        /**
+         * Refuses a response that would make its reader drop live instances. After an error, a reader keeps those that it has.
+         *
+         * @throws io.tagbahn.model.NotReady if missing data may be the reason for what the read lacks
+         */
+        public void checkMayAnswer(Finding finding) {
+            boolean misleads = switch (finding) {
+                case INSTANCES -> false;
+                case LISTING -> guard.data().cluster().ownership().mayLackServices();
+                case NOTHING, NOTHING_BY_CONCEPT -> mayBeIncomplete();
+            };
+            if (misleads) {
+                throw RecordMirror.incomplete();
+            }
         }
 
         /** Returns the namespace of the request. */

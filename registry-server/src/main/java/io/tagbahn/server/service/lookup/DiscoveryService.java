@@ -56,11 +56,6 @@ public final class DiscoveryService {
         this.limits = limits;
     }
 
-    /** Returns how results may be wrong after a restart of all nodes, for an interface that cannot pass on their own marks. */
-    public DegradedReason checkpointMark() {
-        return guard.data().checkpointMark();
-    }
-
     /**
      * Returns the live instances that have a name as their service name or as a tag.
      *

@@ -15,6 +15,7 @@ import io.tagbahn.semantics.MatchQuery;
 import io.tagbahn.server.access.Permission;
 import io.tagbahn.server.access.Permissions;
 import io.tagbahn.server.callers.Question;
+import io.tagbahn.server.cluster.read.ReadGap;
 import io.tagbahn.server.inference.SemanticLookupResult;
 import io.tagbahn.server.service.gateway.Lookups;
 import io.tagbahn.server.service.gateway.RequestGuard;
@@ -55,7 +56,17 @@ public final class QueryService {
      */
     public CompletionStage<SemanticDiscoverResult> matches(
             MatchQuery query, Selector selector, Optional<Locality> near, CallContext context) {
-        return matches(new Question.Semantic(query, selector), query, near, context);
+        return matches(new Question.Semantic(query, selector), query, near, context)
+                .thenApply(QueryService::conclusive);
+    }
+
+    /** Like {@link #matches}, for a part of a larger result that takes over the mark. It may be both empty and incomplete. */
+    public CompletionStage<SemanticDiscoverResult> matchesToJoin(MatchQuery query, CallContext context) {
+        return matches(new Question.Semantic(query, Selector.NONE), query, Optional.empty(), context);
+    }
+
+    private static SemanticDiscoverResult conclusive(SemanticDiscoverResult result) {
+        return ReadGap.refuseIfEmpty(result, result.found().isEmpty(), result.diagnostics());
     }
 
     /**
@@ -67,7 +78,8 @@ public final class QueryService {
         Question.DnsLabel question = new Question.DnsLabel(label);
         return concepts(context)
                 .thenCompose(concepts -> question.resolve(concepts)
-                        .map(query -> matches(question, query, Optional.empty(), context))
+                        .map(query -> matches(question, query, Optional.empty(), context)
+                                .thenApply(QueryService::conclusive))
                         // The caller may have got instances until the ontologies changed, so it is still recorded.
                         .orElseGet(() -> guard.read(
                                 context,
