@@ -57,33 +57,34 @@
 
     <assertj.version>3.27.7</assertj.version>
     <archunit.version>1.5.1</archunit.version>
-    <awaitility.version>4.3.0</awaitility.version>
+    <awaitility.version>4.4.1</awaitility.version>
     <caffeine.version>3.3.1</caffeine.version>
-    <dnsjava.version>3.6.4</dnsjava.version>
+    <dnsjava.version>3.7.1</dnsjava.version>
+    <!-- Newer versions of Error Prone, and Jena 6, need Java 21. -->
     <errorprone.version>2.42.0</errorprone.version>
     <fabric8.version>8.0.0</fabric8.version>
-    <gson.version>2.13.2</gson.version>
+    <gson.version>2.15.0</gson.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
-    <jackson.version>2.22.4</jackson.version>
+    <jackson.version>2.23.1</jackson.version>
     <jena.version>5.6.0</jena.version>
     <jmh.version>1.37</jmh.version>
     <json-schema-validator.version>1.5.9</json-schema-validator.version>
     <jspecify.version>1.0.1</jspecify.version>
     <junit.version>6.1.3</junit.version>
-    <micrometer.version>1.17.2</micrometer.version>
+    <micrometer.version>1.18.1</micrometer.version>
     <!-- The version that Micrometer depends on. -->
-    <prometheus-metrics.version>1.7.0</prometheus-metrics.version>
-    <netty.version>4.2.21.Final</netty.version>
+    <prometheus-metrics.version>1.10.0</prometheus-metrics.version>
+    <netty.version>4.2.22.Final</netty.version>
     <nullaway.version>0.14.3</nullaway.version>
-    <opentelemetry.version>1.66.0</opentelemetry.version>
-    <opentelemetry-proto.version>1.8.0-alpha</opentelemetry-proto.version>
+    <opentelemetry.version>1.69.1</opentelemetry.version>
+    <opentelemetry-proto.version>1.11.0-alpha</opentelemetry-proto.version>
     <palantir-java-format.version>2.103.0</palantir-java-format.version>
     <picocli.version>4.7.7</picocli.version>
     <slf4j.version>2.0.20</slf4j.version>
-    <snakeyaml.version>2.5</snakeyaml.version>
+    <snakeyaml.version>2.7</snakeyaml.version>
     <thrift.version>0.25.0</thrift.version>
     <thrift-compiler.version>0.23.0.0</thrift-compiler.version>
-    <vertx.version>5.2.3</vertx.version>
+    <vertx.version>5.2.5</vertx.version>
     <zipkin.version>3.6.0</zipkin.version>
 
     <!-- Whether the API comparison also fails on changes that break only recompilation. -->
@@ -353,12 +354,12 @@
       <dependency>
         <groupId>org.snakeyaml</groupId>
         <artifactId>snakeyaml-engine</artifactId>
-        <version>3.1.1</version>
+        <version>3.2</version>
       </dependency>
       <dependency>
         <groupId>org.apache.commons</groupId>
         <artifactId>commons-lang3</artifactId>
-        <version>3.20.0</version>
+        <version>3.22.0</version>
       </dependency>
       <dependency>
         <groupId>com.google.errorprone</groupId>

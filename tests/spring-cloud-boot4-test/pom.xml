@@ -19,9 +19,6 @@
     <module.name>io.tagbahn.spring.boot4test</module.name>
     <spring-boot.version>${spring-boot4.version}</spring-boot.version>
     <spring-cloud.version>2026.0.0</spring-cloud.version>
-    <!-- Spring Boot 4 needs newer versions than the embedded test node. -->
-    <micrometer.version>1.18.0</micrometer.version>
-    <prometheus-metrics.version>1.10.0</prometheus-metrics.version>
     <!-- Not published. -->
     <maven.deploy.skip>true</maven.deploy.skip>
     <maven.javadoc.skip>true</maven.javadoc.skip>

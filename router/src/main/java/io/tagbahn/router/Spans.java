@@ -25,6 +25,7 @@ final class Spans implements AutoCloseable {
 
     private static final TextMapGetter<Map<String, String>> HEADERS = new TextMapGetter<>() {
         @Override
+        @SuppressWarnings("deprecation") // abstract in the older versions that an application may impose
         public Iterable<String> keys(Map<String, String> headers) {
             return headers.keySet();
         }

@@ -36,6 +36,7 @@ public final class Tracing implements AutoCloseable {
 
     private static final TextMapGetter<String> PARENT = new TextMapGetter<>() {
         @Override
+        @SuppressWarnings("deprecation") // abstract in the older versions that an application may impose
         public Iterable<String> keys(String parent) {
             return List.of(TRACE_PARENT);
         }
