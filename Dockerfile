@@ -23,7 +23,8 @@ ARG TAGBAHN_MAVEN_ARGS=
 ARG TAGBAHN_COMMIT=
 WORKDIR /src
 COPY . .
-RUN TAGBAHN_CDS=off TAGBAHN_MAVEN_ARGS="${TAGBAHN_MAVEN_ARGS} -Dgit.commit=${TAGBAHN_COMMIT}" ./tagbahn --version
+# The profile adds the licences and the bill of materials.
+RUN TAGBAHN_CDS=off TAGBAHN_MAVEN_ARGS="${TAGBAHN_MAVEN_ARGS} -Parchive -Dgit.commit=${TAGBAHN_COMMIT}" ./tagbahn --version
 # Link a runtime with the modules that jdeps finds, plus elliptic curves for TLS and jcmd for diagnostics
 # (docker exec NODE jcmd 1 Thread.print). jdeps prints its warnings before the list.
 RUN set -eu; lib=cli/target/tagbahn/lib; \

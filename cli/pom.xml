@@ -81,7 +81,7 @@
           </archive>
         </configuration>
       </plugin>
-      <!-- The distribution: target/tagbahn, and the same as an archive. -->
+      <!-- The distribution: target/tagbahn. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-assembly-plugin</artifactId>
@@ -101,28 +101,25 @@
               </descriptors>
             </configuration>
           </execution>
-          <execution>
-            <id>archive</id>
-            <phase>package</phase>
-            <goals>
-              <goal>single</goal>
-            </goals>
-            <configuration>
-              <attach>false</attach>
-              <appendAssemblyId>false</appendAssemblyId>
-              <finalName>tagbahn-${project.version}</finalName>
-              <tarLongFileMode>posix</tarLongFileMode>
-              <descriptors>
-                <descriptor>src/main/assembly/archive.xml</descriptor>
-              </descriptors>
-            </configuration>
-          </execution>
         </executions>
       </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-antrun-plugin</artifactId>
         <executions>
+          <execution>
+            <!-- These files have their versions in their names, so a new version would not replace them. -->
+            <id>remove-old-versions</id>
+            <phase>prepare-package</phase>
+            <goals>
+              <goal>run</goal>
+            </goals>
+            <configuration>
+              <target>
+                <delete dir="${project.build.directory}/tagbahn" includes="lib/*,share/clients/*" quiet="true"/>
+              </target>
+            </configuration>
+          </execution>
           <execution>
             <!-- The wheel and the npm package, which become share/clients. -->
             <id>client-packages</id>
@@ -156,7 +153,7 @@
                 <delete dir="${manual}" quiet="true"/>
                 <copy todir="${manual}">
                   <fileset dir="${project.basedir}/.."
-                           includes="README.md,CONTRIBUTING.md,docs/**/*.md,integrations/*/README.md"/>
+                           includes="README.md,CONTRIBUTING.md,SECURITY.md,docs/**/*.md,integrations/*/README.md"/>
                 </copy>
                 <copy todir="${manual}/integrations/packages">
                   <fileset dir="${project.basedir}/../clients" includes="python/README.md,node/README.md"/>
@@ -190,4 +187,83 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <!-- The archive, with the licences of its jars and a software bill of materials. The launcher's build skips them. -->
+    <profile>
+      <id>archive</id>
+      <activation>
+        <property>
+          <name>!skipArchive</name>
+        </property>
+      </activation>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.codehaus.mojo</groupId>
+            <artifactId>license-maven-plugin</artifactId>
+            <version>2.7.1</version>
+            <executions>
+              <execution>
+                <phase>prepare-package</phase>
+                <goals>
+                  <goal>add-third-party</goal>
+                </goals>
+                <configuration>
+                  <outputDirectory>${project.build.directory}/third-party</outputDirectory>
+                  <includedScopes>compile,runtime</includedScopes>
+                  <excludedGroups>io\.tagbahn</excludedGroups>
+                  <failOnMissing>true</failOnMissing>
+                  <force>true</force>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.cyclonedx</groupId>
+            <artifactId>cyclonedx-maven-plugin</artifactId>
+            <version>2.9.3</version>
+            <executions>
+              <execution>
+                <phase>prepare-package</phase>
+                <goals>
+                  <goal>makeBom</goal>
+                </goals>
+                <configuration>
+                  <projectType>application</projectType>
+                  <outputDirectory>${project.build.directory}/third-party</outputDirectory>
+                  <outputName>sbom.cdx</outputName>
+                  <outputFormat>json</outputFormat>
+                  <includeProvidedScope>false</includeProvidedScope>
+                  <skipAttach>true</skipAttach>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-assembly-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>archive</id>
+                <phase>package</phase>
+                <goals>
+                  <goal>single</goal>
+                </goals>
+                <configuration>
+                  <attach>false</attach>
+                  <appendAssemblyId>false</appendAssemblyId>
+                  <finalName>tagbahn-${project.version}</finalName>
+                  <tarLongFileMode>posix</tarLongFileMode>
+                  <descriptors>
+                    <descriptor>src/main/assembly/archive.xml</descriptor>
+                  </descriptors>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

@@ -39,6 +39,15 @@
         <include>NOTICE</include>
       </includes>
     </fileSet>
+    <fileSet>
+      <directory>${project.build.directory}/third-party</directory>
+      <outputDirectory>.</outputDirectory>
+      <fileMode>0644</fileMode>
+      <includes>
+        <include>THIRD-PARTY.txt</include>
+        <include>sbom.cdx.json</include>
+      </includes>
+    </fileSet>
   </fileSets>
   <dependencySets>
     <dependencySet>
