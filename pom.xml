@@ -673,6 +673,17 @@
         <test.excludedGroups/>
       </properties>
     </profile>
+    <!-- For one test after a small change: compiles the changed files, but not the files that depend on them. -->
+    <profile>
+      <id>quick</id>
+      <properties>
+        <!-- Despite its name, the default recompiles a whole module if any of its files or dependencies has changed. -->
+        <maven.compiler.useIncrementalCompilation>false</maven.compiler.useIncrementalCompilation>
+        <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
+        <enforcer.skip>true</enforcer.skip>
+        <test.forks>1</test.forks>
+      </properties>
+    </profile>
     <!-- Static analysis: Error Prone, NullAway, the format and the public API. It sees only what is compiled, so run it with clean. -->
     <profile>
       <id>analysis</id>
