@@ -127,6 +127,8 @@ spec:
             - --set=tls.key=/etc/tagbahn/tls/tls.key
             - --set=access.mode=tokens
             - --set=http.listen=0.0.0.0:8500
+            # The Service sends no heartbeats here until the readiness probe's initial delay has passed.
+            - --set=lease.startup-delay=55s
             - "--set=http.body-bytes=16MiB"
             - "--set=http.inbound-bytes=32MiB"
             - "--set=http.outbound-bytes=32MiB"

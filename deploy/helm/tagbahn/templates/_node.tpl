@@ -67,6 +67,8 @@ spec:
         - --set=tls.key=/etc/tagbahn/tls/tls.key
         - --set=access.mode=tokens
         - --set=http.listen=0.0.0.0:8500
+        # The Service sends no heartbeats here until the readiness probe's initial delay has passed.
+        - --set=lease.startup-delay=55s
         {{- with .Values.anonymousRead }}
         - --set=access.anonymous=read
         {{- with without . "default" }}

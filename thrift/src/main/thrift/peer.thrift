@@ -43,7 +43,9 @@ struct NodeView {
   6: optional i32 recoveryMillis
   /** The namespaces in which the node has restored leases that no heartbeat has confirmed. Only `hello` sends them. */
   7: optional list<string> restoredIn
-  /** The ids of those leases. If a namespace has none here, any of its instances may have such a lease. */
+  /** Whether the node is recovering and knows that clients reach the cluster again. */
+  8: optional bool reached
+  /** The ids of the restored leases. If a namespace has none here, any of its instances may have such a lease. */
   10: optional list<string> restoredIds
 }
 

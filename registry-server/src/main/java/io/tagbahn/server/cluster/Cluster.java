@@ -149,8 +149,10 @@ public final class Cluster implements AutoCloseable {
      *
      * @param readiness conditions that must all hold, besides the end of state transfer, before this node announces that it
      *     can serve reads; they must not block
+     * @param authenticates whether the node can check its clients' credentials; it must not take a lock
      */
-    public void start(List<BooleanSupplier> readiness) {
+    public void start(List<BooleanSupplier> readiness, BooleanSupplier authenticates) {
+        local.acceptsHeartbeatsWhen(() -> isReady() && !isStalled() && authenticates.getAsBoolean());
         LeaseExpiry expiry = new LeaseExpiry(context, hints);
         local.onExpiry(expiry::accept, id -> view().isHome(id));
         List<BooleanSupplier> conditions = new ArrayList<>(readiness);

@@ -214,7 +214,9 @@ record ClusterStartup(
                 definitions,
                 local));
 
-        cluster.start(List.of(ontologies::isReady, tokens::isReady, tables::isReady));
+        cluster.start(
+                List.of(ontologies::isReady, tokens::isReady, tables::isReady),
+                resources.access().access()::isAvailable);
         cache.start();
         ontologies.start();
         tokens.start();

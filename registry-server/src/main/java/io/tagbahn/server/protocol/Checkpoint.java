@@ -11,14 +11,24 @@ import java.util.Map;
  * @param changes at most one record or deregistration for each instance
  * @param epochs the epoch of each namespace besides the default one. It tells a namespace from a later one of the same name.
  * @param complete whether it has every acknowledged write, because the only node of a cluster wrote it at shutdown
+ * @param lost whether it may have had leases that cannot be restored
  */
-public record Checkpoint(List<Change> changes, Map<Namespace, Long> epochs, boolean complete) {
+public record Checkpoint(List<Change> changes, Map<Namespace, Long> epochs, boolean complete, boolean lost) {
 
     /** Stands for a checkpoint that should exist, but cannot be used. */
-    public static final Checkpoint LOST = new Checkpoint(List.of(), Map.of(), false);
+    public static final Checkpoint LOST = new Checkpoint(List.of(), Map.of(), false, true);
 
     public Checkpoint {
         changes = List.copyOf(changes);
         epochs = Map.copyOf(epochs);
+    }
+
+    public Checkpoint(List<Change> changes, Map<Namespace, Long> epochs, boolean complete) {
+        this(changes, epochs, complete, false);
+    }
+
+    /** Returns true if the last run had leases, or may have had some. */
+    public boolean expectsHeartbeats() {
+        return lost || changes.stream().anyMatch(Change.RecordCopy.class::isInstance);
     }
 }

@@ -33,6 +33,7 @@ public final class CheckpointedLeases {
     private long expiredUntilNanos;
     private int round = 1;
     private int changedMax;
+    private volatile boolean stopped;
 
     CheckpointedLeases(StoreState state) {
         this.state = state;
@@ -81,11 +82,16 @@ public final class CheckpointedLeases {
                 .orElseGet(() -> new Change.Removal(id, 1, true));
     }
 
+    /** Reports that no heartbeat can follow, so that {@link #forEach} can give the time that each lease really has left. */
+    public void stop() {
+        stopped = true;
+    }
+
     /** Visits the leased records and the deregistrations of a bucket. */
     public void forEach(int bucket, Now now, Consumer<Change> visitor) {
         state.forEach(bucket, stored -> {
             if (stored.hasLease()) {
-                visitor.accept(record(stored, stored.leaseMillis()));
+                visitor.accept(record(stored, stopped ? state.leftMillis(stored, now) : stored.leaseMillis()));
             }
         });
         for (Tombstone tombstone : state.tombstones.sorted(bucket, now.nanos())) {

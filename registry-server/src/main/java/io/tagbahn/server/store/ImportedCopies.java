@@ -73,6 +73,20 @@ public final class ImportedCopies {
         }
     }
 
+    /** Like {@link #add}, for a restored lease. An import that is known only from a checkpoint begins as unconfirmed. */
+    void addRestored(Instance instance) {
+        if (ImportMetadata.isCopy(instance)) {
+            synchronized (this) {
+                groups.computeIfAbsent(Import.of(instance), first -> {
+                    Group group = new Group();
+                    group.unconfirmed = true;
+                    return group;
+                });
+                add(instance);
+            }
+        }
+    }
+
     /** Notes a new version of a stored instance. */
     public void replace(Instance before, Instance after) {
         add(after);
@@ -156,6 +170,9 @@ public final class ImportedCopies {
 
     /** A persistent copy has no lease that could show a silence, so it is always trusted. */
     private static Duration trustLeft(Change.RecordCopy record) {
+        if (record.restored()) {
+            return Duration.ofMillis(-1); // the time of its last heartbeat is unknown
+        }
         long ageMillis = record.isPersistent() ? 0 : record.leaseMillis() - record.leftMillis();
         return ImportMetadata.trust(record.instance()).minusMillis(ageMillis);
     }

@@ -14,6 +14,7 @@ import java.util.Optional;
  * @param operatorStatus how long a status override is retained after its instance was last seen
  * @param selfPreservation when lapsed leases are retained
  * @param checkpoint whether the node keeps a checkpoint of its leases
+ * @param startupDelay for how long after a start clients may be unable to reach the node
  */
 public record LeaseTerms(
         Duration leaseDefault,
@@ -22,7 +23,8 @@ public record LeaseTerms(
         Duration tombstone,
         Duration operatorStatus,
         SelfPreservationConfig selfPreservation,
-        boolean checkpoint) {
+        boolean checkpoint,
+        Duration startupDelay) {
 
     /** The longest possible lease; leases are stored as an {@code int} of milliseconds. */
     public static final Duration LEASE_LIMIT = Duration.ofDays(24);
@@ -37,6 +39,18 @@ public record LeaseTerms(
                     + LEASE_LIMIT + ", got leaseMin " + leaseMin + ", leaseDefault " + leaseDefault + ", leaseMax "
                     + leaseMax);
         }
+    }
+
+    /** Creates terms without a startup delay. */
+    public LeaseTerms(
+            Duration leaseDefault,
+            Duration leaseMin,
+            Duration leaseMax,
+            Duration tombstone,
+            Duration operatorStatus,
+            SelfPreservationConfig selfPreservation,
+            boolean checkpoint) {
+        this(leaseDefault, leaseMin, leaseMax, tombstone, operatorStatus, selfPreservation, checkpoint, Duration.ZERO);
     }
 
     /** Creates terms with a checkpoint. */

@@ -89,6 +89,7 @@ public final class RegistrationStore {
      * @throws NotFound if tags are added to or removed from an instance that is not registered
      */
     public RegisterResult register(RegisterCommand command, Now now) {
+        state.listening.heard();
         InstanceId id = command.instance().id();
         StoredInstance known = state.find(id);
         state.checkAhead("generation", id, command.generation().orElse(0), now);
@@ -193,6 +194,7 @@ public final class RegistrationStore {
 
     /** Renews the leases whose generation equals the registered one, and reports the others. */
     public HeartbeatResult heartbeat(List<LeaseRef> renewed, Now now) {
+        state.listening.heard();
         List<LeaseRef> unknown = new ArrayList<>();
         List<LeaseRef> superseded = new ArrayList<>();
         for (LeaseRef lease : renewed) {
@@ -326,12 +328,14 @@ public final class RegistrationStore {
         List<InstanceSnapshot> ending = new ArrayList<>();
         List<StoredInstance> due = state.leases().due(EXPIRED_PER_TICK_MAX, now.nanos());
         for (StoredInstance stored : due) {
-            if (hasOtherHomes) {
-                ending.add(state.snapshot(stored, now));
-                state.leases().keepLapsed(stored, now.nanos());
-            } else {
+            if (!hasOtherHomes && state.listening.allowsExpiry(stored)) {
                 ended.add(expire(stored, now));
+                continue;
             }
+            if (hasOtherHomes && !state.listening.awaitsFirstHeartbeat(stored)) {
+                ending.add(state.snapshot(stored, now));
+            }
+            state.leases().keepLapsed(stored, now.nanos());
         }
         state.formerPostings.tick(now.nanos());
         state.checkpointed.index().tick();
@@ -350,7 +354,9 @@ public final class RegistrationStore {
      * @param askedNanos when the other homes were asked. Nothing changes unless the lease has been lapsed ever since.
      */
     public Optional<InstanceSnapshot> expire(LeaseRef lease, long askedNanos, Now now) {
-        return lapsedSince(lease, askedNanos).map(stored -> expire(stored, now));
+        return lapsedSince(lease, askedNanos)
+                .filter(state.listening::allowsExpiry)
+                .map(stored -> expire(stored, now));
     }
 
     /** Like {@link #expire}, on a former home whose copy has outlived the record on the homes. It reports no departure. */
@@ -368,6 +374,10 @@ public final class RegistrationStore {
         state.departs(stored, true, now);
         state.drop(stored, stored.generation(), true, now);
         return last;
+    }
+
+    public ListeningClock listening() {
+        return state.listening;
     }
 
     public ImportedCopies imported() {

@@ -80,6 +80,9 @@ final class ReplicaMerge {
         mergeOverride(copy.id(), copy.override(), now);
         List<String> removed = EntrySets.minus(recorded(known), entries);
         RecordFingerprint fingerprint = merged(known, order, ContentHash.fingerprint(copy.instance(), entries));
+        if (known == null && copy.restored()) {
+            state.imported.addRestored(copy.instance());
+        }
         StoredInstance stored = state.upsert(known, copy.instance(), fingerprint, copy.verdict(), now);
         state.record(stored, entries, diff);
         long left = Math.min(copy.leftMillis(), copy.leaseMillis());

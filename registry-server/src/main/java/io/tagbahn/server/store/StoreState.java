@@ -34,6 +34,7 @@ final class StoreState {
     final StoreLimits limits;
     final LeaseTerms leaseLimits;
     final Postings postings;
+    final ListeningClock listening;
     final FormerPostings formerPostings = new FormerPostings();
     final Tombstones tombstones;
     final StatusOverrides overrides;
@@ -61,6 +62,7 @@ final class StoreState {
         this.limits = limits;
         this.leaseLimits = leaseLimits;
         this.leases = new Leases(preservation);
+        this.listening = new ListeningClock(leaseLimits);
         this.instanceLimit = new SharedLimit(limits.instancesMax());
         this.entryLimit = new SharedLimit(limits.entriesMax());
         this.postings = new Postings(entryLimit);

@@ -34,21 +34,27 @@ import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** When the nodes of a cluster restore their checkpoints, and what they mark. The default lease is 30 s. */
 class CheckpointSimulationTest {
 
     private static final Duration HOUR = Duration.ofHours(1);
+    private static final Duration LEASE = Duration.ofSeconds(30);
     private static final Duration RECOVERY = Duration.ofSeconds(32);
     private static final Duration SAVED = Duration.ofSeconds(2);
     private static final String SERVICE = "cards";
 
     private SimulatedCluster cluster = new SimulatedCluster(1, 3);
+    private boolean needsTokens;
 
     private void start(long seed, int nodes, int replicas) {
         cluster = new SimulatedCluster(seed, replicas);
         cluster.repairInterval = Duration.ofSeconds(30);
         cluster.checkpoints.enable();
+        cluster.servicesNeedTokens = needsTokens;
         cluster.startAll(nodes);
     }
 
@@ -147,6 +153,139 @@ class CheckpointSimulationTest {
         assertThat(unmarked.join().answer().orElseThrow().degraded()).isFalse();
     }
 
+    private List<LeaseRef> registerMany() {
+        return IntStream.range(0, 12).mapToObj(i -> register("i" + i, LEASE)).toList();
+    }
+
+    private void keepRenewing(List<LeaseRef> leases, Duration time) {
+        for (int seconds = 0; seconds < time.toSeconds(); seconds += 5) {
+            renew(leases);
+            cluster.run(Duration.ofSeconds(5));
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"3, true", "3, false", "5, true", "5, false"})
+    void nodeThatStartsMinutesEarlyMakesNobodyDiscardACheckpoint(int nodes, boolean tokens) {
+        needsTokens = tokens;
+        start(1, nodes, 3);
+        List<LeaseRef> live = new ArrayList<>(tokens ? registerMany() : List.of());
+        LeaseRef gone = register("gone", HOUR);
+        cluster.run(SAVED);
+        cluster.checkpoints.freeze("n0");
+        live.add(register("latest", HOUR));
+        deregister(gone);
+        cluster.run(SAVED);
+        killAll();
+
+        cluster.start(0);
+        cluster.run(Duration.ofMinutes(3));
+        IntStream.range(1, nodes).forEach(cluster::start);
+        awaitReady(nodes);
+
+        assertEverywhere(SERVICE, DegradedReason.INCOMPLETE, live);
+        keepRenewing(live, RECOVERY.multipliedBy(2));
+        assertEverywhere(SERVICE, DegradedReason.NONE, live);
+    }
+
+    @Test
+    void nodeThatStartsAfterTheRecoveryStillContributesItsDeregistrations() {
+        start(1, 3, 3);
+        List<LeaseRef> live = List.of(register("live", HOUR));
+        LeaseRef gone = register("gone", HOUR);
+        cluster.run(SAVED);
+        List.of("n0", "n1").forEach(cluster.checkpoints::freeze);
+        deregister(gone);
+        cluster.run(SAVED);
+        killAll();
+        cluster.startAll(2);
+        keepRenewing(live, RECOVERY);
+
+        cluster.start(2);
+        awaitReady(3);
+        cluster.run(SAVED);
+
+        assertEverywhere(SERVICE, DegradedReason.NONE, live);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 5})
+    void restoredLeasesWaitUntilClientsReachTheCluster(int nodes) {
+        start(1, nodes, 3);
+        List<LeaseRef> all = registerMany();
+        cluster.run(SAVED);
+        killAll();
+        cluster.startAll(nodes);
+
+        cluster.run(Duration.ofSeconds(50));
+        assertEverywhere(SERVICE, DegradedReason.INCOMPLETE, all);
+        List<LeaseRef> live = all.subList(0, 1);
+        keepRenewing(live, Duration.ofSeconds(25));
+        assertEverywhere(SERVICE, DegradedReason.INCOMPLETE, all);
+        keepRenewing(live, Duration.ofSeconds(10));
+        assertEverywhere(SERVICE, DegradedReason.NONE, live);
+    }
+
+    @Test
+    void recoveryEndsAlthoughNoClientReturns() {
+        start(1, 3, 3);
+        registerMany();
+        cluster.run(SAVED);
+        killAll();
+        cluster.startAll(3);
+
+        cluster.run(RECOVERY.multipliedBy(3));
+
+        assertEverywhere(SERVICE, DegradedReason.NONE, List.of());
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 5})
+    void leasesDoNotRunOutWhileAllNodesArePaused(int nodes) {
+        start(1, nodes, 3);
+        List<LeaseRef> live = registerMany();
+        register("crashed", LEASE);
+
+        cluster.running().forEach(node -> node.process.pause(Duration.ofSeconds(35)));
+        cluster.run(Duration.ofSeconds(50));
+
+        keepRenewing(live, Duration.ofSeconds(20));
+        assertEverywhere(SERVICE, DegradedReason.NONE, live);
+    }
+
+    @Test
+    void recoveryDoesNotRunOutWhileTheNodeIsPaused() {
+        start(1, 1, 1);
+        List<LeaseRef> live = List.of(register("live", HOUR));
+        cluster.run(SAVED);
+        killAll();
+        cluster.startAll(1);
+        keepRenewing(live, Duration.ofSeconds(5));
+
+        cluster.node("n0").process.pause(Duration.ofSeconds(35));
+        cluster.run(Duration.ofSeconds(55));
+        assertEverywhere(SERVICE, DegradedReason.INCOMPLETE, live);
+        cluster.run(Duration.ofSeconds(10));
+        assertEverywhere(SERVICE, DegradedReason.NONE, live);
+    }
+
+    /** A home renews a lease when it reads the heartbeat, and a paused home reads it late. */
+    @Seeds(count = 6)
+    void pausesOfHomesDelayAnExpiryByAtMostTheirLength(long seed) {
+        start(seed, 5, 3);
+        List<LeaseRef> crashed = registerMany();
+        Duration pause = Duration.ofSeconds(17);
+
+        cluster.node("n1").process.pause(pause);
+        renew(crashed);
+        cluster.at(
+                pause.plusMillis(cluster.random.nextInt(8_000)),
+                () -> cluster.node("n2").process.pause(pause));
+        cluster.run(LEASE.plus(pause.multipliedBy(2)).plus(SAVED));
+
+        assertEverywhere(SERVICE, DegradedReason.NONE, List.of());
+    }
+
     @Test
     void nodeThatRejoinsARunningClusterRevivesNothing() {
         start(1, 3, 3);
@@ -212,6 +351,7 @@ class CheckpointSimulationTest {
         cluster.run(SAVED);
         killAll();
         cluster.startAll(5);
+        register("first-client", HOUR);
         cluster.run(RECOVERY);
         cluster.start(5);
         awaitReady(6);

@@ -397,7 +397,8 @@ public final class SimulatedCluster {
                     later(Duration.ZERO, this::tell);
                 }
             });
-            cluster.start(List.of(ontologies::isReady, tokens::isReady, tables::isReady));
+            Access used = servicesNeedTokens ? access : Access.open();
+            cluster.start(List.of(ontologies::isReady, tokens::isReady, tables::isReady), used::isAvailable);
             cache.start();
             ontologies.start();
             tokens.start();

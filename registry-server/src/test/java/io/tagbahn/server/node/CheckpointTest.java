@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.tagbahn.model.ImportMetadata;
 import io.tagbahn.server.access.Token;
 import io.tagbahn.server.node.disk.TokenInbox;
 import io.tagbahn.thrift.LeaseRef;
@@ -24,11 +25,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a single node serves after a restart, with a real disk. */
 class CheckpointTest {
@@ -261,7 +265,7 @@ class CheckpointTest {
         skew = Duration.ofMinutes(11);
         start();
         assertThat(ids("")).isEmpty();
-        assertThat(mark()).isEqualTo("NONE");
+        assertThat(mark()).isEqualTo("INCOMPLETE");
 
         register("cards-2");
         awaitSaved("cards-2");
@@ -271,6 +275,68 @@ class CheckpointTest {
 
         assertThat(ids("")).isEmpty();
         assertThat(mark()).isEqualTo("INCOMPLETE");
+    }
+
+    @Test
+    void oldCheckpointWithoutLeasesCausesNoMark() {
+        node.close();
+        skew = Duration.ofMinutes(11);
+        start();
+
+        assertThat(mark()).isEqualTo("NONE");
+    }
+
+    @Test
+    void clientThatComesEarlyDoesNotEndTheStartupDelay() {
+        register("late", "", 4_000);
+        node.close();
+        start(Map.of("lease.startup-delay", "1h", "lease.default", "1s"));
+        register("early");
+
+        eventually(() -> mark().equals("EXPIRY_PAUSED") && leftMillis("late") == 0);
+        await().during(Duration.ofSeconds(4)).until(() -> ids("").contains("late"));
+    }
+
+    private long leftMillis(String id) {
+        return web.get("/v1/instances/" + id).json().required("leaseLeftMillis").asLong();
+    }
+
+    @Test
+    void gracefulRestartRenewsNoLease() {
+        register("cards-1");
+        eventually(() -> leftMillis("cards-1") < 3_598_000);
+        node.close();
+        start();
+
+        assertThat(leftMillis("cards-1")).isLessThan(3_598_000);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void restoredCopyIsUnconfirmedUntilItsImporterRenewsIt(boolean crash) {
+        web.put("/v1/namespaces/spare", "{}");
+        web.put("/v1/namespaces/prod", "{'fallback': ['default', 'spare']}");
+        register("spare-1", "?ns=spare", 3_600_000);
+        String copy = "{'service': 'cards', 'host': '10.0.0.2', 'port': 80, 'leaseMillis': 3600000, 'metadata': {'"
+                + ImportMetadata.SOURCE + "': 'eu'}}";
+        long generation = web.put("/v1/instances/copy-1", copy)
+                .json()
+                .required("generation")
+                .asLong();
+        awaitSaved("copy-1");
+        if (crash) {
+            node.kill();
+        } else {
+            node.close();
+        }
+        start();
+
+        Supplier<List<String>> found =
+                () -> web.get("/v1/query?all=cards&ns=prod").json().findValuesAsText("id");
+        assertThat(found.get()).containsExactly("spare-1");
+
+        assertThat(renews("copy-1", generation)).isTrue();
+        eventually(() -> found.get().equals(List.of("copy-1")));
     }
 
     @Test
@@ -359,7 +425,7 @@ class CheckpointTest {
         Token.Created admin = Token.bootstrap(Optional.empty(), Instant.now(), new SecureRandom());
         TokenInbox.of(folder).put(admin.token());
         String root = admin.text().reveal();
-        Map<String, String> settings = Map.of("access.mode", "tokens");
+        Map<String, String> settings = Map.of("access.mode", "tokens", "lease.default", "1s");
         start(settings);
         eventually(() -> send("GET", "/v1/tokens", "", root).status() == 200);
         JsonNode created =

@@ -3,6 +3,7 @@ package io.tagbahn.server.cluster.ownership;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.tagbahn.concurrent.Futures;
+import io.tagbahn.model.ImportMetadata;
 import io.tagbahn.model.Namespace;
 import io.tagbahn.model.StoreKeys;
 import io.tagbahn.server.cluster.replica.LeaseCheckpoint;
@@ -45,6 +46,9 @@ import org.slf4j.LoggerFactory;
  *   <li>If all are recovering, the node adds its checkpoint to theirs, and its recovery ends with theirs.
  * </ul>
  *
+ * <p>The recovery begins to run out only once the node has met a majority, so a node that starts early cannot make the others
+ * discard newer checkpoints. Like a lease, it runs only while the node is {@linkplain LocalStore#listening listening}.
+ *
  * <p>A restored lease may belong to a deregistered instance, so it marks the results that hold it until it is renewed or expires.
  * A complete checkpoint on a single node needs neither mark.
  *
@@ -57,7 +61,7 @@ final class LeaseRecovery {
     private static final Duration POLL_INTERVAL_MAX = Duration.ofSeconds(1);
     private static final int POLLS_PER_RECOVERY_MIN = 10;
 
-    /** A serving member that is silent for this long is taken to have kept running. */
+    /** If all serving members are silent for this long, they are taken to have kept running. */
     private static final Duration SILENCE_MAX = Duration.ofSeconds(30);
 
     private static final Duration REPLAY_MAX = Duration.ofMinutes(2);
@@ -65,6 +69,7 @@ final class LeaseRecovery {
     private static final Logger log = LoggerFactory.getLogger(LeaseRecovery.class);
 
     private final LocalStore local;
+    private final BooleanSupplier metMajority;
     private final LongSupplier ticker;
     private final long leaseNanos;
     private final boolean checkpointLost;
@@ -83,6 +88,10 @@ final class LeaseRecovery {
     @GuardedBy("this")
     private boolean polling;
 
+    /** The part of the listening clock's missed time by which the recovery has already been extended. */
+    @GuardedBy("this")
+    private long missedNanos;
+
     private volatile @Nullable Started started;
 
     /** The number of the current decision. The steps of earlier ones stop. */
@@ -96,14 +105,14 @@ final class LeaseRecovery {
     /** @param features whether the node has its ontologies and the tables of the reachable members */
     private record Started(ClusterContext context, BooleanSupplier features) {}
 
-    @SuppressWarnings("ReferenceEquality") // an empty checkpoint equals a lost one
-    LeaseRecovery(LocalStore local, LongSupplier ticker) {
+    LeaseRecovery(LocalStore local, BooleanSupplier metMajority, LongSupplier ticker) {
+        this.metMajority = metMajority;
         this.local = local;
         this.ticker = ticker;
         this.leaseNanos = local.leaseDefault().toNanos();
         this.held = local.checkpoint().flatMap(LeaseCheckpoint::takeLoaded).orElse(null);
         this.starting = held != null;
-        this.checkpointLost = held == Checkpoint.LOST;
+        this.checkpointLost = held != null && held.lost();
     }
 
     void start(ClusterContext context, BooleanSupplier features) {
@@ -145,17 +154,23 @@ final class LeaseRecovery {
         if (!isIncomplete()) {
             return RecoveryStatus.NONE;
         }
-        long leftNanos = starting ? leaseNanos : recoveredNanos - ticker.getAsLong();
-        return new RecoveryStatus((int) Math.max(1, TimeUnit.NANOSECONDS.toMillis(leftNanos)), RestoredLeases.NONE);
+        long leftNanos = starting || !metMajority.getAsBoolean() ? leaseNanos : recoveredNanos - ticker.getAsLong();
+        return new RecoveryStatus(
+                (int) Math.max(1, TimeUnit.NANOSECONDS.toMillis(leftNanos)),
+                RestoredLeases.NONE,
+                !starting && local.listening().isReached());
     }
 
     /** Takes note of a response to {@code hello}. A node without a checkpoint learns from it that its cluster may be recovering. */
     synchronized void heard(String member, RecoveryStatus status) {
         ClusterView view = context().view();
         if (status.isRecovering() && !decided && !starting && view.isJoining(view.self())) {
-            held = Checkpoint.LOST;
+            held = new Checkpoint(List.of(), Map.of(), false);
             starting = true;
             decideSoon(decision.incrementAndGet(), ticker.getAsLong());
+        }
+        if (status.reached()) {
+            local.listening().reachedElsewhere();
         }
         if (status.restored().isEmpty()) {
             restoredByMember.remove(member);
@@ -200,7 +215,7 @@ final class LeaseRecovery {
         } else {
             List<Change> all = new ArrayList<>(before.changes());
             all.addAll(withdrawn);
-            held = new Checkpoint(all, before.epochs(), false);
+            held = new Checkpoint(all, before.epochs(), false, before.lost());
         }
         decideSoon(number, ticker.getAsLong());
     }
@@ -240,6 +255,7 @@ final class LeaseRecovery {
 
     /** Returns the statuses of the members that respond. */
     private CompletionStage<Collection<RecoveryStatus>> ask(Collection<String> members) {
+        long askedNanos = ticker.getAsLong();
         Queue<RecoveryStatus> statuses = new ConcurrentLinkedQueue<>();
         List<CompletionStage<?>> calls = new ArrayList<>();
         for (String member : members) {
@@ -250,6 +266,9 @@ final class LeaseRecovery {
                             status -> {
                                 statuses.add(status.recovery());
                                 heard(member, status.recovery());
+                                if (status.bootstrapped()) {
+                                    endNoEarlierThan(status.recovery(), askedNanos);
+                                }
                             },
                             context().timer()));
         }
@@ -263,15 +282,11 @@ final class LeaseRecovery {
             return;
         }
         long nowNanos = ticker.getAsLong();
-        boolean silent = statuses.size() < members.size();
-        if (!statuses.stream().allMatch(RecoveryStatus::isRecovering)
-                || (silent && nowNanos - sinceNanos > SILENCE_MAX.toNanos())) {
-            if (!checkpoint.changes().isEmpty()) {
-                log.info("discarding the checkpoint of leases, because the cluster has kept running");
-            }
-            recovering = false;
-            finish();
-        } else if (silent
+        boolean awaited = statuses.size() < members.size() && nowNanos - sinceNanos <= SILENCE_MAX.toNanos();
+        boolean allSilent = statuses.isEmpty() && !members.isEmpty();
+        if (!statuses.stream().allMatch(RecoveryStatus::isRecovering) || (allSilent && !awaited)) {
+            discard(number, checkpoint);
+        } else if (awaited
                 || !members.equals(serving(context().view()))
                 || !Objects.requireNonNull(started).features().getAsBoolean()) {
             decideSoon(number, sinceNanos);
@@ -283,6 +298,29 @@ final class LeaseRecovery {
         }
     }
 
+    @GuardedBy("this")
+    private void discard(int number, Checkpoint checkpoint) {
+        if (!checkpoint.changes().isEmpty()) {
+            log.info("discarding the checkpoint of leases, because the cluster has kept running");
+        }
+        if (!restoredByMember.isEmpty()) {
+            // The others have recovered without this checkpoint, and may have restored instances that it knows to be
+            // deregistered.
+            List<Change> removals = applicable(checkpoint, false).stream()
+                    .filter(Change.Removal.class::isInstance)
+                    .toList();
+            replay(number, removals, context().deadlineAfter(REPLAY_MAX));
+        }
+        local.listening().reachedElsewhere();
+        recovering = false;
+        finish();
+    }
+
+    private CompletionStage<Boolean> replay(int number, List<Change> changes, long stopNanos) {
+        return new CheckpointReplay(context(), () -> isCurrent(number) && stopNanos - ticker.getAsLong() > 0)
+                .run(changes);
+    }
+
     /** @param endNanos when the recovery of the serving members ends, if there are any */
     private void restore(int number, Checkpoint checkpoint, OptionalLong endNanos) {
         boolean complete = checkpoint.complete() && context().view().isAlone();
@@ -292,27 +330,27 @@ final class LeaseRecovery {
         long stopNanos = starting && endNanos.isPresent()
                 ? endNanos.getAsLong() - leaseNanos / 3
                 : beganNanos + REPLAY_MAX.toNanos();
-        new CheckpointReplay(context(), () -> isCurrent(number) && stopNanos - ticker.getAsLong() > 0)
-                .run(changes)
-                .thenAccept(whole -> {
-                    if (!isCurrent(number)) {
-                        return;
-                    }
-                    long count = changes.stream()
-                            .filter(Change.RecordCopy.class::isInstance)
-                            .count();
-                    if (count > 0) {
-                        log.info(
-                                "restored {}{} from the checkpoint in {} ms",
-                                whole ? "" : "only some of ",
-                                Plural.of(count, "lease"),
-                                TimeUnit.NANOSECONDS.toMillis(ticker.getAsLong() - beganNanos));
-                    }
-                    if (isIncomplete() && !(complete && whole)) {
-                        recoverUntil(endNanos.orElse(ticker.getAsLong() + leaseNanos));
-                    }
-                    finish();
-                });
+        if (starting) {
+            local.listening().restarted(checkpoint.expectsHeartbeats());
+        }
+        replay(number, changes, stopNanos).thenAccept(whole -> {
+            if (!isCurrent(number)) {
+                return;
+            }
+            long count =
+                    changes.stream().filter(Change.RecordCopy.class::isInstance).count();
+            if (count > 0) {
+                log.info(
+                        "restored {}{} from the checkpoint in {} ms",
+                        whole ? "" : "only some of ",
+                        Plural.of(count, "lease"),
+                        TimeUnit.NANOSECONDS.toMillis(ticker.getAsLong() - beganNanos));
+            }
+            if (isIncomplete() && !(complete && whole)) {
+                recoverUntil(endNanos.orElse(ticker.getAsLong() + leaseNanos));
+            }
+            finish();
+        });
     }
 
     /** Omits what belongs to an earlier namespace of the same name, and what could delete a persistent registration. */
@@ -328,7 +366,11 @@ final class LeaseRecovery {
                     && local.findPersistent(change.id())
                             .filter(PersistentCopy::isLive)
                             .isEmpty()) {
-                changes.add(change instanceof Change.RecordCopy record ? record.withRestored(!complete) : change);
+                // The source of an imported copy may have failed while this node was down.
+                changes.add(
+                        change instanceof Change.RecordCopy record
+                                ? record.withRestored(!complete || ImportMetadata.isCopy(record.instance()))
+                                : change);
             }
         }
         return changes;
@@ -346,12 +388,35 @@ final class LeaseRecovery {
     private synchronized void recoverUntil(long endNanos) {
         if (!recovering) {
             log.warn(
-                    "the latest registrations before the restart may be missing; results are marked degraded for {} s",
-                    Math.max(0, TimeUnit.NANOSECONDS.toSeconds(endNanos - ticker.getAsLong() + 500_000_000)));
+                    "the latest registrations before the restart may be missing; results are marked degraded until a majority of the"
+                            + " nodes has received heartbeats for {} s",
+                    TimeUnit.NANOSECONDS.toSeconds(leaseNanos));
+            missedNanos = local.listening().missedNanos(ticker.getAsLong());
         }
         recoveredNanos = recovering ? Math.max(recoveredNanos, endNanos) : endNanos;
         recovering = true;
         startPolling();
+    }
+
+    /** Counting from the request keeps two members from extending each other's recovery by the delay between them. */
+    private synchronized void endNoEarlierThan(RecoveryStatus other, long askedNanos) {
+        long endNanos = askedNanos + TimeUnit.MILLISECONDS.toNanos(other.leftMillis());
+        // A member whose time is up reports one millisecond.
+        if (recovering && other.leftMillis() > 1 && endNanos - recoveredNanos > 0) {
+            recoveredNanos = endNanos;
+        }
+    }
+
+    /** Extends the recovery by the time that did not count, and returns what is left of it. */
+    private synchronized long updateTimeLeft() {
+        long nowNanos = ticker.getAsLong();
+        long missedBeforeNanos = missedNanos;
+        missedNanos = local.listening().missedNanos(nowNanos);
+        long leftNanos = metMajority.getAsBoolean()
+                ? Math.min(leaseNanos, recoveredNanos - nowNanos + missedNanos - missedBeforeNanos)
+                : leaseNanos;
+        recoveredNanos = nowNanos + leftNanos;
+        return leftNanos;
     }
 
     @GuardedBy("this")
@@ -374,7 +439,7 @@ final class LeaseRecovery {
 
     /** @param last whether the round began after the end of the recovery, so that it has seen all restored leases */
     private synchronized void polled(boolean last) {
-        long leftNanos = recoveredNanos - ticker.getAsLong();
+        long leftNanos = updateTimeLeft();
         publishRestored(context().view());
         if (recovering && last && leftNanos <= 0 && held == null) {
             recovering = false;

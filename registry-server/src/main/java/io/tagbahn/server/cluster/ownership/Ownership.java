@@ -90,7 +90,7 @@ public final class Ownership {
         this.timer = timer;
         this.ticker = ticker;
         this.nothing = Coverage.nothing(self);
-        this.recovery = new LeaseRecovery(local, ticker);
+        this.recovery = new LeaseRecovery(local, () -> caughtUp.getAsBoolean(), ticker);
         this.state = newMachine().state();
         this.voters = new Voters(state.view(), config, voterStore, timer, ticker);
         this.freshness = new CatchUpTracker(this, config.peerTimeout(), timer, ticker);
@@ -218,7 +218,9 @@ public final class Ownership {
     public ReplicaStatus fullStatus() {
         ReplicaStatus status = status();
         return status.withRecovery(new RecoveryStatus(
-                status.recovery().leftMillis(), local.restored().own()));
+                status.recovery().leftMillis(),
+                local.restored().own(),
+                status.recovery().reached()));
     }
 
     /** Returns the status for the response to a read of one namespace. */

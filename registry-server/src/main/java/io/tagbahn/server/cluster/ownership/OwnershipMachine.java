@@ -150,6 +150,10 @@ final class OwnershipMachine {
     }
 
     List<OwnershipEffect> step(OwnershipEvent event, long nowNanos) {
+        if (event instanceof OwnershipEvent.Paused && dataLostUntilNanos.isPresent()) {
+            // No heartbeat could restore a registration during the pause.
+            dataLostUntilNanos = OptionalLong.of(dataLostUntilNanos.getAsLong() + nowNanos - lastStepNanos);
+        }
         passTime(nowNanos);
         handle(event, nowNanos);
         proceed(nowNanos);

@@ -29,6 +29,7 @@ import io.tagbahn.server.store.ImportedCopies;
 import io.tagbahn.server.store.InstanceSnapshot;
 import io.tagbahn.server.store.InstanceView;
 import io.tagbahn.server.store.LeaseTerms;
+import io.tagbahn.server.store.ListeningClock;
 import io.tagbahn.server.store.Now;
 import io.tagbahn.server.store.OperatorStatus;
 import io.tagbahn.server.store.RegisterResult;
@@ -85,6 +86,7 @@ public final class LocalStore implements AutoCloseable {
     private volatile PersistentStore persistentStore = PersistentStore.NONE;
     private volatile Optional<LeaseCheckpoint> checkpoint = Optional.empty();
     private volatile boolean forgotLeases;
+    private volatile BooleanSupplier acceptsHeartbeats = () -> false;
 
     private volatile Consumer<Expiry> expiryListener = expiry -> {};
     private volatile Runnable rejectionListener = () -> {};
@@ -332,6 +334,15 @@ public final class LocalStore implements AutoCloseable {
         expiryListener = listener;
     }
 
+    /** Sets the condition under which the node accepts heartbeats. It must not take a lock. Until then, no lease expires. */
+    public void acceptsHeartbeatsWhen(BooleanSupplier condition) {
+        acceptsHeartbeats = condition;
+    }
+
+    public ListeningClock listening() {
+        return store.listening();
+    }
+
     /** Queues {@link RegistrationStore#expire} for each lease. */
     public CompletionStage<Expiry> expire(List<LeaseRef> lapsed, long askedNanos, long deadlineNanos) {
         return writes.submit(deadlineNanos, now -> {
@@ -358,6 +369,7 @@ public final class LocalStore implements AutoCloseable {
 
     private boolean tick(Now now) {
         progress.advance();
+        store.listening().tick(now.nanos(), acceptsHeartbeats.getAsBoolean());
         Map<Namespace, ExpiryPause> pausesBefore = store.expiryPauses();
         Expiry expiry = store.tick(now);
         logSelfPreservation(pausesBefore, store.expiryPauses());

@@ -51,6 +51,9 @@ public final class WirePeer {
         if (node.recovery().isRecovering()) {
             wire.setRecoveryMillis(node.recovery().leftMillis());
         }
+        if (node.recovery().reached()) {
+            wire.setReached(true);
+        }
         RestoredLeases restored = node.recovery().restored();
         restored.namespaces().forEach(namespace -> wire.addToRestoredIn(namespace.name()));
         restored.ids().forEach(id -> wire.addToRestoredIds(id.value()));
@@ -77,7 +80,8 @@ public final class WirePeer {
                 wire.getRecoveryMillis(),
                 RestoredLeases.of(
                         names.stream().map(Namespace::new).collect(Collectors.toSet()),
-                        ids.stream().map(InstanceId::new).collect(Collectors.toSet())));
+                        ids.stream().map(InstanceId::new).collect(Collectors.toSet())),
+                wire.isReached());
     }
 
     // ------------------------------------------------------------ primary writes

@@ -122,7 +122,10 @@ public final class HealthChecker implements HealthPeer, AutoCloseable {
         }
         lastStats = stats();
         warnOfMassFailure();
-        named.tick();
+        // To the timers, omitted ticks are a pause, after which every TTL starts again.
+        if (context.local().listening().isListening()) {
+            named.tick();
+        }
         ClusterView view = context.view();
         long known = view == seen ? seenVersion : -1;
         context.local()

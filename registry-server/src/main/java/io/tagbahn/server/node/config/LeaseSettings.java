@@ -42,6 +42,12 @@ public final class LeaseSettings {
             true,
             "Keep a checkpoint of the leased registrations on disk, and serve it after a restart of all nodes.");
 
+    public static final Setting<Duration> STARTUP_DELAY = Setting.duration(
+            "lease.startup-delay",
+            "0s",
+            Duration.ZERO,
+            Duration.ofHours(1),
+            "Time for which a readiness probe keeps clients from a starting node. After a restart of all nodes, leases wait that much longer.");
     public static final Setting<Duration> OPERATOR_STATUS = Setting.duration(
             "lease.operator-status",
             "7d",
@@ -81,6 +87,7 @@ public final class LeaseSettings {
             MAX,
             TOMBSTONE,
             CHECKPOINT,
+            STARTUP_DELAY,
             OPERATOR_STATUS,
             SELF_PRESERVATION,
             SELF_PRESERVATION_PERCENT,
@@ -107,7 +114,8 @@ public final class LeaseSettings {
                 settings.get(TOMBSTONE),
                 settings.get(OPERATOR_STATUS),
                 selfPreservation(settings),
-                settings.get(CHECKPOINT));
+                settings.get(CHECKPOINT),
+                settings.get(STARTUP_DELAY));
     }
 
     private static SelfPreservationConfig selfPreservation(Settings settings) {

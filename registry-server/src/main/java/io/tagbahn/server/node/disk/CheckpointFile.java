@@ -99,7 +99,7 @@ public final class CheckpointFile implements CheckpointStore, AutoCloseable {
         boolean listed = directory.manifest().entries().containsKey(NAME);
         if (listed || Files.exists(file)) {
             try {
-                loaded = read(listed, ageMax, changesMax);
+                loaded = Optional.of(read(listed, ageMax, changesMax));
             } catch (IOException e) {
                 log.warn(
                         "starting without {}: {}",
@@ -122,7 +122,7 @@ public final class CheckpointFile implements CheckpointStore, AutoCloseable {
         return loaded;
     }
 
-    private Optional<Checkpoint> read(boolean listed, Duration ageMax, long changesMax) throws IOException {
+    private Checkpoint read(boolean listed, Duration ageMax, long changesMax) throws IOException {
         if (!listed) {
             throw new IOException("the manifest does not list it, as after a run of an earlier release");
         }
@@ -143,9 +143,11 @@ public final class CheckpointFile implements CheckpointStore, AutoCloseable {
                         "starting without {}: it was last current at {}, which is not within lease.tombstone",
                         file,
                         current.toInstant());
-                return complete ? Optional.empty() : Optional.of(Checkpoint.LOST);
+                return contents.checkpoint().expectsHeartbeats()
+                        ? Checkpoint.LOST
+                        : new Checkpoint(List.of(), Map.of(), complete);
             }
-            return Optional.of(contents.checkpoint());
+            return contents.checkpoint();
         }
     }
 

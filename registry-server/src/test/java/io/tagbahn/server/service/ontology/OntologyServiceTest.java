@@ -71,7 +71,7 @@ class OntologyServiceTest {
         replica.onEntries(meaning.indexer());
         meaning.start();
         replica.start();
-        cluster.start(List.of());
+        cluster.start(List.of(), () -> true);
         guard.phase(Phase.READY);
         Awaitility.await().until(() -> meaning.repository().isLoaded());
         CompletableFuture<Boolean> busy = new CompletableFuture<>();

@@ -81,7 +81,7 @@ class RegistryServiceTest {
         meaning.start();
         meaning.repository().whenLoaded().toCompletableFuture().join();
         replica.start();
-        cluster.start(List.of());
+        cluster.start(List.of(), () -> true);
         guard.phase(Phase.READY);
     }
 

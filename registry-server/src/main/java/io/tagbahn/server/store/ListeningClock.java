@@ -1,0 +1,140 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.server.store;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import java.time.Duration;
+
+/**
+ * Measures the time in which this node could have heard a heartbeat. Silence counts only during that time. Thread-safe.
+ *
+ * <p>The node is not listening while it is paused or refuses heartbeats. After a restart of its whole cluster, it is also not
+ * listening until clients can reach it.
+ *
+ * <p>Leases still lapse in real time, and this clock only delays their expiry on this node. An instance therefore never looks
+ * more recently confirmed than it was, and a home that kept listening expires its lease on time.
+ */
+public final class ListeningClock {
+
+    /** A longer gap between two ticks is a pause of the process or of the store's writer. */
+    private static final Duration PAUSE = Duration.ofSeconds(1);
+
+    /** After this many default leases without any heartbeat, the services are taken to be gone. */
+    private static final int LEASES_WITHOUT_CLIENTS_MAX = 2;
+
+    private final LeaseTerms settings;
+
+    @GuardedBy("this")
+    private boolean started;
+
+    @GuardedBy("this")
+    private long tickedNanos;
+
+    @GuardedBy("this")
+    private long uptimeNanos;
+
+    @GuardedBy("this")
+    private long missedNanos;
+
+    /** The missed time that the node has not made up for by listening as long again. */
+    @GuardedBy("this")
+    private long owedNanos;
+
+    @GuardedBy("this")
+    private long uninterruptedNanos;
+
+    /** The uptime before which some clients cannot reach the node. */
+    @GuardedBy("this")
+    private long reachableFromNanos;
+
+    /** The uptime until which the node waits for its first heartbeat. */
+    @GuardedBy("this")
+    private long awaitedUntilNanos;
+
+    private volatile boolean heard;
+
+    ListeningClock(LeaseTerms settings) {
+        this.settings = settings;
+    }
+
+    /**
+     * Advances the clock. Call it several times a second. A clock that never ticks delays no expiry.
+     *
+     * @param accepting whether the node accepts heartbeats
+     */
+    public synchronized void tick(long nowNanos, boolean accepting) {
+        long elapsedNanos = started ? nowNanos - tickedNanos : 0;
+        started = true;
+        tickedNanos = nowNanos;
+        uptimeNanos += elapsedNanos;
+        if (!accepting && !heard && awaitedUntilNanos > 0) {
+            awaitedUntilNanos += elapsedNanos;
+        }
+        if (accepting && elapsedNanos <= PAUSE.toNanos() && !awaitsClients()) {
+            owedNanos = Math.max(0, owedNanos - elapsedNanos);
+            uninterruptedNanos += elapsedNanos;
+        } else {
+            missedNanos += elapsedNanos;
+            owedNanos += elapsedNanos;
+            uninterruptedNanos = 0;
+        }
+    }
+
+    @GuardedBy("this")
+    private boolean awaitsClients() {
+        return uptimeNanos < reachableFromNanos || (!heard && uptimeNanos < awaitedUntilNanos);
+    }
+
+    /**
+     * Reports that the whole cluster has restarted, so that clients have had no node to turn to.
+     *
+     * @param expectsHeartbeats whether to wait for the first heartbeat, besides {@link LeaseTerms#startupDelay}
+     */
+    public synchronized void restarted(boolean expectsHeartbeats) {
+        reachableFromNanos = settings.startupDelay().toNanos();
+        if (expectsHeartbeats) {
+            awaitedUntilNanos = uptimeNanos
+                    + LEASES_WITHOUT_CLIENTS_MAX * settings.leaseDefault().toNanos();
+        }
+    }
+
+    /** Reports a heartbeat or a registration. */
+    void heard() {
+        if (!heard) {
+            heard = true;
+        }
+    }
+
+    /** Reports that clients reach another node, which passes their heartbeats on. */
+    public synchronized void reachedElsewhere() {
+        heard = true;
+        reachableFromNanos = 0;
+    }
+
+    /** Returns true once clients are known to reach the cluster. */
+    public synchronized boolean isReached() {
+        return heard && !awaitsClients();
+    }
+
+    public synchronized boolean isListening() {
+        return uninterruptedNanos > 0;
+    }
+
+    /** Returns for how long the node has not been listening since it started. It includes a pause that no tick has seen yet. */
+    public synchronized long missedNanos(long nowNanos) {
+        long gapNanos = started ? nowNanos - tickedNanos : 0;
+        return missedNanos + (gapNanos > PAUSE.toNanos() ? gapNanos : 0);
+    }
+
+    /**
+     * Returns true if a lapsed lease may expire. After an interruption, the node must have listened for as long again, or for the
+     * whole lease. For example, after a pause of 35 s, a lease of 30 s expires 30 s later at the earliest.
+     */
+    synchronized boolean allowsExpiry(StoredInstance lapsed) {
+        return !awaitsFirstHeartbeat(lapsed) && (owedNanos == 0 || uninterruptedNanos >= lapsed.leaseNanos());
+    }
+
+    /** Returns true for a restored lease, until the node has listened for its whole duration. */
+    synchronized boolean awaitsFirstHeartbeat(StoredInstance lapsed) {
+        return started && lapsed.isRestored() && uptimeNanos - missedNanos < lapsed.leaseNanos();
+    }
+}
