@@ -8,6 +8,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
@@ -18,6 +19,7 @@ final class Checker {
 
     private final Model model;
     private final List<Interval> restorations;
+    private final Optional<List<Cause>> causes;
     private final Findings findings;
     private final long firstTaxonomyNanos;
 
@@ -28,7 +30,9 @@ final class Checker {
     private long mustHold;
     private long mustLack;
 
-    Checker(Model model, List<Interval> restorations, List<Violation.Event> events) {
+    /** @param causes is empty if availability is not judged */
+    Checker(Model model, List<Interval> restorations, Optional<List<Cause>> causes, List<Violation.Event> events) {
+        this.causes = causes;
         this.restorations = restorations;
         this.model = model;
         this.findings = new Findings(events);
@@ -37,6 +41,7 @@ final class Checker {
 
     Report check(List<Write> writes, List<Result> results, List<Watch.Divergence> divergences) {
         for (Result result : results) {
+            causes.ifPresent(known -> checkAvailable(result, known));
             if (result.content() instanceof Result.Answers answers) {
                 checkAnswers(result, answers);
             } else if (result.content() instanceof Result.Listing listing) {
@@ -63,6 +68,28 @@ final class Checker {
                 excluded.size(),
                 findings.count(),
                 findings.violations());
+    }
+
+    private void checkAvailable(Result result, List<Cause> known) {
+        Answer.Mark mark = result.mark();
+        // The mark of a response that cannot say which one it has is explained by a cause of either.
+        boolean mayBeIncomplete = result.content() instanceof Result.Failure;
+        if (mark == Answer.Mark.NONE
+                || known.stream()
+                        .anyMatch(cause -> cause.explains(result, mark)
+                                || (mayBeIncomplete && cause.explains(result, Answer.Mark.INCOMPLETE)))) {
+            return;
+        }
+        String read = result.byName() ? "a lookup by name" : "a read";
+        String outcome =
+                result.content() instanceof Result.Failure failure ? failure.description() : "is marked " + mark;
+        findings.add(
+                Violation.Kind.UNAVAILABLE,
+                result.via(),
+                Query.of(read),
+                result.interval().endNanos(),
+                List.of(),
+                () -> read + " via " + result.via() + ", " + result.interval() + ", " + outcome + ", without a cause");
     }
 
     // ------------------------------------------------------------ queries

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.LongSupplier;
 
@@ -37,6 +38,8 @@ public final class History {
     private final List<Interval> losses = new ArrayList<>();
     private final List<Restoration> restorations = new ArrayList<>();
     private final List<Violation.Event> events = new ArrayList<>();
+    private final List<Cause> causes = new ArrayList<>();
+    private boolean judgesAvailability;
     private int size;
 
     /** @param ticker a monotonic clock in nanoseconds */
@@ -122,7 +125,12 @@ public final class History {
 
     /** Begins a lookup, a query, a listing, an export or an authentication. */
     public Read read(String via) {
-        return new Read(this, via, nowNanos());
+        return new Read(this, via, nowNanos(), false);
+    }
+
+    /** Begins a lookup of names or tags, which depends neither on the taxonomy nor on the homes of its instances. */
+    public Read readByName(String via) {
+        return new Read(this, via, nowNanos(), true);
     }
 
     /**
@@ -190,6 +198,27 @@ public final class History {
         return restoration;
     }
 
+    /** Makes a refusal or a mark a violation, unless it overlaps a {@link #cause} that explains it. */
+    public synchronized void judgeAvailability() {
+        judgesAvailability = true;
+    }
+
+    /** Begins a cause that can affect the reads at any node. */
+    public Cause cause(Cause.Effect... effects) {
+        return add(new Cause(this, Optional.empty(), Set.of(effects)));
+    }
+
+    /** Begins a time in which one node may refuse or mark any read, because it starts, stops or is paused. */
+    public Cause unavailable(String node) {
+        return add(new Cause(this, Optional.of(node), Set.of(Cause.Effect.values())));
+    }
+
+    private synchronized Cause add(Cause cause) {
+        grow(1);
+        causes.add(cause);
+        return cause;
+    }
+
     /** Notes a fault, so that reports can show what preceded a violation. It does not affect the checks. */
     public synchronized void event(String description) {
         grow(1);
@@ -210,6 +239,7 @@ public final class History {
         return new Checker(
                         new Model(writes, uploads, partitioned, stalls, losses),
                         restorations.stream().map(Restoration::interval).toList(),
+                        judgesAvailability ? Optional.of(causes) : Optional.empty(),
                         events)
                 .check(writes, results, divergences);
     }

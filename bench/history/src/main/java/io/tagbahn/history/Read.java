@@ -13,8 +13,10 @@ public final class Read {
     private final History history;
     private final String via;
     private final long startNanos;
+    private final boolean byName;
 
-    Read(History history, String via, long startNanos) {
+    Read(History history, String via, long startNanos, boolean byName) {
+        this.byName = byName;
         this.history = history;
         this.via = via;
         this.startNanos = startNanos;
@@ -65,12 +67,21 @@ public final class Read {
         add(new Result.Services(prefix, Set.copyOf(services), Set.copyOf(lost)));
     }
 
-    /** Records an error, or a listing that says that it may be incomplete. It is only counted. */
+    /** Records an error, or a listing that says that it may be incomplete. */
     public void incomplete() {
-        add(new Result.Failure());
+        add(new Result.Failure(Answer.Mark.INCOMPLETE, "is refused or incomplete"));
+    }
+
+    public void failed(Throwable error) {
+        add(new Result.Failure(Answer.Mark.INCOMPLETE, "fails with " + error));
+    }
+
+    /** Records a response that has a mark but cannot say which, such as DNS records that must not be cached. */
+    public void marked() {
+        add(new Result.Failure(Answer.Mark.EXPIRY_PAUSED, "is marked"));
     }
 
     private void add(Result.Content content) {
-        history.add(new Result(via, new Interval(startNanos, history.nowNanos()), content));
+        history.add(new Result(via, new Interval(startNanos, history.nowNanos()), content, byName));
     }
 }

@@ -1,17 +1,23 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.history;
 
+import java.util.Comparator;
 import java.util.Map;
 import java.util.Set;
 
-/** A finished read. */
-record Result(String via, Interval interval, Content content) {
+/**
+ * A finished read.
+ *
+ * @param via has the id of the node as one of its words
+ * @param byName whether it looked up names or tags, without inference
+ */
+record Result(String via, Interval interval, Content content, boolean byName) {
 
     /** What a read returned. */
     sealed interface Content {}
 
-    /** An error. */
-    record Failure() implements Content {}
+    /** An error, or a marked response whose content is not checked. */
+    record Failure(Answer.Mark mark, String description) implements Content {}
 
     record Answers(Kind kind, Map<Query, Answer> byQuery) implements Content {}
 
@@ -28,6 +34,21 @@ record Result(String via, Interval interval, Content content) {
         EXPORT,
         /** Holds a token under its own id if the token was accepted. */
         AUTHENTICATION
+    }
+
+    boolean isFrom(String node) {
+        return (" " + via + " ").contains(" " + node + " ");
+    }
+
+    /** Returns the worst mark of its parts. An error counts as incomplete. */
+    Answer.Mark mark() {
+        if (content instanceof Answers answers) {
+            return answers.byQuery().values().stream()
+                    .map(Answer::mark)
+                    .max(Comparator.naturalOrder())
+                    .orElse(Answer.Mark.NONE);
+        }
+        return content instanceof Failure failure ? failure.mark() : Answer.Mark.NONE;
     }
 
     boolean isComplete() {

@@ -37,7 +37,9 @@ public record Violation(Kind kind, String subject, String query, long atNanos, S
         /** A valid token is rejected. */
         TOKEN_REJECTED,
         /** A token is accepted after it was revoked. */
-        TOKEN_ACCEPTED
+        TOKEN_ACCEPTED,
+        /** A read is refused or marked without a documented cause, or after its cause has ended. */
+        UNAVAILABLE
     }
 
     /** A fault that was injected. */

@@ -97,7 +97,7 @@ public final class Watch {
     }
 
     private void record(Answer answer, long lagNanos) {
-        new Read(history, "a watch at " + via, history.nowNanos() - lagNanos).answered(Map.of(query, answer));
+        new Read(history, "a watch at " + via, history.nowNanos() - lagNanos, false).answered(Map.of(query, answer));
     }
 
     /** A time in which a watch kept a value that no lookup confirmed. */

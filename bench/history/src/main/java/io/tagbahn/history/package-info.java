@@ -21,6 +21,8 @@
  *   <li>After a {@linkplain io.tagbahn.history.History#restoration restart from checkpoints}, a result that is marked as possibly
  *       holding dead instances may hold an outdated registration. No unmarked result may.
  *   <li>A token is accepted from its creation until its revocation, and rejected afterwards.
+ *   <li>If the caller {@linkplain io.tagbahn.history.History#judgeAvailability asks for it}, a read is refused or marked only
+ *       while a {@link io.tagbahn.history.Cause} explains that.
  * </ol>
  *
  * <p>Overlapping writes may take effect in either order. A write that failed without a definite answer may take effect

@@ -56,6 +56,27 @@ class HistoryTest {
     }
 
     @Test
+    void refusalOrMarkNeedsACauseOfItsKindThatHasNotEnded() {
+        history.judgeAvailability();
+        history.unavailable("n1");
+        history.cause(Cause.Effect.INCOMPLETE_QUERIES).ended(Duration.ofSeconds(2));
+        history.readByName("n1 (DNS)").incomplete();
+        history.read("n2").incomplete();
+        history.read("n2").marked();
+        assertThat(violations()).isEmpty();
+
+        history.readByName("n10").incomplete();
+        history.read("n3").answered(Map.of(Query.of("pay"), Answer.of(List.of(), Answer.Mark.EXPIRY_PAUSED)));
+        pass(3);
+        history.cause(Cause.Effect.DEAD_INSTANCES);
+        history.read("n4").marked();
+        history.read("n5").incomplete();
+
+        assertThat(violations()).containsOnly(Kind.UNAVAILABLE);
+        assertThat(history.check().violations()).extracting(Violation::subject).containsExactly("n10", "n3", "n5");
+    }
+
+    @Test
     void fallbackAnswersOnlyForAnEmptyNamespaceAndADeletionEmptiesOne() {
         List<String> chain = List.of("preview", "shared");
         for (String namespace : chain) {

@@ -11,9 +11,11 @@ import io.tagbahn.model.Namespace;
 import io.tagbahn.model.RegistryException;
 import io.tagbahn.model.ServiceName;
 import io.tagbahn.model.Unreachable;
+import io.tagbahn.server.access.Token;
 import io.tagbahn.server.cluster.SimulatedCluster.SimulatedNode;
 import io.tagbahn.server.service.Services;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -24,6 +26,9 @@ import java.util.function.Function;
 
 /** What the simulated clients of one history share: their way to the nodes, and the names of their instances. */
 final class HistoryClients {
+
+    /** The token that all clients present. A cluster that requires no tokens ignores it. */
+    static final Token.Created TOKEN = Token.bootstrap(Optional.empty(), Instant.EPOCH, new SplittableRandom(0));
 
     final SimulatedCluster cluster;
     final History history;
@@ -71,7 +76,10 @@ final class HistoryClients {
     }
 
     static CallContext in(String namespace) {
-        return CallContext.NONE.withNamespace(new Namespace(namespace)).withDeadline(Duration.ofSeconds(2));
+        return CallContext.NONE
+                .withToken(Optional.of(TOKEN.text().reveal()))
+                .withNamespace(new Namespace(namespace))
+                .withDeadline(Duration.ofSeconds(2));
     }
 
     /** Sends a request to the services that all of a node's interfaces call. */

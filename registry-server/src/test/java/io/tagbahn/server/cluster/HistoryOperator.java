@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.cluster;
 
+import io.tagbahn.history.Cause;
 import io.tagbahn.history.History;
 import io.tagbahn.history.Read;
 import io.tagbahn.history.Shop;
@@ -76,10 +77,12 @@ final class HistoryOperator {
         Taxonomy taxonomy = Shop.anyTaxonomy(clients.random);
         byte[] document = taxonomy.toTurtle().getBytes(StandardCharsets.UTF_8);
         Write write = history.putTaxonomy("the operator", taxonomy);
+        Cause spreading = history.cause(Cause.Effect.INCOMPLETE_QUERIES);
         AtomicBoolean inDoubt = new AtomicBoolean();
         return clients.insist(services -> upload(services, document), () -> inDoubt.set(true))
                 .thenRun(() -> {
                     write.acknowledged();
+                    spreading.ended(HistoryCauses.CATCH_UP);
                     history.event(write + ": " + taxonomy.toString().replace(Shop.ONTOLOGY + "#", ""));
                     Duration calm = Duration.ofMillis(clients.random.nextInt(15_000));
                     clients.cluster.at(inDoubt.get() ? calm.plus(UPLOAD_DOUBT) : calm, () -> {

@@ -130,7 +130,7 @@ final class HistoryReads {
     }
 
     private void lookUp(SimulatedNode node, List<String> entries) {
-        Read read = history.read(node.id);
+        Read read = history.readByName(node.id);
         clients.call(node, services -> tags(services, entries, HistoryClients.in(History.DEFAULT_NAMESPACE)))
                 .whenComplete((found, error) -> {
                     if (error != null) {
@@ -154,7 +154,10 @@ final class HistoryReads {
     private void list(SimulatedNode node) {
         Read read = history.read(node.id);
         NamesQuery query = new NamesQuery(HistoryWorkload.TAG_PREFIX, OptionalInt.empty(), Optional.empty());
-        clients.call(node, services -> services.discovery().serviceNames(query, CallContext.NONE))
+        clients.call(
+                        node,
+                        services ->
+                                services.discovery().serviceNames(query, HistoryClients.in(History.DEFAULT_NAMESPACE)))
                 .whenComplete((page, error) -> {
                     if (error != null || page.mayBeIncomplete()) {
                         read.incomplete();
@@ -165,7 +168,7 @@ final class HistoryReads {
     }
 
     private CompletionStage<Answer> ask(SimulatedNode node, Form form, Query query) {
-        Read read = history.read(node.id);
+        Read read = form == Form.ENTRY ? history.readByName(node.id) : history.read(node.id);
         Query spelled = Shop.anySpelling(query, random);
         String term = spelled.all().get(0);
         CallContext context = HistoryClients.in(query.namespaces().get(0));
@@ -201,7 +204,8 @@ final class HistoryReads {
     }
 
     private void resolve(SimulatedNode node, Query query, String kind) {
-        Read read = history.read(node.id + " (DNS)");
+        String via = node.id + " (DNS)";
+        Read read = kind.equals("service") ? history.readByName(via) : history.read(via);
         String name = Shop.dnsName(query, kind);
         clients.call(
                         node,
@@ -209,8 +213,10 @@ final class HistoryReads {
                                 .computeIfAbsent(node, at -> new SimulatedDns(services, at::schedule))
                                 .ports(name))
                 .whenComplete((ports, error) -> {
-                    if (error != null || ports.isEmpty()) {
-                        read.incomplete();
+                    if (error != null) {
+                        read.failed(error);
+                    } else if (ports.isEmpty()) {
+                        read.marked();
                     } else {
                         List<String> names =
                                 ports.get().stream().map(clients::nameAt).toList();
@@ -221,7 +227,7 @@ final class HistoryReads {
 
     private void failed(Read read, Throwable error) {
         clients.expect(error);
-        read.incomplete();
+        read.failed(error);
     }
 
     private Answer answer(PeersByTag found, String entry) {

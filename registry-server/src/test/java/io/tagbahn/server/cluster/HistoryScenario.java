@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.cluster;
 
+import io.tagbahn.history.Cause;
 import io.tagbahn.history.History;
 import io.tagbahn.history.Partition;
 import io.tagbahn.history.Report;
 import io.tagbahn.history.Restoration;
+import io.tagbahn.server.access.Access;
 import io.tagbahn.server.cluster.SimulatedCluster.SimulatedNode;
 import io.tagbahn.server.cluster.view.ClusterView;
 import io.tagbahn.server.cluster.view.ReplicaPlan;
@@ -17,6 +19,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;
@@ -48,6 +51,7 @@ final class HistoryScenario {
 
     final SimulatedCluster cluster;
     final HistoryWorkload workload;
+    final HistoryCauses causes;
 
     private final History history;
     private final SplittableRandom random;
@@ -72,6 +76,9 @@ final class HistoryScenario {
         this.history = new History(cluster::nowNanos);
         this.workload = new HistoryWorkload(cluster, history);
         this.random = cluster.random.split();
+        this.causes = new HistoryCauses(history, cluster);
+        cluster.servicesNeedTokens = seed % 3 == 2;
+        cluster.anonymous = Optional.of(Access.anonymousRule(List.of("*"))); // for DNS
         cluster.writerDelayNanosMax = SimulatedCluster.MILLI;
         cluster.members.weight(4);
         cluster.withServices = true;
@@ -82,7 +89,7 @@ final class HistoryScenario {
         cluster.echoAfterMax = TOMBSTONE.dividedBy(4);
     }
 
-    /** Runs the random scenario of a seed. Half of the seeds use three replicas. */
+    /** Runs the random scenario of a seed. Half of the seeds use three replicas, and a third require tokens. */
     static Report random(long seed) {
         return afterEpisodes(seed).finish();
     }
@@ -105,6 +112,9 @@ final class HistoryScenario {
     void start() {
         join();
         awaitRecovery();
+        if (cluster.servicesNeedTokens) {
+            cluster.node("n0").tokens.replicate(List.of(HistoryClients.TOKEN.token()), cluster.deadline());
+        }
         workload.start();
         while (expected < NODES) {
             cluster.run(upTo(1_500));
@@ -164,6 +174,7 @@ final class HistoryScenario {
             kill(node);
         } else {
             history.event("stop " + node.id);
+            causes.startsOrStops(node.id);
             cluster.leave(node.id);
             expected--;
             cluster.runUntil(() -> !node.isRunning(), RECOVERY_MAX);
@@ -246,6 +257,7 @@ final class HistoryScenario {
     void join() {
         if (expected < NODES_MAX) {
             history.event("start n" + nextNode);
+            causes.startsOrStops("n" + nextNode);
             cluster.start(nextNode++);
             expected++;
         }
@@ -258,6 +270,7 @@ final class HistoryScenario {
                 && node.cluster.isReady()
                 && leaving.add(node)) {
             history.event("leave " + node.id);
+            causes.startsOrStops(node.id);
             cluster.leave(node.id);
             expected--;
         }
@@ -265,12 +278,14 @@ final class HistoryScenario {
 
     void kill(SimulatedNode node) {
         history.event("kill " + node.id);
+        causes.fails(node.id, Duration.ZERO);
         cluster.kill(node.id);
         expected--;
     }
 
     void restart(SimulatedNode node) {
         history.event("restart " + node.id);
+        causes.startsOrStops(node.id);
         cluster.start(node.number);
         expected++;
     }
@@ -282,6 +297,7 @@ final class HistoryScenario {
         }
         if (random.nextInt(4) == 0) {
             history.event("power off " + node.id);
+            causes.fails(node.id, Duration.ZERO);
             cluster.crash(node.id);
             expected--;
         } else {
@@ -310,6 +326,7 @@ final class HistoryScenario {
         Duration length = upTo(random.nextBoolean() ? 600 : 8_000);
         history.event("pause " + node.id + " for " + length.toMillis() + " ms");
         node.process.pause(length);
+        causes.fails(node.id, length);
         // A resumed node needs a moment to notice the pause.
         after(length.plusSeconds(1), () -> {});
     }
@@ -322,6 +339,7 @@ final class HistoryScenario {
         Duration length = upTo(random.nextBoolean() ? 600 : 12_000);
         history.event("stall the thread " + job + " of " + node.id + " for " + length.toMillis() + " ms");
         node.threads.stall(job, length);
+        causes.fails(node.id, length);
         if (job.isWatched() && length.compareTo(STALL_NOTICED) > 0) {
             node.later(STALL_NOTICED, () -> node.cluster.ownership().stalled(job.name()));
             node.later(length, () -> node.cluster.ownership().recovered(job.name()));
@@ -338,6 +356,7 @@ final class HistoryScenario {
         history.event("let " + node.id + " stutter");
         for (int i = 0; i < 15; i++) {
             Duration length = upTo(400).plusMillis(300);
+            causes.fails(node.id, length);
             node.process.pause(length);
             cluster.run(length.plus(upTo(random.nextBoolean() ? 10 : 200)).plusMillis(1));
         }
@@ -349,9 +368,11 @@ final class HistoryScenario {
     private void silenceServices() {
         history.event("stop all heartbeats");
         workload.renewing(false);
+        Cause silence = history.cause(Cause.Effect.DEAD_INSTANCES);
         cluster.run(upTo(10_000).plusSeconds(10));
         history.event("resume the heartbeats");
         workload.renewing(true);
+        silence.ended(HistoryWorkload.LEASE);
     }
 
     void partition() {
@@ -363,9 +384,11 @@ final class HistoryScenario {
             }
         }
         Partition partition = history.partition(side + " from the rest");
+        Cause cause = causes.wholeCluster();
         cluster.run(upTo(15_000));
         cluster.members.network().heal();
         partition.healed(CONVERGENCE);
+        cause.ended(CONVERGENCE);
         cluster.run(CONVERGENCE);
     }
 
@@ -385,20 +408,23 @@ final class HistoryScenario {
         awaitRecovery();
         cluster.run(upTo(2_000));
         Restoration restoration = history.restoration();
+        Cause recovery = causes.wholeCluster();
         powerCut();
         if (random.nextInt(4) == 0) {
             cluster.run(upTo(8_000));
             powerCut();
         }
         // A message that is delivered again restarts the lease.
-        restoration.ended(HistoryWorkload.LEASE.plus(cluster.echoAfterMax).plusSeconds(2));
+        Duration lastLease = HistoryWorkload.LEASE.plus(cluster.echoAfterMax).plusSeconds(2);
+        restoration.ended(lastLease);
+        recovery.ended(lastLease);
         cluster.run(CONVERGENCE);
     }
 
     private void powerCut() {
         List<SimulatedNode> all = cluster.running();
         all.forEach(this::kill);
-        int spreadMillis = List.of(1, 2_000, 2_000, 15_000).get(random.nextInt(4));
+        int spreadMillis = List.of(1, 2_000, 15_000, 150_000).get(random.nextInt(4));
         for (SimulatedNode node : all) {
             if (random.nextInt(8) == 0) {
                 history.event("damage the checkpoint of " + node.id);
@@ -406,6 +432,7 @@ final class HistoryScenario {
             }
             after(upTo(spreadMillis), () -> restart(node));
         }
+        cluster.runUntil(() -> faultsPending == 0, Duration.ofMillis(spreadMillis));
         awaitRecovery();
     }
 

@@ -204,6 +204,7 @@ class HistorySimulationTest {
         scenario.start();
         scenario.workload.stopWriting();
         SimulatedNode leaving = scenario.cluster.node("n2");
+        scenario.causes.startsOrStops(leaving.id);
         leaving.cluster.decommission().beginLeaving();
         scenario.cluster.run(Duration.ofSeconds(2));
 

@@ -6,6 +6,7 @@ import io.netty.handler.codec.dns.DnsRecordType;
 import io.tagbahn.concurrent.Scheduler;
 import io.tagbahn.model.CallContext;
 import io.tagbahn.model.HostPort;
+import io.tagbahn.model.NotReady;
 import io.tagbahn.model.Origin;
 import io.tagbahn.server.service.Services;
 import java.nio.ByteBuffer;
@@ -44,7 +45,7 @@ public final class SimulatedDns {
     /**
      * Asks for the SRV records of a name below the domain, and returns their ports.
      *
-     * @return empty if the response is an error or must not be cached, which is how DNS says that it may be incomplete
+     * @return empty if the response must not be cached, which is how DNS marks it; fails if the response is an error
      */
     public CompletionStage<Optional<List<Integer>>> ports(String name) {
         Question question = new Question(DomainName.parse(name + ".tagbahn"), DnsRecordType.SRV, DnsRecord.CLASS_IN);
@@ -52,10 +53,16 @@ public final class SimulatedDns {
                         question,
                         new Origin(Origin.Api.DNS, Optional.empty(), Optional.empty()),
                         Responder.tcpBytesMax())
-                .thenApply(found -> found.isNegative() || found.ttlSeconds() > 0
-                        ? Optional.of(
-                                found.answers().stream().map(SimulatedDns::port).toList())
-                        : Optional.empty());
+                .thenApply(SimulatedDns::ports);
+    }
+
+    private static Optional<List<Integer>> ports(Resolution found) {
+        if (!found.isNegative() && found.answers().isEmpty()) {
+            throw new NotReady("the response is " + found, Optional.empty());
+        }
+        return found.isNegative() || found.ttlSeconds() > 0
+                ? Optional.of(found.answers().stream().map(SimulatedDns::port).toList())
+                : Optional.empty();
     }
 
     private static int port(RecordData service) {
