@@ -1,0 +1,73 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Runs programs in private Linux namespaces, where loopback is the only network and every address and port is free."""
+
+import os
+import socket
+import subprocess
+import time
+from collections.abc import Callable, Mapping, Sequence
+from pathlib import Path
+
+Command = Sequence[str | Path]
+Process = subprocess.Popen[bytes]
+
+HERE = Path(__file__).resolve().parent
+ROOT = HERE.parents[1]
+SMALL_JVM = ["-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"]
+PATIENCE_SECONDS = 300
+
+
+def isolated(command: Command) -> Command:
+    """Wraps a command so that it gets its own namespaces. When it ends, the kernel kills all that it has started."""
+    user = [] if os.geteuid() == 0 else ["--map-root-user"]
+    return ["unshare", *user, "--net", "--mount", "--uts", "--pid", "--mount-proc", "--kill-child", *command]
+
+
+def configure(nameservers: Sequence[str]) -> None:
+    """Sets up the namespaces of `isolated`, so that the C libraries ask only these name servers."""
+    if os.getpid() != 1:
+        raise RuntimeError("this process has no namespaces of its own; start it with tests/rehearsal/run")
+    for name in list(os.environ):
+        if name.startswith(("TAGBAHN_", "CONSUL_")) or name.lower().endswith("_proxy"):
+            del os.environ[name]
+    os.environ["PATH"] += f":/usr/sbin:{HERE}/target/programs/bin"
+    socket.sethostname("localhost")
+    run(["ip", "link", "set", "lo", "up"])
+    resolver = "".join(f"nameserver {host}\n" for host in nameservers)
+    for name, text in {"resolv.conf": resolver, "nsswitch.conf": "hosts: files dns\n"}.items():
+        run(["mount", "--no-mtab", "--bind", write(name, text), f"/etc/{name}"])
+
+
+def write(name: str, text: str) -> Path:
+    file = Path(name).resolve()
+    file.write_text(text)
+    return file
+
+
+def run(command: Command, variables: Mapping[str, str] | None = None) -> str:
+    environment = {**os.environ, **(variables or {})}
+    done = subprocess.run(command, env=environment, capture_output=True, text=True, timeout=PATIENCE_SECONDS)
+    if done.returncode != 0:
+        raise RuntimeError(f"{' '.join(map(str, command))} exited with {done.returncode}: {done.stdout}{done.stderr}")
+    return done.stdout
+
+
+def start(name: str, command: Command, variables: Mapping[str, str] | None = None) -> Process:
+    """Starts a program, and appends its output to NAME.log."""
+    with open(f"{name}.log", "a") as log:
+        environment = {**os.environ, **(variables or {})}
+        return subprocess.Popen(command, env=environment, stdin=subprocess.DEVNULL, stdout=log, stderr=log)
+
+
+def holds_within(seconds: float, condition: Callable[[], object]) -> bool:
+    deadline = time.monotonic() + seconds
+    while not condition():
+        if time.monotonic() > deadline:
+            return False
+        time.sleep(0.1)
+    return True
+
+
+def wait_until(description: str, condition: Callable[[], object]) -> None:
+    if not holds_within(PATIENCE_SECONDS, condition):
+        raise RuntimeError(f"timed out waiting until {description}")

@@ -1,0 +1,114 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Takes real nodes through their bad days while real callers send requests, and prints the requests that failed."""
+
+import argparse
+import dataclasses
+import json
+import os
+import shutil
+import signal
+import subprocess
+import sys
+import tempfile
+import time
+from pathlib import Path
+
+import build
+import machine
+from callers import CALLERS
+from report import LEGEND
+from stage import EVENTS, Plan
+
+PROCEDURES = ["canary", "move-concept", "migration"]
+# On one node, a rolling restart is a whole restart, and a power cut is a crash. That leaves time for the procedures.
+STAGES = {
+    "single": [event for event in EVENTS if event not in ("rolling-restart", "power-cut")],
+    "cluster": [event for event in EVENTS if event not in PROCEDURES],
+    "controls": [],
+}
+LONG_EVENTS = ["upgrade", "canary", "migration"]
+
+
+def launcher(text: str) -> Path:
+    if not Path(text).is_file():
+        raise argparse.ArgumentTypeError(f"{text} is not a file; give the bin/tagbahn of a built distribution")
+    return Path(text).resolve()
+
+
+def parse_options() -> argparse.Namespace:
+    parser = argparse.ArgumentParser(prog="tests/rehearsal/run", description=__doc__)
+    parser.add_argument(
+        "--short",
+        action="store_true",
+        help=f"strike one node instead of each in turn, and leave out: {', '.join(LONG_EVENTS)}",
+    )
+    for option, names in ("--stages", STAGES), ("--events", EVENTS), ("--callers", CALLERS):
+        parser.add_argument(option, nargs="+", choices=list(names), metavar="NAME", help="select from: %(choices)s")
+    parser.add_argument(
+        "--launcher",
+        type=launcher,
+        default=os.environ.get("TAGBAHN", str(machine.ROOT / "cli/target/tagbahn/bin/tagbahn")),
+        help="the bin/tagbahn to test (default: $TAGBAHN, or this checkout's)",
+    )
+    parser.add_argument(
+        "--previous",
+        type=launcher,
+        help=f"the bin/tagbahn to upgrade from (default: build {build.PREVIOUS_RELEASE} from git)",
+    )
+    return parser.parse_args()
+
+
+def make_plans(options: argparse.Namespace) -> list[Plan]:
+    """Runs each event on its usual stages, unless both the stages and the events are given."""
+    wanted = options.events or [event for event in EVENTS if not (options.short and event in LONG_EVENTS)]
+    callers = [name for name in CALLERS if name in (options.callers or CALLERS)]
+    plans = []
+    for stage in dict.fromkeys(options.stages or STAGES):
+        possible = EVENTS if options.stages and options.events else STAGES[stage]
+        events = [event for event in possible if event in wanted]
+        previous = (options.previous or build.previous_release()) if "upgrade" in events else ""
+        if events or not options.events:
+            plans.append(Plan(stage, events, callers, options.short, str(options.launcher), str(previous)))
+    return plans
+
+
+def perform(plans: list[Plan]) -> bool:
+    """Runs the stages at the same time, because they mostly wait."""
+    processes = []
+    try:
+        for plan in plans:
+            Path(plan.stage).mkdir()
+            machine.write(f"{plan.stage}/plan.json", json.dumps(dataclasses.asdict(plan)))
+            command = machine.isolated([sys.executable, "-B", machine.HERE / "stage.py"])
+            processes.append(subprocess.Popen(command, cwd=plan.stage))
+        return not any([process.wait() for process in processes])
+    finally:
+        for process in processes:
+            process.kill()
+
+
+def main() -> int:
+    options = parse_options()
+    signal.signal(signal.SIGTERM, lambda *_: sys.exit(143))
+    began = time.monotonic()
+    plans = make_plans(options)
+    directory = tempfile.mkdtemp(prefix="tagbahn-rehearsal-")
+    print(f"The logs are in {directory}, and stay there if the rehearsal fails.", flush=True)
+    os.chdir(directory)
+    build.programs(options.launcher)
+    # A launcher's first run creates its class archive. Nodes that start together would each do that.
+    machine.run([options.launcher, "--version"])
+    passed = perform(plans)
+
+    print("\nFailed requests by event and caller\n")
+    for plan in plans:
+        report = Path(plan.stage, "report.txt")
+        print(report.read_text() if report.exists() else f"FAILED {plan.stage}: see the error above\n")
+    print(f"{LEGEND}\n\nThe rehearsal {'passed' if passed else 'FAILED'} in {time.monotonic() - began:.0f} s.")
+    if passed:
+        shutil.rmtree(directory)
+    return 0 if passed else 1
+
+
+if __name__ == "__main__":
+    sys.exit(main())

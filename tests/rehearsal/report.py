@@ -1,0 +1,78 @@
+# SPDX-License-Identifier: Apache-2.0
+"""The table of failed requests by event and caller."""
+
+import time
+from collections import Counter
+from collections.abc import Sequence
+from dataclasses import dataclass, field
+
+from traffic import Flow, Outcome, Probe, is_excused
+
+LEGEND = """\
+(N)      requests that failed by the caller's own design: with musl and glibc while no node was ready,
+         and with nginx while any node was not. The column dnsmasq is nginx behind that DNS cache.
+lookups  direct lookups that lacked a running instance and were not marked INCOMPLETE"""
+
+
+@dataclass
+class Row:
+    """One step of the rehearsal. It counts the requests that end before the next row begins."""
+
+    name: str
+    began: float = field(default_factory=time.monotonic)
+    problems: list[str] = field(default_factory=list)
+    notes: list[str] = field(default_factory=list)
+
+
+def render(title: str, rows: Sequence[Row], flows: Sequence[Flow], probes: Sequence[Probe]) -> tuple[str, bool]:
+    """Returns the report, and whether the rehearsal has passed."""
+    callers = list(dict.fromkeys(flow.caller.name for flow in flows))
+    table = [[title, "seconds", "requests", *callers, "lookups"]]
+    notes: list[str] = []
+    problems: list[str] = []
+    for row, ended in zip(rows, [*(row.began for row in rows[1:]), time.monotonic()], strict=True):
+        sent: Counter[str] = Counter()
+        excused: Counter[str] = Counter()
+        failed: dict[str, list[Outcome]] = {name: [] for name in callers}
+        for flow in flows:
+            for request in _between(row.began, ended, flow.outcomes):
+                sent[flow.caller.name] += 1
+                if request.error and is_excused(flow.caller, request, probes):
+                    excused[flow.caller.name] += 1
+                elif request.error:
+                    failed[flow.caller.name].append(request)
+        cells = [_cell(sent[name], len(failed[name]), excused[name]) for name in callers]
+        lookups = [lookup for probe in probes for lookup in _between(row.began, ended, probe.lookups)]
+        failed["lookups"] = [lookup for lookup in lookups if lookup.error]
+        table.append([row.name, f"{ended - row.began:.0f}", str(sent.total()), *cells, str(len(failed["lookups"]))])
+
+        losses = [f"{name}: {describe(requests)}" for name, requests in failed.items() if requests]
+        problems += [f"FAILED {row.name}: {problem}" for problem in [*losses, *row.problems]]
+        notes += [f"{row.name}: {note}" for note in row.notes]
+    return "\n".join([*_align(table), *notes, *problems, ""]), not problems
+
+
+def describe(failures: Sequence[Outcome]) -> str:
+    """Gives the times of day, to compare with the logs, and the first error."""
+    first = min(failures, key=lambda failure: failure.began)
+    ended = max(failure.ended for failure in failures)
+    return f"{len(failures)} from {clock(first.began)} to {clock(ended)}, first: {first.error[:200]}"
+
+
+def clock(moment: float) -> str:
+    return time.strftime("%T", time.localtime(time.time() - time.monotonic() + moment))
+
+
+def _between(began: float, ended: float, outcomes: Sequence[Outcome]) -> list[Outcome]:
+    return [outcome for outcome in outcomes if began <= outcome.ended < ended]
+
+
+def _cell(sent: int, failed: int, excused: int) -> str:
+    if not sent:
+        return "-"
+    return f"{failed} ({excused})" if excused else str(failed)
+
+
+def _align(table: list[list[str]]) -> list[str]:
+    first, *others = (max(map(len, column)) for column in zip(*table, strict=True))
+    return ["  ".join([name.ljust(first), *map(str.rjust, cells, others)]) for name, *cells in table]

@@ -1,0 +1,65 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Runs one part of the rehearsal inside its namespaces. It reads plan.json and writes report.txt."""
+
+import json
+import subprocess
+import sys
+from collections.abc import Callable
+from dataclasses import dataclass
+from pathlib import Path
+
+import controls
+import events
+import machine
+import procedures
+import report
+from callers import CALLERS
+from registry import HOSTS, Registry
+from shop import Shop
+
+EVENTS: dict[str, Callable[[Shop], None]] = {
+    "upgrade": events.upgrade,
+    "crash": events.crash,
+    "pause": events.pause,
+    "rolling-restart": events.rolling_restart,
+    "whole-restart": events.whole_restart,
+    "power-cut": events.power_cut,
+    "canary": procedures.canary,
+    "move-concept": procedures.move_concept,
+    "migration": procedures.migration,
+    "upload": events.upload,
+}
+
+
+@dataclass(frozen=True)
+class Plan:
+    stage: str
+    events: list[str]
+    callers: list[str]
+    short: bool
+    launcher: str
+    previous_launcher: str
+
+
+def perform(plan: Plan) -> tuple[str, bool]:
+    hosts = HOSTS["single" if plan.stage == "single" else "cluster"]
+    machine.configure(hosts)
+    registry = Registry(hosts, Path(plan.launcher), Path(plan.previous_launcher) if "upgrade" in plan.events else None)
+    if plan.stage == "controls":
+        return controls.run(registry)
+    shop = Shop(plan.stage, registry, [CALLERS[name] for name in plan.callers], plan.short)
+    shop.open()
+    try:
+        for event in plan.events:
+            EVENTS[event](shop)
+    except (RuntimeError, subprocess.TimeoutExpired) as error:
+        shop.fail(f"the rehearsal stopped here: {error}")
+    for flow in shop.flows:
+        flow.stop()
+    return report.render(plan.stage, shop.rows, shop.flows, shop.probes)
+
+
+if __name__ == "__main__":
+    text, passed = perform(Plan(**json.loads(Path("plan.json").read_text())))
+    machine.write("report.txt", text)
+    sys.exit(0 if passed else 1)
