@@ -49,6 +49,15 @@ struct NodeView {
   10: optional list<string> restoredIds
 }
 
+/** An operator's weight override. The higher version wins. */
+struct OperatorWeight {
+  /** Absent if the override was cleared. */
+  1: optional i32 weight
+  2: required string reason
+  3: required i64 version
+  4: optional string author
+}
+
 /** An operator's status override. The higher version wins. */
 struct Word {
   1: required tagbahn.InstanceStatus status
@@ -56,6 +65,8 @@ struct Word {
   3: required i64 version
   /** Who set it. Earlier releases drop this field, so it takes no part in comparisons and digests. */
   4: optional string author
+  /** Merged by its own version, so an earlier release that drops this field cannot clear the weight. */
+  5: optional OperatorWeight weight
 }
 
 /** The result of one of an instance's named checks. */
@@ -576,6 +587,11 @@ service Peer {
 
   /** Returns the receiver's status override of an instance; its version is 0 if there is none. */
   Word overrideOf(1: required Caller caller, 2: required string instanceId)
+    throws (1: tagbahn.Unauthorized unauthorized, 2: tagbahn.NotReady notReady, 3: tagbahn.Overloaded overloaded,
+            4: tagbahn.InvalidArgument invalidArgument)
+
+  /** Like `overrideOf`. Only a node that applies weight overrides has this method. */
+  Word overrideWithWeight(1: required Caller caller, 2: required string instanceId)
     throws (1: tagbahn.Unauthorized unauthorized, 2: tagbahn.NotReady notReady, 3: tagbahn.Overloaded overloaded,
             4: tagbahn.InvalidArgument invalidArgument)
 

@@ -307,6 +307,15 @@ struct StatusQuery {
   10: optional CallContext context
 }
 
+/** A weight override. Lookups return it in place of the instance's own weight, and it survives re-registration. */
+struct WeightQuery {
+  1: required string instanceId
+  /** 0 to 65535. If absent, the override is cleared. */
+  2: optional i32 weight
+  3: optional string reason
+  10: optional CallContext context
+}
+
 // ---------------------------------------------------------------- discovery
 
 /** (H) */
@@ -604,8 +613,17 @@ struct OverrideInfo {
   4: optional i64 changedAtMillis
 }
 
+/** An operator's override of an instance's weight. The last three fields are as in OverrideInfo. */
+struct WeightInfo {
+  /** The weight with which the instance registered. It applies again once the override is cleared. */
+  1: required i32 ownWeight
+  2: optional string reason
+  3: optional string changedBy
+  4: optional i64 changedAtMillis
+}
+
 struct InstanceInfo {
-  /** With its effective status. */
+  /** With its effective status and weight. */
   1: required Instance instance
   2: required list<string> tags
   /** Whether a failing health check keeps the instance out of lookups. */
@@ -620,6 +638,8 @@ struct InstanceInfo {
   7: optional i64 failingSinceMillis
   /** The length of the lease, or 0 for a persistent registration. */
   8: optional i64 leaseMillis
+  /** Set if the weight of `instance` is an operator's. */
+  9: optional WeightInfo weightOverride
 }
 
 struct ListInstancesResult {
@@ -927,7 +947,7 @@ enum Scope {
   READ = 1
   /** Register, renew leases and deregister. */
   REGISTER = 2
-  /** Override statuses and deregister others' instances. A token without limits can also create and revoke tokens. */
+  /** Override statuses and weights, and deregister others' instances. A token without limits can also create and revoke tokens. */
   OPERATE = 3
   /** Put and remove ontologies. */
   ONTOLOGY = 4
@@ -1053,13 +1073,15 @@ struct PersistentListing {
   2: optional string nextCursor
 }
 
-/** Up to 100 tokens and status overrides. */
+/** Up to 100 tokens and overrides. */
 struct AdminState {
   /** One opaque line for each token, with the hash of its secret. */
   1: required list<string> tokens
   2: required list<StatusQuery> overrides
   /** From exportAdminState; absent on the last page. */
   3: optional string nextCursor
+  /** A node of an earlier release neither exports nor imports these. */
+  4: optional list<WeightQuery> weights
 }
 
 // ---------------------------------------------------------------- cluster
@@ -1135,6 +1157,10 @@ service Discovery {
 
   /** Overrides an instance's status. */
   void setStatus(1: required StatusQuery query)
+    throws (1: NotFound notFound, 2: InvalidArgument invalidArgument, 3: NotReady notReady, 4: Overloaded overloaded, 5: Unauthorized unauthorized)
+
+  /** Sets or clears the override of an instance's weight. Throws NotReady while a member runs a release without this method. */
+  void setWeight(1: required WeightQuery query)
     throws (1: NotFound notFound, 2: InvalidArgument invalidArgument, 3: NotReady notReady, 4: Overloaded overloaded, 5: Unauthorized unauthorized)
 
   /** (H) Returns the live instances of a service. */
@@ -1229,11 +1255,11 @@ service Discovery {
   PersistentListing listPersistent(1: required PageQuery query)
     throws (2: InvalidArgument invalidArgument, 3: NotReady notReady, 4: Overloaded overloaded, 5: Unauthorized unauthorized)
 
-  /** Lists the tokens and status overrides. Requires an unrestricted token with every scope. */
+  /** Lists the tokens and overrides. Requires an unrestricted token with every scope. */
   AdminState exportAdminState(1: required PageQuery query)
     throws (2: InvalidArgument invalidArgument, 3: NotReady notReady, 4: Overloaded overloaded, 5: Unauthorized unauthorized)
 
-  /** Adds exported tokens and sets exported status overrides. Requires an unrestricted token with every scope. */
+  /** Adds exported tokens and sets exported overrides. Requires an unrestricted token with every scope. */
   void importAdminState(1: required AdminState state, 2: CallContext context)
     throws (2: InvalidArgument invalidArgument, 3: NotReady notReady, 4: Overloaded overloaded, 5: Unauthorized unauthorized)
 

@@ -30,7 +30,8 @@ final class HelpLayout {
     private static final List<Map.Entry<String, List<String>>> COMMAND_GROUPS = List.of(
             Map.entry("Run Tagbahn", List.of("demo", "serve", "cluster", "route")),
             Map.entry(
-                    "Register services", List.of("register", "deregister", "set-status", "apply", "export", "import")),
+                    "Register services",
+                    List.of("register", "deregister", "set-status", "set-weight", "apply", "export", "import")),
             Map.entry(
                     "Find services",
                     List.of("discover", "watch", "services", "instances", "describe", "callers", "names")),

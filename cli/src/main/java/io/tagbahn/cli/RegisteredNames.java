@@ -43,7 +43,7 @@ enum RegisteredNames {
     static List<RegisteredNames> ofPositional(String command) {
         return switch (command) {
             case "discover", "watch", "services", "instances", "callers", "owners" -> List.of(SERVICES);
-            case "describe", "deregister", "set-status" -> List.of(INSTANCE_IDS);
+            case "describe", "deregister", "set-status", "set-weight" -> List.of(INSTANCE_IDS);
             case "concepts" -> List.of(CONCEPTS);
             case "namespace set", "namespace delete" -> List.of(NAMESPACES);
             default -> List.of();

@@ -29,6 +29,7 @@ import io.tagbahn.cli.command.ServeCommand;
 import io.tagbahn.cli.command.ServicesCommand;
 import io.tagbahn.cli.command.SetStatusCommand;
 import io.tagbahn.cli.command.SetStatusCommand.Status;
+import io.tagbahn.cli.command.SetWeightCommand;
 import io.tagbahn.cli.command.TokenCommand;
 import io.tagbahn.cli.command.WatchCommand;
 import io.tagbahn.cli.console.Environment;
@@ -151,6 +152,7 @@ final class Tagbahn {
         commands.put("register", () -> new RegisterCommand(environment));
         commands.put("deregister", () -> new DeregisterCommand(environment));
         commands.put("set-status", () -> new SetStatusCommand(environment));
+        commands.put("set-weight", () -> new SetWeightCommand(environment));
         commands.put("apply", () -> new ApplyCommand(environment));
         commands.put("export", () -> new ExportCommand(environment));
         commands.put("import", () -> new ImportCommand(environment));

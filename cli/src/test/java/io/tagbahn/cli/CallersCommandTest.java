@@ -162,7 +162,8 @@ final class CallersCommandTest {
                 .isEqualTo(2);
         assertThat(shop.succeed("set-status cards-1 draining --if-safe -n last").err())
                 .doesNotContain("warning");
-        for (String change : List.of("set-status cards-2 out-of-service", "deregister cards-2")) {
+        for (String change :
+                List.of("set-status cards-2 out-of-service", "deregister cards-2", "set-weight cards-2 0")) {
             Outcome refused = run(change + " --if-safe -n last --json");
             assertThat(refused.exitCode()).isEqualTo(2);
             assertThat(refused.err()).contains("refunds in last asks for cards", "nothing was changed");
@@ -177,6 +178,21 @@ final class CallersCommandTest {
                 .containsPattern("refunds .* unmet \\(missing: cards\\)");
         assertThat(shop.succeed("set-status cards-2 up --if-safe -n last").err())
                 .doesNotContain("warning");
+    }
+
+    @Test
+    void weightZeroCountsAsNoInstanceWhetherItIsAnOperatorsOrTheInstancesOwn() {
+        createNamespace("weighed", "cards-1");
+        shop.succeed("register --persistent -n weighed --name cards --id idle --address 10.0.0.9:80 --weight 0");
+        lookUp("checkout", "weighed", client -> client.discover("cards"));
+        assertThat(run("set-weight cards-1 0 --if-safe -n weighed").exitCode()).isEqualTo(2);
+
+        shop.succeed("set-weight idle 5 --if-safe -n weighed");
+        shop.succeed("set-weight cards-1 0 --if-safe -n weighed");
+
+        Outcome refused = run("set-weight idle --clear --if-safe -n weighed");
+        assertThat(refused.exitCode()).isEqualTo(2);
+        assertThat(refused.err()).contains("checkout in weighed asks for cards");
     }
 
     @Test

@@ -16,6 +16,7 @@ import io.tagbahn.model.Degradable;
 import io.tagbahn.model.HostPort;
 import io.tagbahn.model.ImportMetadata;
 import io.tagbahn.model.Instance;
+import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InstanceSelector;
 import io.tagbahn.model.InstanceStatus;
 import io.tagbahn.model.LeaseRef;
@@ -182,6 +183,23 @@ final class DatacentersTest {
                         .err())
                 .contains("0 created, 0 updated, 0 deleted, 1 unchanged");
         local.close();
+    }
+
+    @Test
+    void copyFollowsTheWeightAtItsSourceUnlessALocalOperatorOverridesIt() {
+        try (RegistryClient remote = created(euClient, "weights");
+                RegistryClient local = created(usClient, "eu-weights")) {
+            InstanceId id = remote.register("cards", "192.0.2.1:80").id();
+            String command = fromEu("--source-namespace weights --into eu-weights");
+            follow(command);
+            remote.setWeight(id, OptionalInt.of(5), Optional.empty());
+            eventually(() -> local.discover("cards").instances().get(0).weight() == 5);
+
+            local.setWeight(id, OptionalInt.of(0), Optional.empty());
+
+            assertThat(TestingRun.of(command.split(" ", -1)).err()).contains("0 updated, 0 deleted, 1 unchanged");
+            assertThat(local.discover("cards").instances().get(0).weight()).isZero();
+        }
     }
 
     @Test

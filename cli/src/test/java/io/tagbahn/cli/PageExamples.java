@@ -54,7 +54,7 @@ final class PageExamples {
             case "$*" in
               *--config* | *--timeout* | *" -- "* | "token bootstrap"*) ;;
               serve*) shift; set -- serve --set node.listen=%s --set http.listen=%s "$@" ;;
-              register* | deregister* | discover* | members* | namespace* | ontology* | set-status* | snapshot* | token*)
+              register* | deregister* | discover* | members* | namespace* | ontology* | set-* | snapshot* | token*)
                 set -- "$@" --timeout 2m ;;
             esac
             exec '%s' "$@"

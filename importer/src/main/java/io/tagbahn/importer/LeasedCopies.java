@@ -90,7 +90,7 @@ final class LeasedCopies implements CopyStore, AutoCloseable {
                 .findFirst()
                 .orElse(InstanceStatus.UP);
         return new Stored(
-                new Entry(entry.instance().withStatus(copied), entry.tags()),
+                new Entry(entry.instance().withStatus(copied).withWeight(listed.ownWeight()), entry.tags()),
                 listed.generation(),
                 ImportMetadata.isUnconfirmed(listed.instance()));
     }

@@ -4,11 +4,13 @@ package io.tagbahn.model;
 import java.util.List;
 
 /**
- * The tokens and status overrides of a cluster, or a part of them, for a backup.
+ * The tokens and overrides of a cluster, or a part of them, for a backup.
  *
  * @param tokens one opaque line for each token, with the hash of its secret
+ * @param overrides the status overrides
+ * @param weights the weight overrides
  */
-public record AdminState(List<String> tokens, List<OverriddenStatus> overrides) {
+public record AdminState(List<String> tokens, List<OverriddenStatus> overrides, List<OverriddenWeight> weights) {
 
     /** Most tokens and overrides together in one call. */
     public static final int PART_SIZE_MAX = 100;
@@ -16,18 +18,28 @@ public record AdminState(List<String> tokens, List<OverriddenStatus> overrides) 
     /** An operator's override of an instance's status. The reason may be empty. */
     public record OverriddenStatus(InstanceId id, InstanceStatus status, String reason) {}
 
+    /** An operator's override of an instance's weight. The reason may be empty. */
+    public record OverriddenWeight(InstanceId id, int weight, String reason) {}
+
     public AdminState {
         tokens = List.copyOf(tokens);
         overrides = List.copyOf(overrides);
+        weights = List.copyOf(weights);
+    }
+
+    /** Creates a state without weight overrides. */
+    public AdminState(List<String> tokens, List<OverriddenStatus> overrides) {
+        this(tokens, overrides, List.of());
     }
 
     /** Returns the number of tokens and overrides. */
     public int size() {
-        return tokens.size() + overrides.size();
+        return tokens.size() + overrides.size() + weights.size();
     }
 
     @Override
     public String toString() {
-        return tokens.size() + " tokens, " + overrides.size() + " status overrides";
+        return tokens.size() + " tokens, " + overrides.size() + " status overrides"
+                + (weights.isEmpty() ? "" : ", " + weights.size() + " weight overrides");
     }
 }

@@ -9,7 +9,7 @@ import java.util.Optional;
 /**
  * A registered instance, whether or not lookups return it.
  *
- * @param instance the instance, with its effective status
+ * @param instance the instance, with its effective status and weight
  * @param tags sorted, without the service name
  * @param failing whether a failing health check keeps the instance out of lookups
  * @param reason why the health check does not pass or else why the status is overridden, if either is known
@@ -18,6 +18,7 @@ import java.util.Optional;
  *     component nor the next two
  * @param failingSince since when the health check has kept the instance out of lookups
  * @param lease the length of the lease; zero for a persistent registration
+ * @param weightOverride present if the instance's weight is an operator's
  */
 public record ListedInstance(
         Instance instance,
@@ -27,7 +28,8 @@ public record ListedInstance(
         long generation,
         Optional<OverrideInfo> statusOverride,
         Optional<Instant> failingSince,
-        Optional<Duration> lease) {
+        Optional<Duration> lease,
+        Optional<WeightInfo> weightOverride) {
 
     /**
      * An operator's override of an instance's status.
@@ -37,8 +39,30 @@ public record ListedInstance(
     public record OverrideInfo(
             InstanceStatus status, Optional<String> reason, Optional<String> changedBy, Optional<Instant> changedAt) {}
 
+    /**
+     * An operator's override of an instance's weight.
+     *
+     * @param ownWeight the weight with which the instance registered, which applies again once the override is cleared
+     * @param changedBy who set it, as in {@link OverrideInfo}
+     */
+    public record WeightInfo(
+            int ownWeight, Optional<String> reason, Optional<String> changedBy, Optional<Instant> changedAt) {}
+
     public ListedInstance {
         tags = List.copyOf(tags);
+    }
+
+    /** Creates one without a weight override. */
+    public ListedInstance(
+            Instance instance,
+            List<String> tags,
+            boolean failing,
+            Optional<String> reason,
+            long generation,
+            Optional<OverrideInfo> statusOverride,
+            Optional<Instant> failingSince,
+            Optional<Duration> lease) {
+        this(instance, tags, failing, reason, generation, statusOverride, failingSince, lease, Optional.empty());
     }
 
     /** Creates one as a node of an earlier release reports it. */
@@ -50,5 +74,10 @@ public record ListedInstance(
     /** Creates one without a generation. */
     public ListedInstance(Instance instance, List<String> tags, boolean failing, Optional<String> reason) {
         this(instance, tags, failing, reason, 0);
+    }
+
+    /** Returns the weight with which the instance registered. */
+    public int ownWeight() {
+        return weightOverride.map(WeightInfo::ownWeight).orElse(instance.weight());
     }
 }

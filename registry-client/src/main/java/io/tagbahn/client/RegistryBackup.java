@@ -2,6 +2,8 @@
 package io.tagbahn.client;
 
 import io.tagbahn.model.AdminState;
+import io.tagbahn.model.InstanceId;
+import io.tagbahn.model.NotReady;
 import io.tagbahn.model.Page;
 import io.tagbahn.model.RegisterRequest;
 import io.tagbahn.model.RegistryFault;
@@ -9,7 +11,9 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 
 /**
  * Exports and imports the state that the registry keeps on disk, apart from {@linkplain RegistryOntologies ontologies}.
@@ -48,7 +52,7 @@ public final class RegistryBackup {
     }
 
     /**
-     * Returns the status overrides of the client's namespace and, in the default namespace, all tokens. Needs an unrestricted
+     * Returns the overrides of the client's namespace and, in the default namespace, all tokens. Needs an unrestricted
      * token with every scope.
      */
     public AdminState exportAdminState() {
@@ -56,7 +60,8 @@ public final class RegistryBackup {
                 pages(cursor -> (node, context) -> node.backup().exportAdminState(cursor, context));
         return new AdminState(
                 parts.stream().flatMap(part -> part.tokens().stream()).toList(),
-                parts.stream().flatMap(part -> part.overrides().stream()).toList());
+                parts.stream().flatMap(part -> part.overrides().stream()).toList(),
+                parts.stream().flatMap(part -> part.weights().stream()).toList());
     }
 
     /** Reads all pages, from one node as long as it responds. */
@@ -77,20 +82,33 @@ public final class RegistryBackup {
     }
 
     /**
-     * Adds tokens and sets status overrides. It removes nothing, and a revoked token stays revoked. Needs an unrestricted
+     * Adds tokens and sets overrides. It removes nothing, and a revoked token stays revoked. Needs an unrestricted
      * token with every scope, even if the state is empty.
      */
     public void importAdminState(AdminState state) {
+        int longest = Math.max(
+                state.tokens().size(),
+                Math.max(state.overrides().size(), state.weights().size()));
         int from = 0;
-        int step = AdminState.PART_SIZE_MAX / 2;
+        int step = AdminState.PART_SIZE_MAX / 3;
         do {
             AdminState part = new AdminState(
                     state.tokens().stream().skip(from).limit(step).toList(),
-                    state.overrides().stream().skip(from).limit(step).toList());
+                    state.overrides().stream().skip(from).limit(step).toList(),
+                    state.weights().stream().skip(from).limit(step).toList());
             runtime.awaitWrite(
                     runtime.calls().write((node, context) -> node.backup().importAdminState(part, context)));
             from += step;
-        } while (from < Math.max(state.tokens().size(), state.overrides().size()));
+        } while (from < longest);
+        // A node of an earlier release skips the weights without an error.
+        if (!state.weights().isEmpty() && !weightedIds(exportAdminState()).containsAll(weightedIds(state))) {
+            throw new NotReady(
+                    "the weight overrides were not stored; they need all nodes to be upgraded", Optional.empty());
+        }
+    }
+
+    private static Set<InstanceId> weightedIds(AdminState state) {
+        return state.weights().stream().map(AdminState.OverriddenWeight::id).collect(Collectors.toSet());
     }
 
     /**

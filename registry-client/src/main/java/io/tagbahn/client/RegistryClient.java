@@ -525,6 +525,25 @@ public final class RegistryClient implements AutoCloseable {
         return runtime.calls().write((node, context) -> node.setStatus(instance, status, reason, context));
     }
 
+    /**
+     * Overrides an instance's weight, even after it registers again. An instance of weight 0 gets no calls.
+     *
+     * @param weight 0 to 65535, or empty to clear the override
+     * @throws RegistryException {@code NotFound} if the instance is not registered; {@code NotReady} until all nodes support weights
+     */
+    public void setWeight(InstanceId instance, OptionalInt weight, Optional<String> reason) {
+        runtime.awaitWrite(weightSet(instance, weight, reason));
+    }
+
+    /** Asynchronous version of {@link #setWeight}. */
+    public CompletionStage<Void> setWeightAsync(InstanceId instance, OptionalInt weight, Optional<String> reason) {
+        return runtime.callbacks().on(weightSet(instance, weight, reason));
+    }
+
+    private CompletableFuture<Void> weightSet(InstanceId instance, OptionalInt weight, Optional<String> reason) {
+        return runtime.calls().write((node, context) -> node.setWeight(instance, weight, reason, context));
+    }
+
     // ------------------------------------------------------------ cluster
 
     /** Returns the cluster's members as seen by the responding node. */

@@ -37,6 +37,9 @@ interface RegistryNode {
     CompletionStage<Void> setStatus(
             InstanceId instance, InstanceStatus status, Optional<String> reason, CallContext context);
 
+    CompletionStage<Void> setWeight(
+            InstanceId instance, OptionalInt weight, Optional<String> reason, CallContext context);
+
     CompletionStage<ServicePeers> discover(ServiceName name, CallContext context);
 
     CompletionStage<TagPeers> tagDiscover(List<String> tags, CallContext context);

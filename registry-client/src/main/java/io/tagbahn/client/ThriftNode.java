@@ -30,6 +30,7 @@ import io.tagbahn.thrift.HeartbeatQuery;
 import io.tagbahn.thrift.ServiceNamesQuery;
 import io.tagbahn.thrift.StatusQuery;
 import io.tagbahn.thrift.TagDiscoveryQuery;
+import io.tagbahn.thrift.WeightQuery;
 import io.tagbahn.wire.WireCluster;
 import io.tagbahn.wire.WireContext;
 import io.tagbahn.wire.WireDiscovery;
@@ -120,6 +121,15 @@ final class ThriftNode implements RegistryNode {
                 new StatusQuery(instance.value(), WireInstance.toWire(status)).setContext(WireContext.toWire(context));
         reason.ifPresent(query::setReason);
         return done("setStatus", new Discovery.setStatus_args(query), Discovery.setStatus_result::new, context);
+    }
+
+    @Override
+    public CompletionStage<Void> setWeight(
+            InstanceId instance, OptionalInt weight, Optional<String> reason, CallContext context) {
+        WeightQuery query = new WeightQuery(instance.value()).setContext(WireContext.toWire(context));
+        weight.ifPresent(query::setWeight);
+        reason.ifPresent(query::setReason);
+        return done("setWeight", new Discovery.setWeight_args(query), Discovery.setWeight_result::new, context);
     }
 
     @Override

@@ -107,6 +107,12 @@ final class InMemoryNode implements RegistryNode {
     }
 
     @Override
+    public CompletionStage<Void> setWeight(
+            InstanceId instance, OptionalInt weight, Optional<String> reason, CallContext context) {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
     public CompletionStage<ServicePeers> discover(ServiceName name, CallContext context) {
         lookups++;
         return call(context, () -> {

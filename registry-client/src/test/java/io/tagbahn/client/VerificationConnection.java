@@ -59,6 +59,12 @@ record VerificationConnection(RegistryNode to) implements RegistryNode {
     }
 
     @Override
+    public CompletionStage<Void> setWeight(
+            InstanceId instance, OptionalInt weight, Optional<String> reason, CallContext context) {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
     public CompletionStage<ServicePeers> discover(ServiceName name, CallContext context) {
         throw new UnsupportedOperationException();
     }

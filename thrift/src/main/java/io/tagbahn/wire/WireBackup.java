@@ -4,12 +4,14 @@ package io.tagbahn.wire;
 import io.tagbahn.model.AdminState;
 import io.tagbahn.model.CallContext;
 import io.tagbahn.model.InstanceId;
+import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Page;
 import io.tagbahn.model.RegisterRequest;
 import io.tagbahn.thrift.PageQuery;
 import io.tagbahn.thrift.PersistentListing;
 import io.tagbahn.thrift.RegisterQuery;
 import io.tagbahn.thrift.StatusQuery;
+import io.tagbahn.thrift.WeightQuery;
 import java.util.List;
 import java.util.Optional;
 
@@ -46,11 +48,16 @@ public final class WireBackup {
                         .setReason(override.reason()))
                 .toList();
         var wire = new io.tagbahn.thrift.AdminState(page.content().tokens(), overrides);
+        for (AdminState.OverriddenWeight override : page.content().weights()) {
+            wire.addToWeights(new WeightQuery(override.id().value())
+                    .setWeight(override.weight())
+                    .setReason(override.reason()));
+        }
         page.nextCursor().ifPresent(wire::setNextCursor);
         return wire;
     }
 
-    /** @throws io.tagbahn.model.InvalidArgument if an instance id is invalid */
+    /** @throws InvalidArgument if an instance id is invalid or a weight is missing */
     public static Page<AdminState> fromWire(io.tagbahn.thrift.AdminState wire) {
         List<AdminState.OverriddenStatus> overrides = wire.getOverrides().stream()
                 .map(query -> new AdminState.OverriddenStatus(
@@ -58,6 +65,18 @@ public final class WireBackup {
                         WireInstance.fromWire(query.getStatus()),
                         query.isSetReason() ? query.getReason() : ""))
                 .toList();
-        return new Page<>(new AdminState(wire.getTokens(), overrides), Optional.ofNullable(wire.getNextCursor()));
+        List<AdminState.OverriddenWeight> weights = wire.isSetWeights()
+                ? wire.getWeights().stream().map(WireBackup::fromWire).toList()
+                : List.of();
+        return new Page<>(
+                new AdminState(wire.getTokens(), overrides, weights), Optional.ofNullable(wire.getNextCursor()));
+    }
+
+    private static AdminState.OverriddenWeight fromWire(WeightQuery wire) {
+        if (!wire.isSetWeight()) {
+            throw new InvalidArgument("weights", "each item needs a weight; to clear an override, call setWeight");
+        }
+        return new AdminState.OverriddenWeight(
+                new InstanceId(wire.getInstanceId()), wire.getWeight(), wire.isSetReason() ? wire.getReason() : "");
     }
 }

@@ -19,6 +19,7 @@ import io.tagbahn.thrift.ListServicesResult;
 import io.tagbahn.thrift.LossInfo;
 import io.tagbahn.thrift.OverrideInfo;
 import io.tagbahn.thrift.ServiceInfo;
+import io.tagbahn.thrift.WeightInfo;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
@@ -124,6 +125,7 @@ public final class WireInventory {
                 .setReason(listed.reason().orElse(null))
                 .setGeneration(listed.generation());
         listed.statusOverride().ifPresent(override -> wire.setStatusOverride(toWire(override)));
+        listed.weightOverride().ifPresent(override -> wire.setWeightOverride(toWire(override)));
         listed.failingSince().ifPresent(since -> wire.setFailingSinceMillis(since.toEpochMilli()));
         listed.lease().ifPresent(lease -> wire.setLeaseMillis(lease.toMillis()));
         return wire;
@@ -135,6 +137,22 @@ public final class WireInventory {
                 .setChangedBy(override.changedBy().orElse(null));
         override.changedAt().ifPresent(at -> wire.setChangedAtMillis(at.toEpochMilli()));
         return wire;
+    }
+
+    private static WeightInfo toWire(ListedInstance.WeightInfo override) {
+        WeightInfo wire = new WeightInfo(override.ownWeight())
+                .setReason(override.reason().orElse(null))
+                .setChangedBy(override.changedBy().orElse(null));
+        override.changedAt().ifPresent(at -> wire.setChangedAtMillis(at.toEpochMilli()));
+        return wire;
+    }
+
+    private static ListedInstance.WeightInfo fromWire(WeightInfo wire) {
+        return new ListedInstance.WeightInfo(
+                wire.getOwnWeight(),
+                Optional.ofNullable(wire.getReason()),
+                Optional.ofNullable(wire.getChangedBy()),
+                Optional.of(Instant.ofEpochMilli(wire.getChangedAtMillis())).filter(at -> wire.isSetChangedAtMillis()));
     }
 
     private static ListedInstance.OverrideInfo fromWire(OverrideInfo wire) {
@@ -155,6 +173,7 @@ public final class WireInventory {
                 Optional.ofNullable(wire.getStatusOverride()).map(WireInventory::fromWire),
                 Optional.of(Instant.ofEpochMilli(wire.getFailingSinceMillis()))
                         .filter(since -> wire.isSetFailingSinceMillis()),
-                Optional.of(Duration.ofMillis(wire.getLeaseMillis())).filter(lease -> wire.isSetLeaseMillis()));
+                Optional.of(Duration.ofMillis(wire.getLeaseMillis())).filter(lease -> wire.isSetLeaseMillis()),
+                Optional.ofNullable(wire.getWeightOverride()).map(WireInventory::fromWire));
     }
 }

@@ -98,7 +98,13 @@ public final class DescribeCommand implements Callable<Integer> {
         add(rows, "Failing since", listed.failingSince().map(DescribeCommand::time));
         add(rows, "Override", listed.statusOverride().map(DescribeCommand::describe));
         add(rows, "Lease", listed.lease().map(lease -> lease.isZero() ? "none (persistent)" : Durations.format(lease)));
-        add(rows, "Weight", List.of(Integer.toString(instance.weight())));
+        add(
+                rows,
+                "Weight",
+                List.of(instance.weight()
+                        + listed.weightOverride().map(DescribeCommand::describe).orElse("")));
+        listed.weightOverride()
+                .ifPresent(override -> add(rows, "Own weight", List.of(Integer.toString(override.ownWeight()))));
         add(rows, "Node", instance.locality().node());
         add(rows, "Zone", instance.locality().zone());
         add(rows, "Region", instance.locality().region());
@@ -130,9 +136,17 @@ public final class DescribeCommand implements Callable<Integer> {
 
     private static String describe(ListedInstance.OverrideInfo override) {
         return InstancesCommand.word(override.status())
-                + override.changedAt().map(at -> " since " + time(at)).orElse("")
-                + override.changedBy().map(author -> ", set by " + author).orElse("")
-                + override.reason().map(reason -> ": " + reason).orElse("");
+                + origin(override.changedAt(), override.changedBy(), override.reason());
+    }
+
+    private static String describe(ListedInstance.WeightInfo override) {
+        return origin(override.changedAt(), override.changedBy(), override.reason());
+    }
+
+    private static String origin(Optional<Instant> changedAt, Optional<String> changedBy, Optional<String> reason) {
+        return changedAt.map(at -> " since " + time(at)).orElse("")
+                + changedBy.map(author -> ", set by " + author).orElse("")
+                + reason.map(text -> ": " + text).orElse("");
     }
 
     private static String describe(HealthCheck check) {

@@ -162,6 +162,11 @@ record DiscoveryReport(List<Found> matches, DegradedReason degradedReason, List<
         };
     }
 
+    /** Returns the text to append to an instance whose weight is not the default. */
+    static String weightNote(Instance instance) {
+        return instance.weight() == Instance.WEIGHT_DEFAULT ? "" : "  weight " + instance.weight();
+    }
+
     static String steps(int distance) {
         return distance == 0 ? "" : distance == 1 ? ", 1 step" : ", " + distance + " steps";
     }
@@ -175,7 +180,7 @@ record DiscoveryReport(List<Found> matches, DegradedReason degradedReason, List<
             rows.add(List.of(
                     "  " + instance.address(),
                     instance.id().value(),
-                    instance.locality().zone().map(zone -> "zone " + zone).orElse(""),
+                    (instance.locality().zone().map(zone -> "zone " + zone).orElse("") + weightNote(instance)).strip(),
                     instance.namespace().equals(requested) ? "" : "namespace " + instance.namespace()));
         }
         Table.print(out, rows);

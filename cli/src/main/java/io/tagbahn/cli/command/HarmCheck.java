@@ -42,13 +42,17 @@ final class HarmCheck {
     /** The reasons why further callers may be harmed. */
     private final List<String> unknown = new ArrayList<>();
 
+    boolean isRequired() {
+        return ifSafe;
+    }
+
     /** Warns of the harm of taking an instance out of lookups, and returns whether the change may go ahead. */
     boolean allows(Environment environment, RegistryClient client, InstanceId instance) {
         find(client, Optional.empty(), List.of(instance), row -> true);
         return report(environment);
     }
 
-    /** @param isComplete whether these are known to be all instances of the service */
+    /** @param isComplete whether these are known to be all selected instances of the service */
     boolean allows(
             Environment environment,
             RegistryClient client,
@@ -59,7 +63,7 @@ final class HarmCheck {
             unknown.add("some nodes did not list the instances");
         }
         if (instances.size() > CallersQuery.WITHOUT_MAX) {
-            // This overestimates the harm to callers whose namespace has a fallback.
+            // This overestimates the harm to callers whose namespace has a fallback, or if other instances remain.
             find(
                     client,
                     Optional.of(service.value()),

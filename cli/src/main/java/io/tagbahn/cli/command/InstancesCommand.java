@@ -15,14 +15,10 @@ import io.tagbahn.model.InstancesPage;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.ListedInstance;
 import io.tagbahn.model.ServiceName;
-import io.tagbahn.model.Tag;
-import io.tagbahn.model.Where;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
@@ -93,18 +89,14 @@ public final class InstancesCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         InstanceSelector selector = selector();
-        Where where = where();
-        Optional<String> tag = where.tag().map(Tag::spelling);
+        InstanceConditions where = InstanceConditions.parse(conditions);
         List<ListedInstance> instances = new ArrayList<>();
         List<DegradedReason> reasons = new ArrayList<>();
         scope.forEach(registry, environment, (namespace, client) -> {
             Optional<String> cursor = Optional.empty();
             do {
                 InstancesPage page = client.inventory().instances(selector, cursor);
-                page.instances().stream()
-                        .filter(listed -> where.accepts(listed.instance()))
-                        .filter(listed -> tag.isEmpty() || carries(listed, tag.get()))
-                        .forEach(instances::add);
+                page.instances().stream().filter(where::accepts).forEach(instances::add);
                 reasons.add(page.degradedReason());
                 cursor = page.nextCursor();
             } while (cursor.isPresent());
@@ -121,9 +113,14 @@ public final class InstancesCommand implements Callable<Integer> {
                             : "no instance matches");
         } else {
             List<List<String>> rows = new ArrayList<>();
-            rows.add(scope.header("SERVICE", "ID", "ADDRESS", "ZONE", "STATUS", "REASON"));
+            boolean showsWeights = instances.stream().anyMatch(InstancesCommand::hasNotableWeight);
+            rows.add(
+                    showsWeights
+                            ? scope.header("SERVICE", "ID", "ADDRESS", "ZONE", "STATUS", "WEIGHT", "REASON")
+                            : scope.header("SERVICE", "ID", "ADDRESS", "ZONE", "STATUS", "REASON"));
             instances.forEach(listed -> rows.add(ListingScope.row(
-                    Optional.of(listed.instance().namespace()).filter(name -> scope.isAll()), toRow(listed))));
+                    Optional.of(listed.instance().namespace()).filter(name -> scope.isAll()),
+                    toRow(listed, showsWeights))));
             Table.print(environment.out(), rows);
         }
         DiscoveryReport.warnIfDegraded(
@@ -138,30 +135,6 @@ public final class InstancesCommand implements Callable<Integer> {
                 Subject.of(serviceArgument, "--service", service).map(ServiceName::new),
                 word.filter(text -> !text.equals(FAILING)).map(InstancesCommand::parse),
                 word.filter(FAILING::equals).isPresent());
-    }
-
-    private Where where() {
-        Map<String, String> values = new HashMap<>();
-        for (String condition : conditions) {
-            String[] parts = condition.split("=", 2);
-            if (parts.length < 2) {
-                throw new InvalidArgument("--where", "expected KEY=VALUE, got '" + condition + "'");
-            }
-            if (values.put(parts[0], parts[1]) != null) {
-                throw new InvalidArgument("--where", "has the key '" + parts[0] + "' twice; give each key once");
-            }
-        }
-        try {
-            return new Where(values);
-        } catch (InvalidArgument e) {
-            throw e.at("--" + e.field());
-        }
-    }
-
-    /** As in lookups, the service name counts as a tag. */
-    private static boolean carries(ListedInstance listed, String tag) {
-        return listed.tags().contains(tag)
-                || listed.instance().serviceName().value().equals(tag);
     }
 
     private static InstanceStatus parse(String word) {
@@ -180,15 +153,26 @@ public final class InstancesCommand implements Callable<Integer> {
         return status.name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
-    private static List<String> toRow(ListedInstance listed) {
+    private static boolean hasNotableWeight(ListedInstance listed) {
+        return listed.instance().weight() != Instance.WEIGHT_DEFAULT
+                || listed.weightOverride().isPresent();
+    }
+
+    private static List<String> toRow(ListedInstance listed, boolean showsWeight) {
         Instance instance = listed.instance();
-        return List.of(
+        List<String> row = new ArrayList<>(List.of(
                 instance.serviceName().value(),
                 instance.id().value(),
                 instance.address().toString(),
                 instance.locality().zone().orElse("-"),
-                statusWord(listed),
-                listed.reason().orElse(""));
+                statusWord(listed)));
+        if (showsWeight) {
+            row.add(Integer.toString(instance.weight()));
+        }
+        row.add(listed.reason()
+                .or(() -> listed.weightOverride().flatMap(ListedInstance.WeightInfo::reason))
+                .orElse(""));
+        return row;
     }
 
     private JsonObject toJson(ListedInstance listed) {

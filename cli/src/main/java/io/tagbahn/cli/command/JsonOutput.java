@@ -108,6 +108,9 @@ final class JsonOutput {
         document.add(
                 "statusOverride",
                 listed.statusOverride().<JsonElement>map(JsonOutput::of).orElse(JsonNull.INSTANCE));
+        document.add(
+                "weightOverride",
+                listed.weightOverride().<JsonElement>map(JsonOutput::of).orElse(JsonNull.INSTANCE));
         document.addProperty(
                 "failingSinceMillis",
                 listed.failingSince().map(Instant::toEpochMilli).orElse(null));
@@ -117,6 +120,17 @@ final class JsonOutput {
     private static JsonObject of(ListedInstance.OverrideInfo override) {
         JsonObject document = new JsonObject();
         document.addProperty("status", override.status().name());
+        document.add("reason", text(override.reason()));
+        document.add("changedBy", text(override.changedBy()));
+        document.addProperty(
+                "changedAtMillis",
+                override.changedAt().map(Instant::toEpochMilli).orElse(null));
+        return document;
+    }
+
+    private static JsonObject of(ListedInstance.WeightInfo override) {
+        JsonObject document = new JsonObject();
+        document.addProperty("ownWeight", override.ownWeight());
         document.add("reason", text(override.reason()));
         document.add("changedBy", text(override.changedBy()));
         document.addProperty(

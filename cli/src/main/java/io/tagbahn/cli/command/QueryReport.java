@@ -62,6 +62,7 @@ record QueryReport(QueryResult result) implements LookupReport {
             Instance instance = each.instance();
             out.line(instance.address() + "  " + instance.id().value()
                     + instance.locality().zone().map(zone -> "  zone " + zone).orElse("")
+                    + DiscoveryReport.weightNote(instance)
                     + (instance.namespace().equals(requested) ? "" : "  namespace " + instance.namespace())
                     + labelled("  score ", each.score()) + (each.substitute() ? "  (substitute)" : ""));
             for (TermMatch match : each.matches()) {

@@ -23,6 +23,7 @@ import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Iri;
 import io.tagbahn.model.LeaseGrant;
+import io.tagbahn.model.ListedInstance;
 import io.tagbahn.model.Locality;
 import io.tagbahn.model.RegisterMode;
 import io.tagbahn.model.RegisterRequest;
@@ -323,9 +324,12 @@ public final class RegisterCommand implements Callable<Integer> {
     }
 
     private int registerOnce(RegistryClient client, Instance instance, List<Tag> all) {
+        Optional<ListedInstance> earlier = SupersededLease.find(client, instance.id());
         long start = environment.nanos().getAsLong();
         List<List<Tag>> parts = parts(all);
         LeaseGrant grant = client.advertise(part(instance, parts.get(0), RegisterMode.REPLACE, OptionalLong.empty()));
+        earlier.flatMap(listed -> SupersededLease.warning(listed, instance, grant))
+                .ifPresent(environment::printWarning);
         List<TagWarning> warnings = new ArrayList<>(grant.warnings());
         OptionalLong generation = OptionalLong.of(grant.generation());
         for (List<Tag> part : parts.subList(1, parts.size())) {

@@ -44,7 +44,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The overrides and instances named so far are those of the default namespace. Version 2 adds the definitions and overrides
  * of namespaces to the manifest, and the files {@code namespaces/NAME/instances.yaml}. It is written only if there are any, and
- * releases without namespaces refuse it.
+ * releases without namespaces refuse it. In the same way, version 3 adds weight overrides to each namespace.
  *
  * @param history the file {@code concept-history.gz}, which earlier releases neither write nor read; absent if there is no history
  * @param namespaces the default namespace first
@@ -56,6 +56,7 @@ record Snapshot(
     record Contents(
             NamespaceInfo definition,
             List<AdminState.OverriddenStatus> overrides,
+            List<AdminState.OverriddenWeight> weights,
             List<RegisterRequest> registrations) {
 
         Namespace name() {
@@ -71,7 +72,8 @@ record Snapshot(
     static final NamespaceInfo PREDEFINED = new NamespaceInfo(Namespace.DEFAULT, List.of());
 
     private static final int VERSION_WITHOUT_NAMESPACES = 1;
-    private static final int VERSION = 2;
+    private static final int VERSION_WITHOUT_WEIGHTS = 2;
+    private static final int VERSION = 3;
     private static final String MANIFEST = SnapshotArchive.MANIFEST;
     private static final String INSTANCES = "instances.yaml";
     private static final String ONTOLOGIES = "ontologies/";
@@ -84,27 +86,38 @@ record Snapshot(
             List<OverrideEntry> overrides,
             @Nullable List<NamespaceEntry> namespaces) {}
 
-    /** @param overrides absent for the default namespace */
+    /**
+     * @param overrides absent for the default namespace
+     * @param weights absent if there are none
+     */
     private record NamespaceEntry(
             String name,
             List<String> fallback,
             @Nullable Integer instancesMax,
-            @Nullable List<OverrideEntry> overrides) {}
+            @Nullable List<OverrideEntry> overrides,
+            @Nullable List<WeightEntry> weights) {}
 
     private record OntologyEntry(String iri, String mediaType) {}
 
     private record OverrideEntry(String id, String status, String reason) {}
 
+    private record WeightEntry(String id, @Nullable Integer weight, String reason) {}
+
     String summary() {
         return (namespaces.size() > 1 ? Plural.of(namespaces.size(), "namespace") + ", " : "")
                 + Plural.of(ontologies.size(), "ontology", "ontologies") + ", "
                 + Plural.of(tokens.size(), "token") + ", "
-                + Plural.of(overrideCount(), "status override") + " and "
+                + Plural.of(overrideCount(), "status override")
+                + (weightCount() > 0 ? ", " + Plural.of(weightCount(), "weight override") : "") + " and "
                 + Plural.of(registrationCount(), "persistent registration");
     }
 
     int overrideCount() {
         return namespaces.stream().mapToInt(each -> each.overrides().size()).sum();
+    }
+
+    int weightCount() {
+        return namespaces.stream().mapToInt(each -> each.weights().size()).sum();
     }
 
     int registrationCount() {
@@ -134,10 +147,20 @@ record Snapshot(
         });
     }
 
+    /** Returns the lowest version that can hold the contents. */
+    private int version() {
+        if (weightCount() > 0) {
+            return VERSION;
+        }
+        return namespaces.stream().allMatch(Contents::isPredefined)
+                ? VERSION_WITHOUT_NAMESPACES
+                : VERSION_WITHOUT_WEIGHTS;
+    }
+
     private Manifest manifest() {
-        boolean plain = namespaces.stream().allMatch(Contents::isPredefined);
+        boolean plain = version() == VERSION_WITHOUT_NAMESPACES;
         return new Manifest(
-                plain ? VERSION_WITHOUT_NAMESPACES : VERSION,
+                version(),
                 ontologies.stream()
                         .map(document -> new OntologyEntry(document.iri().value(), document.mediaType()))
                         .toList(),
@@ -152,7 +175,14 @@ record Snapshot(
                 namespace.name().name(),
                 namespace.definition().fallback().stream().map(Namespace::name).toList(),
                 limit.isPresent() ? limit.getAsInt() : null,
-                namespace.name().isDefault() ? null : overrideEntries(namespace));
+                namespace.name().isDefault() ? null : overrideEntries(namespace),
+                namespace.weights().isEmpty() ? null : weightEntries(namespace));
+    }
+
+    private static List<WeightEntry> weightEntries(Contents namespace) {
+        return namespace.weights().stream()
+                .map(override -> new WeightEntry(override.id().value(), override.weight(), override.reason()))
+                .toList();
     }
 
     private static List<OverrideEntry> overrideEntries(Contents namespace) {
@@ -206,7 +236,7 @@ record Snapshot(
                                 new String(present(entries.get(MANIFEST), MANIFEST), StandardCharsets.UTF_8),
                                 Manifest.class),
                 MANIFEST);
-        if (manifest.version() != VERSION_WITHOUT_NAMESPACES && manifest.version() != VERSION) {
+        if (manifest.version() < VERSION_WITHOUT_NAMESPACES || manifest.version() > VERSION) {
             throw new IOException("the snapshot has version " + manifest.version()
                     + " and this release reads versions up to " + VERSION + "; use the release that saved it");
         }
@@ -217,9 +247,9 @@ record Snapshot(
             ontologies.add(
                     OntologyFile.of(new Iri(present(entry.iri(), "iri")), mediaType, present(entries.get(name), name)));
         }
-        List<NamespaceEntry> listed = manifest.version() == VERSION || manifest.namespaces() != null
+        List<NamespaceEntry> listed = manifest.version() > VERSION_WITHOUT_NAMESPACES || manifest.namespaces() != null
                 ? all(manifest.namespaces(), "namespaces")
-                : List.of(new NamespaceEntry(Namespace.DEFAULT.name(), List.of(), null, null));
+                : List.of(new NamespaceEntry(Namespace.DEFAULT.name(), List.of(), null, null, null));
         List<Contents> namespaces = new ArrayList<>();
         for (NamespaceEntry entry : listed) {
             NamespaceInfo definition = definition(entry);
@@ -227,6 +257,7 @@ record Snapshot(
             namespaces.add(new Contents(
                     definition,
                     overrides(definition.name().isDefault() ? manifest.overrides() : entry.overrides()),
+                    entry.weights() == null ? List.of() : weights(entry.weights()),
                     InstancesReader.read(TextFile.decode(file, present(entries.get(file), file)))));
         }
         checkConsistent(namespaces);
@@ -252,6 +283,17 @@ record Snapshot(
                     present(entry.reason(), "reason")));
         }
         return overrides;
+    }
+
+    private static List<AdminState.OverriddenWeight> weights(List<WeightEntry> entries) throws ZipException {
+        List<AdminState.OverriddenWeight> weights = new ArrayList<>();
+        for (WeightEntry entry : all(entries, "weights")) {
+            weights.add(new AdminState.OverriddenWeight(
+                    new InstanceId(present(entry.id(), "id")),
+                    present(entry.weight(), "weight"),
+                    present(entry.reason(), "reason")));
+        }
+        return weights;
     }
 
     private static void checkConsistent(List<Contents> namespaces) throws ZipException {

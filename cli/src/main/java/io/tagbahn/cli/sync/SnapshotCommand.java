@@ -27,7 +27,7 @@ import picocli.CommandLine.Parameters;
         description = {
             "Back up and restore a cluster.",
             "",
-            "A snapshot holds the ontologies, tokens, and all namespaces with their status overrides and persistent registrations. Both commands need an unlimited token with every scope."
+            "A snapshot holds the ontologies, tokens, and all namespaces with their overrides and persistent registrations. Both commands need an unlimited token with every scope."
         })
 public final class SnapshotCommand {
 
@@ -94,7 +94,7 @@ public final class SnapshotCommand {
 
         @Option(
                 names = "--prune",
-                description = "Also delete the namespaces, ontologies, persistent registrations and status overrides"
+                description = "Also delete the namespaces, ontologies, persistent registrations and overrides"
                         + " that the snapshot lacks. Newer tokens stay valid.")
         private boolean prune;
 
@@ -149,6 +149,7 @@ public final class SnapshotCommand {
         document.addProperty("ontologies", snapshot.ontologies().size());
         document.addProperty("tokens", snapshot.tokens().size());
         document.addProperty("statusOverrides", snapshot.overrideCount());
+        document.addProperty("weightOverrides", snapshot.weightCount());
         document.addProperty("persistentRegistrations", snapshot.registrationCount());
         return document;
     }

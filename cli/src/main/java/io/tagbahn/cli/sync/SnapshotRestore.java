@@ -10,6 +10,7 @@ import io.tagbahn.concurrent.BulkWrites;
 import io.tagbahn.concurrent.Futures;
 import io.tagbahn.model.AdminState;
 import io.tagbahn.model.AdminState.OverriddenStatus;
+import io.tagbahn.model.AdminState.OverriddenWeight;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InstanceStatus;
 import io.tagbahn.model.InvalidArgument;
@@ -30,6 +31,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -52,7 +54,11 @@ final class SnapshotRestore {
     }
 
     /** How a namespace differs from the snapshot. */
-    private record Difference(Contents wanted, Reconciliation registrations, List<InstanceId> surplusOverrides) {}
+    private record Difference(
+            Contents wanted,
+            Reconciliation registrations,
+            List<InstanceId> surplusOverrides,
+            List<InstanceId> surplusWeights) {}
 
     private final Snapshot snapshot;
     private final Surplus surplus;
@@ -236,18 +242,20 @@ final class SnapshotRestore {
     // ------------------------------------------------------------ the contents of a namespace
 
     private Difference compare(Contents wanted) {
-        Set<InstanceId> overridden =
-                wanted.overrides().stream().map(OverriddenStatus::id).collect(Collectors.toSet());
-        return SnapshotSave.in(
-                client,
-                wanted.name(),
-                scoped -> new Difference(
-                        wanted,
-                        Reconciliation.of(scoped, wanted.registrations()),
-                        scoped.backup().exportAdminState().overrides().stream()
-                                .map(OverriddenStatus::id)
-                                .filter(id -> !overridden.contains(id))
-                                .toList()));
+        return SnapshotSave.in(client, wanted.name(), scoped -> {
+            Reconciliation registrations = Reconciliation.of(scoped, wanted.registrations());
+            AdminState stored = scoped.backup().exportAdminState();
+            return new Difference(
+                    wanted,
+                    registrations,
+                    idsExcept(stored.overrides(), wanted.overrides(), OverriddenStatus::id),
+                    idsExcept(stored.weights(), wanted.weights(), OverriddenWeight::id));
+        });
+    }
+
+    private static <T> List<InstanceId> idsExcept(List<T> items, List<T> excluded, Function<T, InstanceId> idOf) {
+        Set<InstanceId> excludedIds = excluded.stream().map(idOf).collect(Collectors.toSet());
+        return items.stream().map(idOf).filter(id -> !excludedIds.contains(id)).toList();
     }
 
     /** Overrides are set first and cleared last, so that no drained instance gets traffic in between. */
@@ -261,8 +269,10 @@ final class SnapshotRestore {
                     overrides.stream().map(OverriddenStatus::id).collect(Collectors.toCollection(HashSet::new));
             writeAll(overrides, override, each -> "restore " + describe("status override", each.id(), namespace))
                     .forEach(written -> unprotected.remove(written.id()));
+            unprotected.addAll(restoreWeights(scoped, difference.wanted()));
             register(scoped, namespace, difference.registrations().writes(), unprotected);
             deregister(scoped, namespace, difference.registrations().unlisted());
+            clearWeights(scoped, namespace, difference.surplusWeights());
             List<OverriddenStatus> cleared = new ArrayList<>();
             for (InstanceId id : difference.surplusOverrides()) {
                 if (deletes(describe("status override", id, namespace))) {
@@ -273,7 +283,25 @@ final class SnapshotRestore {
         });
     }
 
-    /** @param unprotected the instances whose status override is missing */
+    /** Returns the instances whose weight the cluster rejected. */
+    private List<InstanceId> restoreWeights(RegistryClient scoped, Contents wanted) {
+        List<OverriddenWeight> written = writeAll(
+                wanted.weights(),
+                weights -> scoped.backup().importAdminState(new AdminState(List.of(), List.of(), weights)),
+                each -> "restore " + describe("weight override", each.id(), wanted.name()));
+        return idsExcept(wanted.weights(), written, OverriddenWeight::id);
+    }
+
+    private void clearWeights(RegistryClient scoped, Namespace namespace, List<InstanceId> ids) {
+        for (InstanceId id : ids) {
+            String item = describe("weight override", id, namespace);
+            if (deletes(item)) {
+                attempt("delete " + item, () -> scoped.setWeight(id, OptionalInt.empty(), Optional.empty()));
+            }
+        }
+    }
+
+    /** @param unprotected the instances that lack one of their overrides */
     private void register(
             RegistryClient scoped, Namespace namespace, List<RegisterRequest> requests, Set<InstanceId> unprotected) {
         writeEach(

@@ -86,7 +86,10 @@ final class SnapshotSave {
                         ? ofDefault
                         : scoped.backup().exportAdminState();
                 return new Contents(
-                        definition, admin.overrides(), scoped.backup().persistentRegistrations());
+                        definition,
+                        admin.overrides(),
+                        admin.weights(),
+                        scoped.backup().persistentRegistrations());
             }));
         } catch (NotFound e) {
             return Optional.empty();
@@ -101,6 +104,7 @@ final class SnapshotSave {
         return new Contents(
                 new NamespaceInfo(definition.name(), fallback, definition.instancesMax()),
                 contents.overrides(),
+                contents.weights(),
                 contents.registrations());
     }
 

@@ -5,6 +5,7 @@ import io.tagbahn.client.ClientState;
 import io.tagbahn.client.Registration;
 import io.tagbahn.client.RegistryClient;
 import io.tagbahn.model.AdminState.OverriddenStatus;
+import io.tagbahn.model.AdminState.OverriddenWeight;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InstanceStatus;
 import io.tagbahn.model.InvalidArgument;
@@ -12,13 +13,19 @@ import io.tagbahn.model.NotFound;
 import io.tagbahn.model.Unauthorized;
 import io.tagbahn.model.Unreachable;
 import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.function.Supplier;
 
 /**
  * What a node held when a test or a class began. Other clients' leases are left out, because an application that outlives
  * the test must stay registered.
  */
-record Baseline(List<Registration> registrations, List<InstanceId> persistent, List<InstanceId> overridden) {
+record Baseline(
+        List<Registration> registrations,
+        List<InstanceId> persistent,
+        List<InstanceId> overridden,
+        List<InstanceId> weighted) {
 
     static Baseline of(RegistryClient client) {
         return new Baseline(
@@ -28,6 +35,9 @@ record Baseline(List<Registration> registrations, List<InstanceId> persistent, L
                         .toList()),
                 ifPossible(() -> client.backup().exportAdminState().overrides().stream()
                         .map(OverriddenStatus::id)
+                        .toList()),
+                ifPossible(() -> client.backup().exportAdminState().weights().stream()
+                        .map(OverriddenWeight::id)
                         .toList()));
     }
 
@@ -45,6 +55,7 @@ record Baseline(List<Registration> registrations, List<InstanceId> persistent, L
         Baseline now = of(client);
         added(registrations, now.registrations).forEach(Registration::close);
         added(overridden, now.overridden).forEach(id -> client.setStatus(id, InstanceStatus.UP));
+        added(weighted, now.weighted).forEach(id -> client.setWeight(id, OptionalInt.empty(), Optional.empty()));
         added(persistent, now.persistent).forEach(client::deregister);
         ClientState.clearCache(client);
     }

@@ -41,7 +41,7 @@ import org.junit.platform.commons.support.AnnotationSupport;
  * {@code TagbahnExtension} and {@link RegistryClient}.
  *
  * <p>After each test on a shared node, the extension starts the node if it is stopped, and closes the registrations that the
- * test made through {@link #client()}. It also removes new persistent registrations and status overrides from the client's
+ * test made through {@link #client()}. It also removes new persistent registrations and overrides from the client's
  * namespace. What {@code @BeforeAll} adds lasts until the end of the class. Taxonomies and other clients' leases remain.
  *
  * <p>The node has its own class loader, so it does not depend on the application's libraries. It logs through the

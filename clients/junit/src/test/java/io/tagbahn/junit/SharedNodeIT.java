@@ -10,6 +10,8 @@ import io.tagbahn.model.InstanceSelector;
 import io.tagbahn.model.InstanceStatus;
 import io.tagbahn.model.ServiceName;
 import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -47,7 +49,10 @@ class SharedNodeIT {
                     .containsExactlyInAnyOrder("checkout", "catalog");
 
             var cards = client.register("cards", "127.0.0.1:9001");
-            assertThat(client.discover("cards").instances()).hasSize(1);
+            assertThat(client.discover("cards").instances())
+                    .extracting(Instance::weight)
+                    .containsExactly(Instance.WEIGHT_DEFAULT);
+            client.setWeight(cards.id(), OptionalInt.of(5), Optional.empty());
             client.setStatus(cards.id(), InstanceStatus.OUT_OF_SERVICE);
             client.registerPersistent(
                     Instance.of(new ServiceName("orders-db"), HostPort.parse("127.0.0.1:5432")), List.of());

@@ -376,6 +376,11 @@ final class InProcessReplica implements Replica {
     }
 
     @Override
+    public CompletionStage<StatusOverride> overrideWithWeight(InstanceId instance, long deadlineNanos) {
+        return override(instance, deadlineNanos);
+    }
+
+    @Override
     public CompletionStage<Boolean> storeOverride(InstanceId instance, StatusOverride override, long deadlineNanos) {
         return local.storeOverride(instance, override, deadlineNanos);
     }

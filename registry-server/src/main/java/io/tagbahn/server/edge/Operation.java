@@ -16,6 +16,7 @@ public enum Operation {
     HEARTBEAT("heartbeat", Criticality.CRITICAL, true),
     DEREGISTER("deregister", Criticality.CRITICAL, true),
     SET_STATUS("setStatus", Criticality.CRITICAL, true),
+    SET_WEIGHT("setWeight", Criticality.CRITICAL, true),
     CREATE_TOKEN("createToken", Criticality.CRITICAL, true),
     REVOKE_TOKEN("revokeToken", Criticality.CRITICAL, true),
 

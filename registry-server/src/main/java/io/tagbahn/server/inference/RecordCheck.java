@@ -278,7 +278,9 @@ final class RecordCheck {
         List<InstanceView> used = new ArrayList<>();
         for (Change.RecordCopy record : batch.present()) {
             InstanceView ofRecord = new InstanceView(
-                            context.local().imported().shown(record.instance()),
+                            record.override()
+                                    .weight()
+                                    .applyTo(context.local().imported().shown(record.instance())),
                             ContentHash.fingerprint(record.instance(), record.entries())
                                     .hash())
                     .plain();

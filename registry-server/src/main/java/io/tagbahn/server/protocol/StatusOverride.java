@@ -2,18 +2,24 @@
 package io.tagbahn.server.protocol;
 
 import io.tagbahn.model.InstanceStatus;
+import java.util.Comparator;
 
 /**
- * An operator's versioned override of an instance's status.
+ * An operator's versioned override of an instance's status, together with the override of its weight. The two parts are
+ * stored and replicated as one, but each has its own version, so that a change of one never undoes a change of the other.
  *
  * @param status {@link InstanceStatus#UP} clears an earlier override
  * @param version the higher one wins, whatever the order of delivery; 0 if none was ever set
  * @param author who set it; empty if that is unknown. Nodes of earlier releases drop it, so it never decides a merge
  */
-public record StatusOverride(InstanceStatus status, String reason, long version, String author) {
+public record StatusOverride(InstanceStatus status, String reason, long version, String author, WeightOverride weight) {
 
     /** No override. */
     public static final StatusOverride NONE = new StatusOverride(InstanceStatus.UP, "", 0);
+
+    private static final Comparator<StatusOverride> PRECEDENCE = Comparator.comparingLong(StatusOverride::version)
+            .thenComparing(StatusOverride::status)
+            .thenComparing(StatusOverride::reason);
 
     public StatusOverride {
         if (version < 0) {
@@ -24,5 +30,48 @@ public record StatusOverride(InstanceStatus status, String reason, long version,
     /** Creates an override of an unknown author. */
     public StatusOverride(InstanceStatus status, String reason, long version) {
         this(status, reason, version, "");
+    }
+
+    /** Creates an override of the status alone. */
+    public StatusOverride(InstanceStatus status, String reason, long version, String author) {
+        this(status, reason, version, author, WeightOverride.NONE);
+    }
+
+    public StatusOverride withWeight(WeightOverride newWeight) {
+        return newWeight.equals(weight) ? this : new StatusOverride(status, reason, version, author, newWeight);
+    }
+
+    /** Returns true if the status or the weight is overridden. */
+    public boolean isInEffect() {
+        return status != InstanceStatus.UP || weight.isSet();
+    }
+
+    /** Returns the version of the part that changed last, or 0 if neither was ever set. */
+    public long latestVersion() {
+        return Math.max(version, weight.version());
+    }
+
+    /** Returns the newer status and the newer weight of two copies. */
+    public StatusOverride merge(StatusOverride other) {
+        int order = PRECEDENCE.compare(other, this);
+        // A copy that came through an earlier release has lost its author.
+        boolean takesStatus = other.version > 0 && (order > 0 || (order == 0 && author.isEmpty()));
+        boolean takesWeight = WeightOverride.PRECEDENCE.compare(other.weight, weight) > 0;
+        return (takesStatus ? other : this).withWeight(takesWeight ? other.weight : weight);
+    }
+
+    /** Returns true if the same write is in effect in both copies, for the status or for the weight. */
+    public boolean sharesWriteWith(StatusOverride other) {
+        return (status != InstanceStatus.UP && PRECEDENCE.compare(this, other) == 0)
+                || (weight.isSet() && weight.equals(other.weight));
+    }
+
+    /** Returns a copy in which each part that is in effect is cleared, at this version or a later one. */
+    public StatusOverride cleared(long versionMin) {
+        StatusOverride up = status == InstanceStatus.UP
+                ? this
+                : new StatusOverride(InstanceStatus.UP, "", Math.max(version + 1, versionMin));
+        return up.withWeight(
+                weight.isSet() ? WeightOverride.cleared(Math.max(weight.version() + 1, versionMin)) : weight);
     }
 }

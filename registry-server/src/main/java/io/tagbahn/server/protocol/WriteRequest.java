@@ -33,11 +33,32 @@ public sealed interface WriteRequest {
     }
 
     /** Sets a status override. Sent only to and by nodes of older versions. */
-    record StatusChange(InstanceId id, InstanceStatus status, String reason, String author) implements WriteRequest {
+    record StatusChange(InstanceId id, InstanceStatus status, String reason, String author)
+            implements WriteRequest, OverrideChange {
 
         /** Creates the change that a node of an earlier release sends, which has no author. */
         public StatusChange(InstanceId id, InstanceStatus status, String reason) {
             this(id, status, reason, "");
+        }
+
+        @Override
+        public String subject() {
+            return "status";
+        }
+
+        @Override
+        public String valueText() {
+            return status.name();
+        }
+
+        @Override
+        public StatusOverride at(long version) {
+            return new StatusOverride(status, reason, version, author);
+        }
+
+        @Override
+        public boolean sets() {
+            return status != InstanceStatus.UP;
         }
     }
 }

@@ -9,6 +9,7 @@ import io.tagbahn.server.protocol.InstanceDigest;
 import io.tagbahn.server.protocol.OverrideCopy;
 import io.tagbahn.server.protocol.PersistentCopy;
 import io.tagbahn.server.protocol.StatusOverride;
+import io.tagbahn.server.protocol.WeightOverride;
 import io.tagbahn.server.store.InstanceView;
 import io.tagbahn.server.store.Utf8;
 import java.util.List;
@@ -58,7 +59,13 @@ public final class BatchLimits {
     }
 
     private static long bytesOf(StatusOverride override) {
-        return TEXT_BYTES + Utf8.length(override.reason());
+        return TEXT_BYTES + Utf8.length(override.reason()) + bytesOf(override.weight());
+    }
+
+    private static long bytesOf(WeightOverride weight) {
+        return weight.version() == 0
+                ? 0
+                : 4 * Long.BYTES + 2 * TEXT_BYTES + Utf8.length(weight.reason()) + Utf8.length(weight.author());
     }
 
     private static long bytesOf(HealthVerdict verdict) {
@@ -83,7 +90,10 @@ public final class BatchLimits {
 
     /** Returns an upper bound on the encoded size of a status override. */
     public static long bytesOf(OverrideCopy copy) {
-        return bytesOf(copy.id()) + Utf8.length(copy.override().reason()) + 4 * Long.BYTES;
+        return bytesOf(copy.id())
+                + Utf8.length(copy.override().reason())
+                + bytesOf(copy.override().weight())
+                + 4 * Long.BYTES;
     }
 
     /** Returns an upper bound on the encoded size of an instance digest. */

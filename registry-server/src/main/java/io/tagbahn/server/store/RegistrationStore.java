@@ -17,6 +17,7 @@ import io.tagbahn.server.protocol.HealthVerdict;
 import io.tagbahn.server.protocol.OverrideCopy;
 import io.tagbahn.server.protocol.RegisterCommand;
 import io.tagbahn.server.protocol.StatusOverride;
+import io.tagbahn.server.protocol.WriteRequest;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -264,11 +265,12 @@ public final class RegistrationStore {
     public void setStatus(InstanceId id, InstanceStatus status, String reason, String author, Now now) {
         StoredInstance stored = state.find(id);
         StatusOverride newest = state.overrides.newest(id);
+        var change = new WriteRequest.StatusChange(id, status, reason, author);
         if (stored == null || !stored.isHome()) {
-            StatusOverrides.checkUnregistered(id, newest, status);
+            StatusOverrides.checkUnregistered(change, newest);
         }
-        state.overrides.checkLimit(id, status);
-        StatusOverride override = new StatusOverride(status, reason, state.clock.after(newest.version(), now), author);
+        state.overrides.checkLimit(change);
+        StatusOverride override = change.at(state.clock.after(newest.version(), now));
         state.overrides.merge(new OverrideCopy(id, override, 0), now);
     }
 

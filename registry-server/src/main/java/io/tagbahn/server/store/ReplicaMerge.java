@@ -235,7 +235,9 @@ final class ReplicaMerge {
     }
 
     private void mergeOverride(InstanceId id, StatusOverride override, Now now) {
-        if (override.version() > state.overrides.newest(id).version()) {
+        StatusOverride known = state.overrides.newest(id);
+        if (override.version() > known.version()
+                || override.weight().version() > known.weight().version()) {
             state.overrides.merge(new OverrideCopy(id, override, 0), now);
         }
     }

@@ -7,8 +7,10 @@ import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Namespace;
 import io.tagbahn.model.NotFound;
 import io.tagbahn.model.StoreKeys;
+import io.tagbahn.server.protocol.OverrideChange;
 import io.tagbahn.server.protocol.OverrideCopy;
 import io.tagbahn.server.protocol.StatusOverride;
+import io.tagbahn.server.protocol.WeightOverride;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -18,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
@@ -26,7 +29,7 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
- * The status overrides of the whole cluster: a last-writer-wins map that every node keeps in full. Confined to the
+ * The status and weight overrides of the whole cluster: a last-writer-wins map that every node keeps in full. Confined to the
  * store's writer.
  *
  * <p>A cleared override stays as a tombstone, so that a node which missed the clearing cannot restore it. Tombstones
@@ -40,12 +43,8 @@ public final class StatusOverrides {
     /** Caps the absence that a file or another node reports, so that it fits into nanoseconds. */
     private static final long ABSENT_MILLIS_MAX = Duration.ofDays(3_650).toMillis();
 
-    private static final Comparator<StatusOverride> PRECEDENCE = Comparator.comparingLong(StatusOverride::version)
-            .thenComparing(StatusOverride::status)
-            .thenComparing(StatusOverride::reason);
-
     private static final Comparator<Entry> OLDEST_FIRST = Comparator.comparingLong(
-                    (Entry entry) -> entry.override().version())
+                    (Entry entry) -> entry.override().latestVersion())
             .thenComparing(Entry::id);
 
     /** A namespace loses a tombstone only while no other has more. The outcome does not depend on the order of merges. */
@@ -57,12 +56,19 @@ public final class StatusOverrides {
     private record Entry(InstanceId id, StatusOverride override, long seenNanos) {
 
         boolean isCleared() {
-            return override.status() == InstanceStatus.UP;
+            return !override.isInEffect();
         }
 
         long hash() {
             long hash = ContentHash.mixed(ContentHash.of(id.value()), override.version());
-            return ContentHash.mixed(hash, ContentHash.of(override.status() + override.reason()));
+            hash = ContentHash.mixed(hash, ContentHash.of(override.status() + override.reason()));
+            WeightOverride weight = override.weight();
+            if (weight.version() == 0) {
+                return hash; // as in the releases that have no weight overrides
+            }
+            hash = ContentHash.mixed(
+                    ContentHash.mixed(hash, weight.version()), weight.value().orElse(-1));
+            return ContentHash.mixed(hash, ContentHash.of(weight.reason()));
         }
     }
 
@@ -113,15 +119,15 @@ public final class StatusOverrides {
     }
 
     /**
-     * Checks that an instance which is not registered may get this status. Clearing twice is allowed, so that a caller
+     * Checks that an instance which is not registered may get this change. Clearing twice is allowed, so that a caller
      * can repeat a call that failed halfway.
      *
      * @param newest the instance's current override
      * @throws NotFound if it may not
      */
-    public static void checkUnregistered(InstanceId id, StatusOverride newest, InstanceStatus status) {
-        if (newest.version() == 0 || (newest.status() == InstanceStatus.UP && status != InstanceStatus.UP)) {
-            throw new NotFound("instance " + id + " is not registered");
+    public static void checkUnregistered(OverrideChange change, StatusOverride newest) {
+        if (newest.latestVersion() == 0 || (!newest.isInEffect() && change.sets())) {
+            throw new NotFound("instance " + change.id() + " is not registered");
         }
     }
 
@@ -131,35 +137,34 @@ public final class StatusOverrides {
      *
      * @throws InvalidArgument if the write would exceed the limit on overrides
      */
-    public void checkLimit(InstanceId id, InstanceStatus status) {
-        boolean adds = status != InstanceStatus.UP && newest(id).status() == InstanceStatus.UP;
+    public void checkLimit(OverrideChange change) {
+        InstanceId id = change.id();
+        boolean adds = change.sets() && !newest(id).isInEffect();
         if (adds && inEffect.getOrDefault(StoreKeys.namespace(id), 0) >= countMax) {
             throw new InvalidArgument(
                     "instanceId",
                     "the limit of " + countMax + " status overrides is reached in this namespace; set some instances"
-                            + " back to UP or raise limits.operator-statuses");
+                            + " back to UP and clear their weights, or raise limits.operator-statuses");
         }
     }
 
-    /** Stores a copy unless a newer one is known. Of equal copies, the shorter absence counts. */
+    /** Stores each part of a copy unless a newer one is known. Of equal copies, the shorter absence counts. */
     public void merge(OverrideCopy copy, Now now) {
         InstanceId id = copy.id();
         StatusOverride override = copy.override().status() == InstanceStatus.UP
                 ? new StatusOverride(InstanceStatus.UP, "", copy.override().version())
+                        .withWeight(copy.override().weight())
                 : copy.override();
         long absentMillis = Math.max(0, Math.min(ABSENT_MILLIS_MAX, copy.absentMillis()));
         long seenNanos = now.nanos() - Duration.ofMillis(absentMillis).toNanos();
-        int order = PRECEDENCE.compare(override, newest(id));
-        if (order == 0) {
+        StatusOverride known = newest(id);
+        if (override.sharesWriteWith(known)) {
             seen(id, seenNanos);
-            Entry known = entries.get(id);
-            if (known != null
-                    && known.override().author().isEmpty()
-                    && !override.author().isEmpty()) {
-                put(new Entry(id, override, known.seenNanos())); // The first copy came through an earlier release.
-            }
-        } else if (order > 0 && override.version() > 0) {
-            put(new Entry(id, override, seenNanos));
+            seenNanos = Objects.requireNonNull(entries.get(id)).seenNanos();
+        }
+        StatusOverride merged = known.merge(override);
+        if (!merged.equals(known)) {
+            put(new Entry(id, merged, seenNanos));
         }
     }
 
@@ -261,7 +266,8 @@ public final class StatusOverrides {
                     override.reason(),
                     override.version(),
                     goneSince,
-                    override.author()));
+                    override.author(),
+                    override.weight()));
         }
         return all;
     }
@@ -271,7 +277,7 @@ public final class StatusOverrides {
         for (OperatorStatus saved : persisted) {
             long absentMillis = now.epochMillis() - saved.goneSinceEpochMillis().orElse(now.epochMillis());
             StatusOverride override =
-                    new StatusOverride(saved.status(), saved.reason(), saved.version(), saved.author());
+                    new StatusOverride(saved.status(), saved.reason(), saved.version(), saved.author(), saved.weight());
             merge(new OverrideCopy(saved.id(), override, absentMillis), now);
         }
     }

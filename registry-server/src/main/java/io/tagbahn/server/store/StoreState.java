@@ -3,7 +3,6 @@ package io.tagbahn.server.store;
 
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceId;
-import io.tagbahn.model.InstanceStatus;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Namespace;
 import io.tagbahn.model.StoreKeys;
@@ -275,7 +274,7 @@ final class StoreState {
     }
 
     private void show(StoredInstance stored, Instance instance) {
-        if (stored.change(instance, effectiveStatus(instance), imported, postings.completedWrites() + 1)) {
+        if (stored.change(instance, overrides.newest(instance.id()), imported, postings.completedWrites() + 1)) {
             if (!posting) {
                 postings.completeWrite();
             }
@@ -296,10 +295,6 @@ final class StoreState {
             stored.verdict(verdict);
             change(stored, stored.instance());
         }
-    }
-
-    private InstanceStatus effectiveStatus(Instance instance) {
-        return instance.status().stricter(overrides.newest(instance.id()).status());
     }
 
     /** Computes the change that posts an instance under exactly these entries. */

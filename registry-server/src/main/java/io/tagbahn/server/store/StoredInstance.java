@@ -7,6 +7,7 @@ import io.tagbahn.model.InstanceStatus;
 import io.tagbahn.server.protocol.Change;
 import io.tagbahn.server.protocol.HealthVerdict;
 import io.tagbahn.server.protocol.RecordFingerprint;
+import io.tagbahn.server.protocol.StatusOverride;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -102,23 +103,23 @@ final class StoredInstance implements Posting {
     }
 
     /**
-     * Sets the instance's fields and effective status. An instance that fails its health check is unavailable.
+     * Sets the instance's fields and applies its overrides. An instance that fails its health check is unavailable.
      *
      * @param write the number of the current write
      * @return whether readers see a change
      */
-    boolean change(Instance newInstance, InstanceStatus effective, ImportedCopies imported, long write) {
+    boolean change(Instance newInstance, StatusOverride override, ImportedCopies imported, long write) {
         if (!instance.equals(newInstance)) {
             imported.replace(instance, newInstance);
             instance = newInstance; // only if it differs, or the view and the slot would retain two equal copies
         }
         InstanceView present = view;
-        if (effective != InstanceStatus.UP || verdict.failing()) {
+        if (instance.status().stricter(override.status()) != InstanceStatus.UP || verdict.failing()) {
             withdraw();
             return present != null;
         }
         // The view caches an encoded form, so keep it if nothing changed.
-        Instance shown = imported.shown(instance);
+        Instance shown = override.weight().applyTo(imported.shown(instance));
         boolean changed =
                 present == null || !present.instance().equals(shown) || present.fingerprint() != fingerprint.hash();
         if (changed) {

@@ -21,6 +21,7 @@ import io.tagbahn.server.cluster.SimulatedCluster.SimulatedNode;
 import io.tagbahn.server.cluster.write.WriteCoordinator;
 import io.tagbahn.server.cluster.write.WriteResult;
 import io.tagbahn.server.protocol.RegisterCommand;
+import io.tagbahn.server.protocol.WeightChange;
 import io.tagbahn.server.sim.Seeds;
 import io.tagbahn.server.sim.SwimCluster;
 import io.tagbahn.server.store.LeaseTerms;
@@ -32,6 +33,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -276,6 +278,78 @@ class OverrideSimulationTest {
                 finished(register(at("n1"), ID, HOUR, OptionalLong.empty())).join();
 
         assertThat(later.generation()).isGreaterThan(earlier.generation());
+    }
+
+    @Seeds(first = 0, count = 3)
+    void concurrentWeightAndStatusBothSurviveACrashOfAllNodes(long seed) {
+        start(seed, 5, Duration.ofDays(7));
+        finished(register(any(), ID, HOUR, OptionalLong.empty())).join();
+        cluster.crash("n4");
+
+        CompletionStage<Void> drained = at("n0").setStatus(ID, DRAINING, "", cluster.deadline());
+        finished(setWeight("n1", OptionalInt.of(5))).join();
+        finished(drained).join();
+        restartAll();
+
+        assertThat(cluster.running()).allMatch(node -> statusOn(node, ID) == DRAINING);
+        finished(register(any(), ID, HOUR, OptionalLong.empty())).join();
+        finished(any().setStatus(ID, UP, "", cluster.deadline())).join();
+        assertThat(returnedWeights()).containsOnly(5);
+    }
+
+    @Test
+    void nodeThatMissedTheClearingOfAWeightDoesNotBringItBack() {
+        start(1, 3, Duration.ofDays(7));
+        finished(register(any(), ID, HOUR, OptionalLong.empty())).join();
+        finished(setWeight("n0", OptionalInt.of(0))).join();
+        cluster.crash("n2");
+        finished(setWeight("n1", OptionalInt.empty())).join();
+
+        restartAll();
+        finished(register(at("n2"), ID, HOUR, OptionalLong.empty())).join();
+
+        assertThat(returnedWeights()).containsOnly(Instance.WEIGHT_DEFAULT);
+    }
+
+    @Test
+    void weightExpiresOnlyOnceItsInstanceHasBeenGoneForTheRetention() {
+        Duration retention = Duration.ofSeconds(32);
+        start(1, 5, retention);
+        finished(register(any(), ID, HOUR, OptionalLong.empty())).join();
+        finished(setWeight("n0", OptionalInt.of(5))).join();
+        cluster.run(retention.multipliedBy(2));
+        assertThat(returnedWeights()).containsOnly(5);
+
+        finished(any().deregister(new LeaseRef(ID, 0), cluster.deadline())).join();
+        cluster.run(retention.multipliedBy(2));
+        finished(register(any(), ID, HOUR, OptionalLong.empty())).join();
+
+        assertThat(returnedWeights()).containsOnly(Instance.WEIGHT_DEFAULT);
+    }
+
+    @Test
+    void weightIsRefusedWhileAMemberRunsAnEarlierRelease() {
+        start(1, 3, Duration.ofDays(7));
+        finished(register(any(), ID, HOUR, OptionalLong.empty())).join();
+        cluster.newMethodFaults.put("n2", RegistryFault.unknownMethod("unknown method", new RegistryFault("")));
+
+        assertThatThrownBy(finished(setWeight("n0", OptionalInt.of(5)))::join)
+                .hasMessageContaining("an earlier release runs on n2");
+        assertThat(returnedWeights()).containsOnly(Instance.WEIGHT_DEFAULT);
+    }
+
+    private CompletionStage<Void> setWeight(String node, OptionalInt weight) {
+        return at(node).setWeight(new WeightChange(ID, weight, "", ""), cluster.deadline());
+    }
+
+    /** Returns the instance's weight on each node that lists it. */
+    private List<Integer> returnedWeights() {
+        List<Integer> weights = new ArrayList<>();
+        for (SimulatedNode node : cluster.running()) {
+            node.store.forEachAvailable(
+                    ID.value(), view -> weights.add(view.instance().weight()));
+        }
+        return weights;
     }
 
     private void start(long seed, int nodes, Duration retention) {

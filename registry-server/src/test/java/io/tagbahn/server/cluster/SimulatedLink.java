@@ -295,6 +295,11 @@ final class SimulatedLink implements RemoteReplica {
     }
 
     @Override
+    public CompletionStage<StatusOverride> overrideWithWeight(InstanceId instance, long deadlineNanos) {
+        return callNewMethod(deadlineNanos, node -> node.overrideWithWeight(instance, deadlineNanos));
+    }
+
+    @Override
     public CompletionStage<Boolean> storeOverride(InstanceId id, StatusOverride override, long deadlineNanos) {
         return callNewMethod(deadlineNanos, node -> node.storeOverride(id, override, deadlineNanos));
     }

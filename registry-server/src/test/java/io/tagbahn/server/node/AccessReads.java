@@ -185,6 +185,7 @@ final class AccessReads {
                     "heartbeat",
                     "deregister",
                     "setStatus",
+                    "setWeight",
                     "createToken",
                     "revokeToken",
                     "putNamespace",

@@ -493,6 +493,9 @@ final class AccessTableTest {
             if (full.send("GET", target.in("instances/{id}"), "").json().has("operatorStatus")) {
                 succeed(full.http("PUT", target.in("instances/{id}/status"), "{'status':'up'}"));
             }
+            if (full.send("GET", target.in("instances/{id}"), "").json().has("weightOverride")) {
+                succeed(full.http("DELETE", target.in("instances/{id}/weight"), ""));
+            }
             full.http("DELETE", target.in("instances/{id}"), "");
             at.catchUp();
         }

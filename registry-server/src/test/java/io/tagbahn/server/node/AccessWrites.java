@@ -17,6 +17,7 @@ import io.tagbahn.thrift.Scope;
 import io.tagbahn.thrift.StatusQuery;
 import io.tagbahn.thrift.TokenIdQuery;
 import io.tagbahn.thrift.TokenQuery;
+import io.tagbahn.thrift.WeightQuery;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.function.BiFunction;
@@ -108,6 +109,15 @@ final class AccessWrites {
                             context -> new Discovery.setStatus_args(
                                     new StatusQuery(ID, InstanceStatus.DRAINING).setContext(context)),
                             Discovery.setStatus_result::new)),
+            new Write(
+                    "Thrift setWeight",
+                    Origin.NATIVE,
+                    "operate",
+                    (client, target) -> client.thrift(
+                            "setWeight",
+                            context -> new Discovery.setWeight_args(
+                                    new WeightQuery(ID).setWeight(5).setContext(context)),
+                            Discovery.setWeight_result::new)),
             http(
                     "PUT instances/{id}",
                     "register",
@@ -116,6 +126,8 @@ final class AccessWrites {
             http("POST heartbeats", "register", "{'leases':[{'instanceId':'target','generation':{generation}}]}"),
             http("DELETE instances/{id}", REMOVE, ""),
             http("PUT instances/{id}/status", "operate", "{'status':'draining'}"),
+            http("PUT instances/{id}/weight", "operate", "{'weight':5}"),
+            http("DELETE instances/{id}/weight", "operate", ""),
             consul("agent/service/register", "register", "{'ID':'target','Name':'{service}','Port':2,'Tags':[{tags}]}"),
             consul("agent/service/deregister/target", REMOVE, ""),
             consul("agent/service/maintenance/target?enable=true", "operate", ""),

@@ -120,6 +120,8 @@ final class HttpAccessTest {
                 new Call("DELETE /v1/instances/{id}", "", "", 401, 403, 204),
                 new Call("PUT /v1/instances/{id}/lease", "?generation=1", "", 401, 403, 409),
                 new Call("PUT /v1/instances/{id}/status", "", "{'status':'up'}", 401, 403, 204),
+                new Call("PUT /v1/instances/{id}/weight", "", "{'weight':5}", 401, 403, 204),
+                new Call("DELETE /v1/instances/{id}/weight", "", "", 401, 403, 204),
                 new Call("POST /v1/heartbeats", "", "{'leases':[]}", 401, 200, 200),
                 new Call("POST /v1/heartbeats", "", "{'leases':[{'instanceId':'p','generation':1}]}", 401, 403, 200),
                 new Call("GET /v1/lookups", "?tag=payments", "", 401, 403, 200),

@@ -482,6 +482,9 @@ final class HttpApiTest {
                         + NS + "Livro']");
         check(factory, document, seen, "put", "/v1/instances/{id}", granted);
         long generation = granted.json().get("generation").asLong();
+        String weight = "/v1/instances/{id}/weight";
+        check(factory, document, seen, "delete", weight, web.delete("/v1/instances/a/weight"));
+        check(factory, document, seen, "put", weight, web.put("/v1/instances/a/weight", "{'weight':5}"));
         check(
                 factory,
                 document,

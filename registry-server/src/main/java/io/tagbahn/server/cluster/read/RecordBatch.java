@@ -136,8 +136,7 @@ public record RecordBatch(
                 goneUpTo = Math.max(goneUpTo, removal.generation());
             } else if (change instanceof Change.RecordCopy copy) {
                 Change.RecordCopy known = record == null ? copy : record;
-                StatusOverride override =
-                        (copy.override().version() > known.override().version() ? copy : known).override();
+                StatusOverride override = known.override().merge(copy.override());
                 record = (isNewer(copy, known) ? copy : known).withOverride(override);
             }
         }

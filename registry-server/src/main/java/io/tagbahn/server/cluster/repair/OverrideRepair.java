@@ -2,14 +2,12 @@
 package io.tagbahn.server.cluster.repair;
 
 import io.tagbahn.model.InstanceId;
-import io.tagbahn.model.InstanceStatus;
 import io.tagbahn.model.StoreKeys;
 import io.tagbahn.server.cluster.ownership.ClusterContext;
 import io.tagbahn.server.cluster.replica.LocalStore;
 import io.tagbahn.server.cluster.table.TableSync;
 import io.tagbahn.server.cluster.view.ClusterView;
 import io.tagbahn.server.protocol.OverrideCopy;
-import io.tagbahn.server.protocol.StatusOverride;
 import io.tagbahn.server.store.Now;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -138,10 +136,10 @@ public final class OverrideRepair {
             // Backdated, so that an operator's concurrent write wins.
             long millis = store.clock().millis(now) - expiryInterval.toMillis();
             for (OverrideCopy copy : store.overrides().absentFor(local.overrideRetention(), now)) {
-                log.info("the status override of instance {} has expired", StoreKeys.describe(copy.id()));
-                long version = Math.max(copy.override().version() + 1, millis);
+                log.info("the override of instance {} has expired", StoreKeys.describe(copy.id()));
+
                 store.overrides()
-                        .merge(new OverrideCopy(copy.id(), new StatusOverride(InstanceStatus.UP, "", version), 0), now);
+                        .merge(new OverrideCopy(copy.id(), copy.override().cleared(millis), 0), now);
             }
             return null;
         });

@@ -222,7 +222,7 @@ public final class LocalStore implements AutoCloseable {
     /** Merges a status override. Returns true once it or a newer one is on disk, and false if the write failed. */
     public CompletionStage<Boolean> storeOverride(InstanceId id, StatusOverride override, long deadlineNanos) {
         Function<Now, CompletionStage<Boolean>> write = now -> {
-            store.clock().observe(override.version(), now);
+            store.clock().observe(override.latestVersion(), now);
             store.overrides().merge(new OverrideCopy(id, override, 0), now);
             return saver.save(now).handle((done, error) -> error == null);
         };

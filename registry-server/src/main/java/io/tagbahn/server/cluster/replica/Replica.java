@@ -120,6 +120,9 @@ public interface Replica {
     /** Returns the node's newest status override of an instance. */
     CompletionStage<StatusOverride> override(InstanceId id, long deadlineNanos);
 
+    /** Like {@link #override}. A node that does not apply weight overrides reports this method as unknown. */
+    CompletionStage<StatusOverride> overrideWithWeight(InstanceId instance, long deadlineNanos);
+
     /** Merges a status override. Returns true once it or a newer one is on disk, and false if it is only in memory. */
     CompletionStage<Boolean> storeOverride(InstanceId id, StatusOverride override, long deadlineNanos);
 

@@ -4,7 +4,6 @@ package io.tagbahn.server.cluster.write;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.tagbahn.concurrent.Futures;
 import io.tagbahn.model.InstanceId;
-import io.tagbahn.model.InstanceStatus;
 import io.tagbahn.model.NotReady;
 import io.tagbahn.model.StoreKeys;
 import io.tagbahn.server.cluster.ownership.ClusterContext;
@@ -14,7 +13,9 @@ import io.tagbahn.server.cluster.table.MajorityWrite;
 import io.tagbahn.server.cluster.view.ClusterView;
 import io.tagbahn.server.cluster.view.Quorum;
 import io.tagbahn.server.protocol.Change;
+import io.tagbahn.server.protocol.OverrideChange;
 import io.tagbahn.server.protocol.StatusOverride;
+import io.tagbahn.server.protocol.WeightChange;
 import io.tagbahn.server.protocol.WriteRequest;
 import io.tagbahn.server.store.StatusOverrides;
 import java.util.ArrayList;
@@ -31,17 +32,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sets or clears one status override with a quorum read and a quorum write (Attiya, Bar-Noy and Dolev, 1995).
+ * Sets or clears one status or weight override with a quorum read and a quorum write (Attiya, Bar-Noy and Dolev, 1995).
  *
  * <p>The read finds the newest version on a majority of the nodes. The write sends a higher one to all nodes, and
  * succeeds once a majority has it on disk. Any two majorities overlap, so a later write wins whatever the clocks say,
  * and a message that arrives late changes nothing.
  *
- * <p>Nodes of older versions lack these calls and do not vote. They receive the override with the instance's record.
+ * <p>Nodes of older versions lack these calls and do not vote. They receive a status override with the instance's record.
+ * They cannot apply a weight, so an operator's change of a weight is refused while such a node responds.
  */
 final class OverrideWrite {
 
-    /** The instances whose status may be set. */
+    /** The instances whose override may be changed. */
     enum Target {
         REGISTERED,
         /** For a restored override, whose instance may register later. */
@@ -52,7 +54,7 @@ final class OverrideWrite {
 
     private final ClusterContext context;
     private final WriteFanOut fanOut;
-    private final WriteRequest.StatusChange change;
+    private final OverrideChange change;
     private final Target target;
     private final InstanceId id;
     private final long deadlineNanos;
@@ -76,11 +78,7 @@ final class OverrideWrite {
     private int homesRead;
 
     private OverrideWrite(
-            ClusterContext context,
-            WriteFanOut fanOut,
-            WriteRequest.StatusChange change,
-            Target target,
-            long deadlineNanos) {
+            ClusterContext context, WriteFanOut fanOut, OverrideChange change, Target target, long deadlineNanos) {
         this.context = context;
         this.fanOut = fanOut;
         this.change = change;
@@ -90,11 +88,7 @@ final class OverrideWrite {
     }
 
     static CompletionStage<Void> execute(
-            ClusterContext context,
-            WriteFanOut fanOut,
-            WriteRequest.StatusChange change,
-            Target target,
-            long deadlineNanos) {
+            ClusterContext context, WriteFanOut fanOut, OverrideChange change, Target target, long deadlineNanos) {
         return new OverrideWrite(context, fanOut, change, target, deadlineNanos).execute();
     }
 
@@ -103,7 +97,7 @@ final class OverrideWrite {
         // Read the clock first, so that this write does not become newer if the process is paused halfway.
         return context.local()
                 .write(deadlineNanos, (store, now) -> {
-                    store.overrides().checkLimit(id, change.status());
+                    store.overrides().checkLimit(change);
                     return store.clock().millis(now);
                 })
                 .thenCompose(millis -> read(view).thenCompose(done -> decide(view, millis)));
@@ -114,8 +108,12 @@ final class OverrideWrite {
         Collection<String> homes = view.homes(id);
         List<CompletionStage<?>> calls = new ArrayList<>();
         List<Replica> nodes = context.replicas(view);
-        calls.add(
-                FeatureSupport.ask(nodes, node -> node.override(id, untilNanos)).thenAccept(this::onRead));
+        calls.add(FeatureSupport.ask(
+                        nodes,
+                        node -> change instanceof WeightChange
+                                ? node.overrideWithWeight(id, untilNanos)
+                                : node.override(id, untilNanos))
+                .thenAccept(this::onRead));
         for (Replica node : nodes) {
             if (homes.contains(node.id()) && !node.isStalled()) {
                 calls.add(node.copiesOf(node.id(), List.of(id), untilNanos).thenAccept(page -> onHome(page.changes())));
@@ -144,13 +142,16 @@ final class OverrideWrite {
 
     @GuardedBy("this")
     private void learn(StatusOverride override) {
-        newest = override.version() > newest.version() ? override : newest;
+        newest = newest.merge(override);
     }
 
     private synchronized CompletionStage<Void> decide(ClusterView view, long millis) {
-        MajorityWrite.checkRead(context, quorum(), responsive, "a status override", deadlineNanos);
-        StatusOverride override = new StatusOverride(
-                change.status(), change.reason(), Math.max(newest.version() + 1, millis), change.author());
+        // The registry's own clearing is exempt, so that a namespace can still be deleted after a rollback.
+        if (change instanceof WeightChange && (change.sets() || target == Target.REGISTERED)) {
+            new FeatureSupport<>(Map.of(), older).require("weight overrides");
+        }
+        MajorityWrite.checkRead(context, quorum(), responsive, "a " + change.subject() + " override", deadlineNanos);
+        StatusOverride override = change.at(Math.max(newest.latestVersion() + 1, millis));
         Change.RecordCopy registered = record;
         if (registered != null && registered.generation() > removedUpTo) {
             return write(override).thenCombine(sendToOlder(view, registered, override), (done, sent) -> null);
@@ -168,12 +169,12 @@ final class OverrideWrite {
     }
 
     private synchronized void checkUnregistered(ClusterView view) {
-        if (newest.status() == InstanceStatus.UP && homesRead <= view.homesWanted() / 2) {
+        if (!newest.isInEffect() && homesRead <= view.homesWanted() / 2) {
             throw new NotReady(
-                    "too few homes of instance " + id + " responded; the status was not changed",
+                    "too few homes of instance " + id + " responded; the " + change.subject() + " was not changed",
                     Optional.of(MajorityWrite.RETRY_AFTER));
         }
-        StatusOverrides.checkUnregistered(id, newest, change.status());
+        StatusOverrides.checkUnregistered(change, newest);
     }
 
     @GuardedBy("this")
@@ -190,9 +191,9 @@ final class OverrideWrite {
     private CompletionStage<Boolean> askOlder(ClusterView view) {
         CompletionStage<Boolean> known = CompletableFuture.completedFuture(false);
         for (Replica node : context.replicas(view)) {
-            if (older.contains(node.id())) {
+            if (older.contains(node.id()) && change instanceof WriteRequest.StatusChange request) {
                 known = known.thenCombine(
-                        node.applyAsPrimary(change, context.callDeadline(deadlineNanos))
+                        node.applyAsPrimary(request, context.callDeadline(deadlineNanos))
                                 .handle((response, error) -> error == null),
                         Boolean::logicalOr);
             }
@@ -208,14 +209,15 @@ final class OverrideWrite {
             }
         }
 
-        return new MajorityWrite("the status", quorum(), responsive)
+        return new MajorityWrite("the " + change.subject(), quorum(), responsive)
                 .execute(context, nodes, node -> node.storeOverride(id, override, deadlineNanos), deadlineNanos)
                 .thenRun(() -> {
                     String reason = change.reason().isEmpty() ? "" : ": " + change.reason();
                     log.info(
-                            "status of instance {} overridden to {}{}",
+                            "{} of instance {} overridden to {}{}",
+                            change.subject(),
                             StoreKeys.describe(id),
-                            change.status(),
+                            change.valueText(),
                             reason);
                 });
     }

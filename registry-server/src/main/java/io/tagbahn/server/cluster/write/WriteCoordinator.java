@@ -21,9 +21,11 @@ import io.tagbahn.server.protocol.ApplyOutcome;
 import io.tagbahn.server.protocol.ApplyResponse;
 import io.tagbahn.server.protocol.Change;
 import io.tagbahn.server.protocol.GenerationClaim;
+import io.tagbahn.server.protocol.OverrideChange;
 import io.tagbahn.server.protocol.PersistentCopy;
 import io.tagbahn.server.protocol.RegisterCommand;
 import io.tagbahn.server.protocol.RenewResponse;
+import io.tagbahn.server.protocol.WeightChange;
 import io.tagbahn.server.protocol.WriteRequest;
 import io.tagbahn.server.protocol.WriteResponse;
 import io.tagbahn.server.replication.ExpectedCopies;
@@ -311,8 +313,18 @@ public final class WriteCoordinator {
                 new WriteRequest.StatusChange(id, status, reason), OverrideWrite.Target.ANY, deadlineNanos);
     }
 
+    /** Sets or clears a weight override. Completes once a majority of the nodes has it on disk. */
+    public CompletionStage<Void> setWeight(WeightChange change, long deadlineNanos) {
+        return writeOverride(change, OverrideWrite.Target.REGISTERED, deadlineNanos);
+    }
+
+    /** Like {@link #setWeight}, for an instance that need not be registered. */
+    public CompletionStage<Void> restoreWeight(WeightChange change, long deadlineNanos) {
+        return writeOverride(change, OverrideWrite.Target.ANY, deadlineNanos);
+    }
+
     private CompletionStage<Void> writeOverride(
-            WriteRequest.StatusChange change, OverrideWrite.Target target, long deadlineNanos) {
+            OverrideChange change, OverrideWrite.Target target, long deadlineNanos) {
         return MajorityWrite.unlessOutdated(
                 context, () -> OverrideWrite.execute(context, fanOut, change, target, deadlineNanos));
     }

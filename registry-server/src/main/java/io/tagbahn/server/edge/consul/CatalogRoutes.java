@@ -205,7 +205,7 @@ record CatalogRoutes(RegistryMirror mirror, BlockingQueries queries, Documents d
                 instance.host().toString(),
                 instance.port(),
                 instance.namedPorts(),
-                instance.weight(),
+                of.registration().weight(),
                 instance.metadata(),
                 of.tags());
     }

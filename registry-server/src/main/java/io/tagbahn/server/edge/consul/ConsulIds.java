@@ -129,7 +129,8 @@ record ConsulIds(ConsulIndex index, Predicate<ConsulInstance> isOwn) {
         boolean isElsewhere = holder.isConsuls()
                 && !(holder.isAt(registration.node().name()) && holder.id().equals(registration.serviceId()));
         // An override belongs to the instance id, so the registration would inherit it.
-        boolean isOverridden = holder.registration().operatorStatus().isPresent();
+        boolean isOverridden = holder.registration().operatorStatus().isPresent()
+                || holder.registration().operatorWeight().isSet();
         return !isElsewhere && isOwn.test(holder) && (!isOverridden || holder.isPredecessorOf(registration.instance()));
     }
 

@@ -167,14 +167,26 @@ final class ConsulInstance {
 
     /** Returns the weight while the instance is passing, or while it has a warning. */
     int weight(CheckStatus when) {
+        if (!registration().operatorWeight().isSet()) {
+            return ownWeight(when);
+        }
+        int passing = scaled(registration().weight());
+        return when == CheckStatus.PASSING ? passing : Math.min(passing, ownWeight(when));
+    }
+
+    private int ownWeight(CheckStatus when) {
         Optional<Matcher> given =
                 metadata(ConsulRegistration.WEIGHTS).map(WEIGHTS::matcher).filter(Matcher::matches);
         if (given.isPresent()) {
             return Math.min(
                     Instance.WEIGHT_MAX, Integer.parseInt(given.get().group(when == CheckStatus.PASSING ? 1 : 2)));
         }
-        int scale = ConsulRegistration.WEIGHT_SCALE;
-        return when == CheckStatus.PASSING ? (instance().weight() + scale - 1) / scale : 1;
+        return when == CheckStatus.PASSING ? scaled(instance().weight()) : 1;
+    }
+
+    /** Rounds up, so that only weight 0 becomes 0. */
+    private static int scaled(int weight) {
+        return (weight + ConsulRegistration.WEIGHT_SCALE - 1) / ConsulRegistration.WEIGHT_SCALE;
     }
 
     String nodeName() {
@@ -281,6 +293,16 @@ final class ConsulInstance {
                         type(check))));
         if (instance().status() != InstanceStatus.UP) {
             checks.add(registrationCheck(CheckStatus.CRITICAL));
+        }
+        if (view.weight() == 0) {
+            // Most of Consul's clients ignore weights, and some still call an instance that has a warning.
+            checks.add(new Check(
+                    "_weight:" + id(),
+                    "Weight",
+                    CheckStatus.CRITICAL,
+                    view.operatorWeight().reason(),
+                    "The weight is 0, so the instance takes no calls",
+                    ""));
         }
         return checks;
     }

@@ -7,6 +7,7 @@ import io.tagbahn.server.edge.eureka.EurekaInstance.Action;
 import io.tagbahn.server.service.gateway.MirroredInstance;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -18,6 +19,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
+import java.util.function.ObjIntConsumer;
 import java.util.stream.Stream;
 
 /**
@@ -58,6 +60,9 @@ final class EurekaIndex {
 
     private final Map<String, Integer> appSizes = new ConcurrentHashMap<>();
 
+    /** The number of weighted instances in each application that has any. */
+    private final Map<String, Integer> weightedCounts = new HashMap<>();
+
     /** Oldest first. */
     private final Map<Key, Change> log = new LinkedHashMap<>();
 
@@ -83,14 +88,21 @@ final class EurekaIndex {
         long nowNanos = ticker.getAsLong();
         expire(nowNanos);
         Set<String> addedOrGoneApps = new HashSet<>();
+        Set<String> reweightedApps = new HashSet<>();
+        ObjIntConsumer<MirroredInstance> count = (each, by) -> {
+            resize(appSizes, EurekaInstance.appOf(each), by, addedOrGoneApps);
+            if (EurekaInstance.isWeighted(each)) {
+                resize(weightedCounts, EurekaInstance.appOf(each), by, reweightedApps);
+            }
+        };
         for (MirroredInstance each : updated) {
-            resize(EurekaInstance.appOf(each), 1, addedOrGoneApps);
-            get(each.registration().instance().id()).ifPresent(old -> resize(old.app(), -1, addedOrGoneApps));
+            count.accept(each, 1);
+            get(each.registration().instance().id()).ifPresent(old -> count.accept(old.mirrored(), -1));
         }
         for (InstanceId id : removed) {
             EurekaInstance old = instances.remove(id);
             if (old != null) {
-                resize(old.app(), -1, addedOrGoneApps);
+                count.accept(old.mirrored(), -1);
                 record(old, Action.DELETED, nowNanos);
             }
         }
@@ -104,20 +116,27 @@ final class EurekaIndex {
                     .toList()
                     .forEach(each -> put(each, nowNanos));
         }
+        if (!reweightedApps.isEmpty()) {
+            instances.values().stream()
+                    .filter(each -> reweightedApps.contains(each.app()))
+                    .toList()
+                    .forEach(each -> put(each.mirrored(), nowNanos));
+        }
         version.incrementAndGet();
         logChanged();
     }
 
-    private void resize(String app, int by, Set<String> addedOrGoneApps) {
-        int before = appSizes.getOrDefault(app, 0);
-        appSizes.put(app, before + by);
-        if (appSizes.remove(app, 0) || before == 0) {
+    private static void resize(Map<String, Integer> sizes, String app, int by, Set<String> addedOrGoneApps) {
+        int before = sizes.getOrDefault(app, 0);
+        sizes.put(app, before + by);
+        if (sizes.remove(app, 0) || before == 0) {
             addedOrGoneApps.add(app);
         }
     }
 
     private void put(MirroredInstance mirrored, long nowNanos) {
-        EurekaInstance instance = EurekaInstance.of(mirrored, appSizes::containsKey);
+        EurekaInstance instance = EurekaInstance.of(mirrored, appSizes::containsKey)
+                .withWeightedPeers(weightedCounts.containsKey(EurekaInstance.appOf(mirrored)));
         EurekaInstance old = instances.put(instance.instance().id(), instance);
         if (old == null) {
             record(instance, Action.ADDED, nowNanos);

@@ -20,8 +20,12 @@ import java.util.stream.Stream;
  *
  * @param app the service name in upper case
  * @param conceptVips the short names of its concepts, except those that are the name of an application
+ * @param hasWeightedPeers whether any instance of the application {@linkplain #isWeighted is weighted}
  */
-record EurekaInstance(MirroredInstance mirrored, String app, List<String> conceptVips) {
+record EurekaInstance(MirroredInstance mirrored, String app, List<String> conceptVips, boolean hasWeightedPeers) {
+
+    /** The metadata key that Spring's weighted load balancer reads. */
+    private static final String WEIGHT = "weight";
 
     /** What a delta says has happened to an instance. Other responses say ADDED. */
     enum Action {
@@ -36,7 +40,18 @@ record EurekaInstance(MirroredInstance mirrored, String app, List<String> concep
                 appOf(mirrored),
                 mirrored.concepts().stream()
                         .filter(name -> !name.contains(",") && !isApp.test(EurekaRegistration.upperCase(name)))
-                        .toList());
+                        .toList(),
+                false);
+    }
+
+    EurekaInstance withWeightedPeers(boolean hasAny) {
+        return new EurekaInstance(mirrored, app, conceptVips, hasAny);
+    }
+
+    /** Returns true if the instance has an operator's weight, or one of its own other than the default. */
+    static boolean isWeighted(MirroredInstance mirrored) {
+        RegistrationView view = mirrored.registration();
+        return view.operatorWeight().isSet() || view.weight() != Instance.WEIGHT_DEFAULT;
     }
 
     static String appOf(MirroredInstance mirrored) {
@@ -52,7 +67,8 @@ record EurekaInstance(MirroredInstance mirrored, String app, List<String> concep
     Optional<EurekaInstance> visibleTo(RegistryMirror.Viewer viewer, Predicate<String> isApp) {
         return viewer.limitedToken().isEmpty()
                 ? Optional.of(this)
-                : viewer.visible(mirrored, EurekaKeys.PREFIX).map(visible -> of(visible, isApp));
+                : viewer.visible(mirrored, EurekaKeys.PREFIX)
+                        .map(visible -> of(visible, isApp).withWeightedPeers(hasWeightedPeers));
     }
 
     RegistrationView registration() {
@@ -120,12 +136,16 @@ record EurekaInstance(MirroredInstance mirrored, String app, List<String> concep
         return word.filter(status -> status != EurekaStatus.UP).orElse(EurekaStatus.OUT_OF_SERVICE);
     }
 
-    /** As in Eureka, an instance that reports DOWN or STARTING is believed even if it has an override. */
+    /**
+     * As in Eureka, an instance that reports DOWN or STARTING is believed even if it has an override. An instance of weight 0 is
+     * never UP, because most of Eureka's clients ignore weights.
+     */
     EurekaStatus status() {
         EurekaStatus own = ownStatus();
-        return override()
+        EurekaStatus status = override()
                 .filter(any -> own != EurekaStatus.DOWN && own != EurekaStatus.STARTING)
                 .orElse(registration().failing().isPresent() ? EurekaStatus.DOWN : own);
+        return status == EurekaStatus.UP && registration().weight() == 0 ? EurekaStatus.OUT_OF_SERVICE : status;
     }
 
     /** @param key {@link EurekaKeys#VIP} or {@link EurekaKeys#SECURE_VIP} */
@@ -238,6 +258,13 @@ record EurekaInstance(MirroredInstance mirrored, String app, List<String> concep
         if (!isEurekas()) {
             // Spring's load balancer prefers zones by this key.
             instance().locality().zone().ifPresent(zone -> metadata.putIfAbsent(EurekaRegistration.ZONE, zone));
+        }
+        String weight = Integer.toString(registration().weight());
+        if (isWeighted(mirrored)) {
+            metadata.put(WEIGHT, weight);
+        } else if (hasWeightedPeers) {
+            // Spring takes a missing weight as 1, so a canary of weight 5 would otherwise get most of the calls.
+            metadata.putIfAbsent(WEIGHT, weight);
         }
         return new Element.Entries(metadata);
     }

@@ -361,6 +361,16 @@ public final class PeerClient implements RemoteReplica {
     }
 
     @Override
+    public CompletionStage<StatusOverride> overrideWithWeight(InstanceId instance, long deadlineNanos) {
+        return call(
+                "overrideWithWeight",
+                deadlineNanos,
+                from -> new Peer.overrideWithWeight_args(from, instance.value()),
+                Peer.overrideWithWeight_result::new,
+                result -> WireOverride.fromWire(result.getSuccess()));
+    }
+
+    @Override
     public CompletionStage<Boolean> storeOverride(InstanceId instance, StatusOverride override, long deadlineNanos) {
         return call(
                 "storeOverride",

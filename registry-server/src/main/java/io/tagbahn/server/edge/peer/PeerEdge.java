@@ -339,6 +339,15 @@ public final class PeerEdge {
                         .override(new InstanceId(arguments.getInstanceId()), deadline)
                         .thenApply(WireOverride::toWire));
         method(
+                "overrideWithWeight",
+                Peer.overrideWithWeight_args::new,
+                Peer.overrideWithWeight_args::getCaller,
+                Peer.overrideWithWeight_result::new,
+                Peer.overrideWithWeight_result::setSuccess,
+                (local, arguments, deadline) -> local.replica()
+                        .overrideWithWeight(new InstanceId(arguments.getInstanceId()), deadline)
+                        .thenApply(WireOverride::toWire));
+        method(
                 "storeOverride",
                 Peer.storeOverride_args::new,
                 Peer.storeOverride_args::getCaller,

@@ -125,7 +125,7 @@ public final class WireChange {
     }
 
     private static io.tagbahn.thrift.peer.@Nullable Word override(StatusOverride override) {
-        return override.version() == 0 ? null : WireOverride.toWire(override);
+        return override.latestVersion() == 0 ? null : WireOverride.toWire(override);
     }
 
     private static StatusOverride override(io.tagbahn.thrift.peer.@Nullable Word wire) {

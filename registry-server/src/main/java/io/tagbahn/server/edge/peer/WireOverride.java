@@ -8,8 +8,11 @@ import io.tagbahn.server.protocol.ClockReading;
 import io.tagbahn.server.protocol.OverrideCopy;
 import io.tagbahn.server.protocol.OverridePage;
 import io.tagbahn.server.protocol.StatusOverride;
+import io.tagbahn.server.protocol.WeightOverride;
+import io.tagbahn.thrift.peer.OperatorWeight;
 import io.tagbahn.thrift.peer.Word;
 import io.tagbahn.wire.WireInstance;
+import java.util.OptionalInt;
 
 /** Maps status overrides to and from their Thrift types. */
 final class WireOverride {
@@ -18,7 +21,14 @@ final class WireOverride {
 
     static Word toWire(StatusOverride override) {
         return new Word(WireInstance.toWire(override.status()), override.reason(), override.version())
-                .setAuthor(override.author().isEmpty() ? null : override.author());
+                .setAuthor(override.author().isEmpty() ? null : override.author())
+                .setWeight(override.weight().version() == 0 ? null : toWire(override.weight()));
+    }
+
+    private static OperatorWeight toWire(WeightOverride weight) {
+        OperatorWeight wire = new OperatorWeight(weight.reason(), weight.version()).setAuthor(weight.author());
+        weight.value().ifPresent(wire::setWeight);
+        return wire;
     }
 
     /** @throws InvalidArgument if the version is negative */
@@ -30,7 +40,18 @@ final class WireOverride {
                 WireInstance.fromWire(wire.getStatus()),
                 wire.getReason(),
                 wire.getVersion(),
-                Authors.checked(wire.getAuthor()));
+                Authors.checked(wire.getAuthor()),
+                wire.isSetWeight() ? fromWire(wire.getWeight()) : WeightOverride.NONE);
+    }
+
+    private static WeightOverride fromWire(OperatorWeight wire) {
+        return wire.isSetWeight()
+                ? new WeightOverride(
+                        OptionalInt.of(wire.getWeight()),
+                        wire.getReason(),
+                        wire.getVersion(),
+                        Authors.checked(wire.getAuthor()))
+                : WeightOverride.cleared(wire.getVersion());
     }
 
     static io.tagbahn.thrift.peer.OverridePage toWire(OverridePage page) {

@@ -25,7 +25,7 @@ import java.util.OptionalLong;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Parses the JSON bodies of the instance routes: registrations, heartbeats, status overrides and lookups. */
+/** Parses the JSON bodies of the instance routes: registrations, heartbeats, overrides and lookups. */
 final class InstanceBody {
 
     /** Only a memory bound. It is far above the node's own limits, which give better error messages. */
@@ -212,6 +212,26 @@ final class InstanceBody {
                     "status", () -> body.status = InstanceFilter.status("status", json.text()),
                     "reason", () -> body.reason = Optional.of(json.text())));
             return new StatusChange(required("status", body.status), body.reason);
+        });
+    }
+
+    /** A weight override. */
+    record WeightChange(int weight, Optional<String> reason) {}
+
+    private static final class WeightBody {
+        private @Nullable Integer weight;
+        private Optional<String> reason = Optional.empty();
+    }
+
+    static WeightChange weight(ByteBuffer bytes) {
+        return JsonReader.read(bytes, json -> {
+            WeightBody body = new WeightBody();
+            json.object(Map.of(
+                    "weight",
+                    () -> body.weight = json.integer(),
+                    "reason",
+                    () -> body.reason = Optional.of(json.text())));
+            return new WeightChange(required("weight", body.weight), body.reason);
         });
     }
 

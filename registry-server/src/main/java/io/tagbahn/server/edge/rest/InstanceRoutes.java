@@ -39,6 +39,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -81,6 +82,8 @@ final class InstanceRoutes {
                 new Route("DELETE", INSTANCE, Set.of("generation"), Operation.DEREGISTER, this::deregister),
                 new Route("PUT", INSTANCE + "/lease", Set.of("generation"), Operation.HEARTBEAT, this::renew),
                 new Route("PUT", INSTANCE + "/status", Set.of(), Operation.SET_STATUS, this::setStatus),
+                new Route("PUT", INSTANCE + "/weight", Set.of(), Operation.SET_WEIGHT, this::setWeight),
+                new Route("DELETE", INSTANCE + "/weight", Set.of(), Operation.SET_WEIGHT, this::clearWeight),
                 new Route("POST", "/v1/heartbeats", Set.of(), Operation.HEARTBEAT, this::heartbeat),
                 new Route(
                                 "GET",
@@ -143,6 +146,18 @@ final class InstanceRoutes {
         call.requireJson();
         InstanceBody.StatusChange change = InstanceBody.status(call.request().body());
         return registry.setStatus(id(call), change.status(), change.reason(), call.context())
+                .thenApply(done -> HttpReply.noContent());
+    }
+
+    private CompletionStage<HttpReply> setWeight(HttpCall call) {
+        call.requireJson();
+        InstanceBody.WeightChange change = InstanceBody.weight(call.request().body());
+        return registry.setWeight(id(call), OptionalInt.of(change.weight()), change.reason(), call.context())
+                .thenApply(done -> HttpReply.noContent());
+    }
+
+    private CompletionStage<HttpReply> clearWeight(HttpCall call) {
+        return registry.setWeight(id(call), OptionalInt.empty(), Optional.empty(), call.context())
                 .thenApply(done -> HttpReply.noContent());
     }
 

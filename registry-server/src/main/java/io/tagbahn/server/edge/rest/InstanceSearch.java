@@ -124,7 +124,7 @@ final class InstanceSearch {
     }
 
     private static InstanceView view(RegistrationView registration) {
-        return new InstanceView(registration.instance().withStatus(registration.status()));
+        return new InstanceView(registration.effective());
     }
 
     private CompletionStage<DiscoverResult> collect(

@@ -10,6 +10,7 @@ import io.tagbahn.model.HeartbeatResult;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.LeaseGrant;
 import io.tagbahn.model.LeaseRef;
+import io.tagbahn.model.ListedInstance;
 import io.tagbahn.model.Locality;
 import io.tagbahn.model.Match;
 import io.tagbahn.model.Member;
@@ -157,7 +158,7 @@ final class JsonViews {
     static void registered(JsonGenerator json, RegistrationView registered, Optional<List<String>> actions)
             throws IOException {
         json.writeStartObject();
-        fields(json, registered.instance());
+        fields(json, registered.effective());
         json.writeStringField("status", registered.status().name());
         json.writeStringField("ownStatus", registered.instance().status().name());
         if (registered.operatorStatus().isPresent()) {
@@ -167,6 +168,9 @@ final class JsonViews {
         optional(json, "operatorReason", registered.operatorReason());
         optional(json, "operatorChangedBy", registered.overriddenBy());
         optionalMillis(json, "operatorChangedAtMillis", registered.overriddenAt());
+        if (registered.weightInfo().isPresent()) {
+            weightOverride(json, registered.weightInfo().get());
+        }
         optionalMillis(json, "failingSinceMillis", registered.failingSince());
         if (registered.isChecked()) {
             HealthVerdict health = registered.health();
@@ -184,6 +188,15 @@ final class JsonViews {
         if (actions.isPresent()) {
             texts(json, "actions", actions.get());
         }
+        json.writeEndObject();
+    }
+
+    private static void weightOverride(JsonGenerator json, ListedInstance.WeightInfo override) throws IOException {
+        json.writeObjectFieldStart("weightOverride");
+        json.writeNumberField("ownWeight", override.ownWeight());
+        optional(json, "reason", override.reason());
+        optional(json, "changedBy", override.changedBy());
+        optionalMillis(json, "changedAtMillis", override.changedAt());
         json.writeEndObject();
     }
 

@@ -96,7 +96,7 @@ sealed interface DescribedResource {
                     RegistryVocabulary.text(instance.host().toString()));
             sink.accept(node, RegistryVocabulary.PORT, RegistryVocabulary.integer(instance.port()));
             emitLocality(node, instance.locality(), sink);
-            sink.accept(node, RegistryVocabulary.WEIGHT, RegistryVocabulary.integer(instance.weight()));
+            sink.accept(node, RegistryVocabulary.WEIGHT, RegistryVocabulary.integer(registration.weight()));
             sink.accept(node, RegistryVocabulary.STATUS, RegistryVocabulary.of(registration.status()));
             sink.accept(node, RegistryVocabulary.OWN_STATUS, RegistryVocabulary.of(instance.status()));
             registration

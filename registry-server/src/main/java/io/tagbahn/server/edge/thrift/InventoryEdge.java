@@ -89,7 +89,7 @@ final class InventoryEdge {
 
     private static ListedInstance listed(RegistrationView registration) {
         return new ListedInstance(
-                registration.instance().withStatus(registration.status()),
+                registration.effective(),
                 registration.tags(),
                 registration.health().isConfirmedFailure(),
                 registration.failing().or(registration::operatorReason),
@@ -102,6 +102,7 @@ final class InventoryEdge {
                                 registration.overriddenBy(),
                                 registration.overriddenAt())),
                 registration.failingSince(),
-                Optional.of(registration.lease()));
+                Optional.of(registration.lease()),
+                registration.weightInfo());
     }
 }

@@ -27,6 +27,7 @@ import io.tagbahn.thrift.ServiceNamesQuery;
 import io.tagbahn.thrift.ServicePeer;
 import io.tagbahn.thrift.StatusQuery;
 import io.tagbahn.thrift.TagDiscoveryResult;
+import io.tagbahn.thrift.WeightQuery;
 import io.tagbahn.wire.EncodedServicePeer;
 import io.tagbahn.wire.WireCluster;
 import io.tagbahn.wire.WireContext;
@@ -113,6 +114,11 @@ public final class ThriftEdge {
                 Discovery.setStatus_args::new,
                 Discovery.setStatus_result::new,
                 (arguments, call) -> setStatus(arguments.getQuery(), call));
+        service.method(
+                "setWeight",
+                Discovery.setWeight_args::new,
+                Discovery.setWeight_result::new,
+                (arguments, call) -> setWeight(arguments.getQuery(), call));
     }
 
     private void addReads(ThriftMethods service) {
@@ -210,15 +216,25 @@ public final class ThriftEdge {
         return registry.register(WireLease.fromWire(query), context).thenApply(WireLease::toWire);
     }
 
-    private CompletionStage<Void> setStatus(StatusQuery query, RpcCall call) {
-        InstanceId id;
+    private static InstanceId instanceId(String text) {
         try {
-            id = new InstanceId(query.getInstanceId());
+            return new InstanceId(text);
         } catch (InvalidArgument e) {
             throw e.at("instanceId");
         }
+    }
+
+    private CompletionStage<Void> setWeight(WeightQuery query, RpcCall call) {
+        return registry.setWeight(
+                instanceId(query.getInstanceId()),
+                query.isSetWeight() ? OptionalInt.of(query.getWeight()) : OptionalInt.empty(),
+                Optional.ofNullable(query.getReason()),
+                admission.admittedWithAddress(query.getContext(), call));
+    }
+
+    private CompletionStage<Void> setStatus(StatusQuery query, RpcCall call) {
         return registry.setStatus(
-                id,
+                instanceId(query.getInstanceId()),
                 WireInstance.fromWire(query.getStatus()),
                 Optional.ofNullable(query.getReason()),
                 admission.admittedWithAddress(query.getContext(), call));

@@ -21,6 +21,7 @@ import io.tagbahn.server.protocol.OverridePage;
 import io.tagbahn.server.protocol.PersistentCopy;
 import io.tagbahn.server.protocol.PersistentPage;
 import io.tagbahn.server.protocol.ScanCursor;
+import io.tagbahn.server.protocol.WeightChange;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -55,7 +56,7 @@ final class NamespaceContents {
     }
 
     /**
-     * Removes the registrations and status overrides of a namespace that is terminating or deleted.
+     * Removes the registrations and overrides of a namespace that is terminating or deleted.
      *
      * @return false if it stopped because the namespace has been created again
      */
@@ -78,7 +79,14 @@ final class NamespaceContents {
     }
 
     CompletionStage<Void> clearOverride(InstanceId key, long deadlineNanos) {
-        return cluster.coordinator().restoreStatus(key, InstanceStatus.UP, "", deadlineNanos);
+        return cluster.coordinator()
+                .restoreStatus(key, InstanceStatus.UP, "", deadlineNanos)
+                .thenCompose(cleared -> cluster.context()
+                        .local()
+                        .write(deadlineNanos, (store, now) -> store.overrides().newest(key)))
+                .thenCompose(override -> override.weight().isSet()
+                        ? cluster.coordinator().restoreWeight(WeightChange.clearing(key), deadlineNanos)
+                        : completedFuture(null));
     }
 
     /** Returns the namespaces other than the default one of which this node stores anything. */
@@ -95,7 +103,7 @@ final class NamespaceContents {
                         (store, bucket, now) -> store.forEachVersion(bucket, (key, version) -> add.accept(key)))
                 .thenCompose(done -> local.write(deadlineNanos, (store, now) -> {
                     store.overrides().visit(Optional.empty(), now, copy -> {
-                        if (copy.override().status() != InstanceStatus.UP) {
+                        if (copy.override().isInEffect()) {
                             add.accept(copy.id());
                         }
                         return StoreKeys.isQualified(copy.id().value()); // the default namespace comes last
@@ -166,7 +174,7 @@ final class NamespaceContents {
 
     private CompletionStage<Boolean> clearOverrides(Namespace namespace, OverridePage page, long deadlineNanos) {
         List<InstanceId> found = page.copies().stream()
-                .filter(copy -> copy.override().status() != InstanceStatus.UP)
+                .filter(copy -> copy.override().isInEffect())
                 .map(OverrideCopy::id)
                 .toList();
         return whileDoomed(namespace, found, key -> clearOverride(key, deadlineNanos), deadlineNanos)

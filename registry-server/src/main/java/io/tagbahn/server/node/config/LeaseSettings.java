@@ -53,7 +53,7 @@ public final class LeaseSettings {
             "7d",
             Duration.ofMinutes(1),
             Duration.ofDays(365),
-            "Time a status override outlives its instance. Same on all nodes.");
+            "Time a status or weight override outlives its instance. Same on all nodes.");
 
     public static final Setting<Boolean> SELF_PRESERVATION = Setting.flag(
             "lease.self-preservation",

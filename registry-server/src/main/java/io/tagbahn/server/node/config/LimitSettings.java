@@ -26,8 +26,12 @@ public final class LimitSettings {
             100_000_000,
             "Remembered removed instances; the oldest is evicted. About 100 bytes each, allocated at start.");
 
-    public static final Setting<Integer> OPERATOR_STATUSES =
-            Setting.count("limits.operator-statuses", 10_000, 1, 1_000_000, "Status overrides in one namespace.");
+    public static final Setting<Integer> OPERATOR_STATUSES = Setting.count(
+            "limits.operator-statuses",
+            10_000,
+            1,
+            1_000_000,
+            "Instances with a status or weight override in one namespace.");
 
     public static final Setting<Integer> TAGS_PER_QUERY =
             Setting.count("limits.tags-per-query", 10_000, 1, 1_000_000, "Tags in one `tagDiscover`.");

@@ -42,6 +42,7 @@ public final class OperatorStatusFile implements StatusOverrideStore, AutoClosea
     private final StoredFile file;
     private final StoredFile clearedFile;
     private final AuthorsFile authors;
+    private final OperatorWeightFile weights;
     private final BatchedWriter writer;
 
     /** Used by one write at a time. */
@@ -56,6 +57,7 @@ public final class OperatorStatusFile implements StatusOverrideStore, AutoClosea
         this.file = directory.stored(NAME, DiskWriter.Content.OVERRIDES);
         this.clearedFile = directory.stored(NAME + "-cleared", DiskWriter.Content.OVERRIDES);
         this.authors = new AuthorsFile(directory, "authors-of-overrides");
+        this.weights = new OperatorWeightFile(directory);
         this.writer =
                 new BatchedWriter(directory.writer(), DiskWriter.Content.OVERRIDES, file.path(), () -> replace(latest));
     }
@@ -63,9 +65,9 @@ public final class OperatorStatusFile implements StatusOverrideStore, AutoClosea
     /** @throws UncheckedIOException if the file exists but is unreadable; an override must never be lost silently */
     public List<OperatorStatus> load() {
         savedCleared = load(clearedFile);
-        return Stream.concat(load(file).stream(), savedCleared.stream())
-                .map(each -> each.withAuthor(authors.of(each.id().value(), each.version())))
-                .toList();
+        Stream<OperatorStatus> statuses = Stream.concat(load(file).stream(), savedCleared.stream())
+                .map(each -> each.withAuthor(authors.of(each.id().value(), each.version())));
+        return Stream.concat(statuses, weights.load().stream()).toList();
     }
 
     private static List<OperatorStatus> load(StoredFile file) {
@@ -108,8 +110,15 @@ public final class OperatorStatusFile implements StatusOverrideStore, AutoClosea
                 "the status is in effect but not on disk, so a restart may lose it; check the node's free space and its log");
     }
 
-    /** Orders the two writes so that a crash between them loses neither an override nor its clearing. */
     private void replace(List<OperatorStatus> overrides) throws IOException {
+        replaceStatuses(overrides.stream()
+                .flatMap(each -> each.withoutWeight().stream())
+                .toList());
+        weights.replace(overrides);
+    }
+
+    /** Orders the two writes so that a crash between them loses neither an override nor its clearing. */
+    private void replaceStatuses(List<OperatorStatus> overrides) throws IOException {
         List<OperatorStatus> active = new ArrayList<>();
         List<OperatorStatus> cleared = new ArrayList<>();
         overrides.forEach(override -> (override.isCleared() ? cleared : active).add(override));

@@ -133,6 +133,7 @@ final class StartupCheck {
         return name.equals(PersistentLog.NAME)
                 || name.equals(AccessFiles.NAME)
                 || name.startsWith(OperatorStatusFile.NAME)
+                || name.equals(OperatorWeightFile.NAME)
                 || name.startsWith(TableFile.PREFIX)
                 || OntologyFolder.holds(name);
     }

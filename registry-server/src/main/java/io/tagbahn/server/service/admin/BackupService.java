@@ -56,7 +56,7 @@ public final class BackupService {
     }
 
     /**
-     * Returns a page of the tokens or, after the last of them, of the namespace's status overrides. It needs a majority.
+     * Returns a page of the tokens or, after the last of them, of the namespace's overrides. It needs a majority.
      * Tokens belong to the whole cluster, and only the default namespace's export has them.
      */
     public CompletionStage<Page<AdminState>> export(Optional<String> cursor, CallContext context) {
@@ -76,8 +76,7 @@ public final class BackupService {
             return gateway.exports()
                     .overrides(after, deadlineNanos)
                     .thenApply(overrides -> new Page<>(
-                            new AdminState(List.of(), overrides.content()),
-                            overrides.nextCursor().map(OVERRIDES::concat)));
+                            overrides.content(), overrides.nextCursor().map(OVERRIDES::concat)));
         });
         return guard.audited("exportAdminState", Map.of(), context, page);
     }
@@ -91,7 +90,7 @@ public final class BackupService {
     }
 
     /**
-     * Adds tokens and sets status overrides in the namespace, also of instances that are not registered. A revoked token stays revoked.
+     * Adds tokens and sets overrides in the namespace, also of instances that are not registered. A revoked token stays revoked.
      *
      * @return fails with {@link InvalidArgument}, before anything has changed, if a token or reason is malformed, and
      *     with {@link NotReady} if a token has rules and not every member supports them
@@ -106,11 +105,15 @@ public final class BackupService {
             }
             List<Token> parsed = state.tokens().stream().map(TokenLine::read).toList();
             state.overrides().forEach(gateway.writes()::validate);
+            state.weights().forEach(gateway.writes()::validate);
             List<CompletableFuture<Void>> writes = new ArrayList<>();
             if (!parsed.isEmpty()) {
                 writes.add(restoreTokens(parsed, deadlineNanos).toCompletableFuture());
             }
             for (AdminState.OverriddenStatus override : state.overrides()) {
+                writes.add(gateway.writes().restore(override, deadlineNanos).toCompletableFuture());
+            }
+            for (AdminState.OverriddenWeight override : state.weights()) {
                 writes.add(gateway.writes().restore(override, deadlineNanos).toCompletableFuture());
             }
             return CompletableFuture.allOf(writes.toArray(CompletableFuture<?>[]::new));

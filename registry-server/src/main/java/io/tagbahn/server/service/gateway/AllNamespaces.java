@@ -143,7 +143,7 @@ public final class AllNamespaces {
         return reader.forEach(
                         registration -> {
                             guard.checkDeadline(deadlineNanos);
-                            analysis.add(registration.instance(), registration.tags(), registration.status());
+                            analysis.add(registration.effective(), registration.tags(), registration.status());
                         },
                         executor,
                         deadlineNanos)

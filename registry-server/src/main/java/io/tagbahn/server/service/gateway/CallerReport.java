@@ -153,7 +153,7 @@ final class CallerReport {
     }
 
     void add(RegistrationView registration) {
-        Instance instance = registration.instance();
+        Instance instance = registration.effective();
         addresses
                 .computeIfAbsent(instance.namespace(), first -> new ServicesByAddress())
                 .add(instance);

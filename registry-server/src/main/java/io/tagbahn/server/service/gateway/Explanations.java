@@ -202,7 +202,7 @@ public final class Explanations {
         if (guard.visibility(reader).shows(name, view.instance())) {
             entries.add(name);
         }
-        return new Candidate(view.instance(), entries, hindrances);
+        return new Candidate(view.operatorWeight().applyTo(view.instance()), entries, hindrances);
     }
 
     /** Returns each of the three sources of a status that keeps an instance out of lookups. */

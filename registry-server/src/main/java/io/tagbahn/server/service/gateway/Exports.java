@@ -15,8 +15,12 @@ import io.tagbahn.server.access.Permissions;
 import io.tagbahn.server.access.Principal;
 import io.tagbahn.server.cluster.Cluster;
 import io.tagbahn.server.protocol.Change;
+import io.tagbahn.server.protocol.OverrideCopy;
 import io.tagbahn.server.protocol.OverridePage;
 import io.tagbahn.server.protocol.PersistentPage;
+import io.tagbahn.server.protocol.StatusOverride;
+import io.tagbahn.server.protocol.WeightOverride;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -81,37 +85,47 @@ public final class Exports {
                 true);
     }
 
-    /** Returns a page of the status overrides that are in effect. It needs a majority. */
-    public CompletionStage<Page<List<AdminState.OverriddenStatus>>> overrides(
-            Optional<String> cursor, long deadlineNanos) {
+    /** Returns a page of the overrides that are in effect. It needs a majority. */
+    public CompletionStage<Page<AdminState>> overrides(Optional<String> cursor, long deadlineNanos) {
         guard.check(caller, Permissions.ADMINISTER);
         return overridesAfter(cursor.map(this::key), deadlineNanos);
     }
 
-    private CompletionStage<Page<List<AdminState.OverriddenStatus>>> overridesAfter(
-            Optional<InstanceId> after, long deadlineNanos) {
+    private CompletionStage<Page<AdminState>> overridesAfter(Optional<InstanceId> after, long deadlineNanos) {
         return cluster()
                 .statusOverrides(caller.namespace(), after, deadlineNanos)
                 .thenCompose(stored -> overrides(stored, deadlineNanos));
     }
 
-    private CompletionStage<Page<List<AdminState.OverriddenStatus>>> overrides(
-            OverridePage stored, long deadlineNanos) {
-        List<AdminState.OverriddenStatus> active = stored.copies().stream()
-                .filter(copy -> copy.override().status() != InstanceStatus.UP)
-                .map(copy -> new AdminState.OverriddenStatus(
-                        StoreKeys.plain(copy.id()),
-                        copy.override().status(),
-                        copy.override().reason()))
+    private CompletionStage<Page<AdminState>> overrides(OverridePage stored, long deadlineNanos) {
+        List<OverrideCopy> active = stored.copies().stream()
+                .filter(copy -> copy.override().isInEffect())
                 .toList();
         if (active.isEmpty() && stored.more()) {
             InstanceId last = stored.copies().get(stored.copies().size() - 1).id();
             return overridesAfter(Optional.of(last), deadlineNanos);
         }
-        List<AdminState.OverriddenStatus> page = active.subList(0, Math.min(active.size(), AdminState.PART_SIZE_MAX));
+        // An instance can have two overrides, and a page must fit into one import.
+        List<OverrideCopy> page = active.subList(0, Math.min(active.size(), AdminState.PART_SIZE_MAX / 2));
         boolean more = stored.more() || page.size() < active.size();
-        return CompletableFuture.completedFuture(new Page<>(
-                page, more ? Optional.of(page.get(page.size() - 1).id().value()) : Optional.empty()));
+        Optional<InstanceId> last =
+                more ? Optional.of(StoreKeys.plain(page.get(page.size() - 1).id())) : Optional.empty();
+        return CompletableFuture.completedFuture(new Page<>(adminState(page), last.map(InstanceId::value)));
+    }
+
+    private static AdminState adminState(List<OverrideCopy> copies) {
+        List<AdminState.OverriddenStatus> statuses = new ArrayList<>();
+        List<AdminState.OverriddenWeight> weights = new ArrayList<>();
+        for (OverrideCopy copy : copies) {
+            InstanceId id = StoreKeys.plain(copy.id());
+            StatusOverride override = copy.override();
+            if (override.status() != InstanceStatus.UP) {
+                statuses.add(new AdminState.OverriddenStatus(id, override.status(), override.reason()));
+            }
+            WeightOverride weight = override.weight();
+            weight.value().ifPresent(value -> weights.add(new AdminState.OverriddenWeight(id, value, weight.reason())));
+        }
+        return new AdminState(List.of(), statuses, weights);
     }
 
     private InstanceId key(String cursor) {

@@ -3,6 +3,7 @@ package io.tagbahn.server.service.gateway;
 
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceStatus;
+import io.tagbahn.model.ListedInstance;
 import io.tagbahn.model.StoreKeys;
 import io.tagbahn.server.protocol.Authors;
 import io.tagbahn.server.protocol.Change;
@@ -10,6 +11,7 @@ import io.tagbahn.server.protocol.CheckResult;
 import io.tagbahn.server.protocol.CheckStatus;
 import io.tagbahn.server.protocol.HealthVerdict;
 import io.tagbahn.server.protocol.NamedChecks;
+import io.tagbahn.server.protocol.WeightOverride;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -18,7 +20,7 @@ import java.util.Optional;
 /**
  * A registration as stored on its homes.
  *
- * @param instance the instance, with its self-reported status
+ * @param instance the instance, with its self-reported status and weight
  * @param tags sorted, without the service name
  * @param lease the lease duration; zero if the registration is persistent
  * @param remaining the remaining lease time when the record was read
@@ -27,6 +29,7 @@ import java.util.Optional;
  * @param health the verdict of the health check, if the instance has one
  * @param overriddenBy who set the override, if that is known
  * @param overriddenAt when the override was set, if that is known
+ * @param operatorWeight the weight override, which may not be set
  */
 public record RegistrationView(
         Instance instance,
@@ -38,7 +41,8 @@ public record RegistrationView(
         Optional<String> operatorReason,
         HealthVerdict health,
         Optional<String> overriddenBy,
-        Optional<Instant> overriddenAt) {
+        Optional<Instant> overriddenAt,
+        WeightOverride operatorWeight) {
 
     public RegistrationView {
         tags = List.copyOf(tags);
@@ -64,13 +68,15 @@ public record RegistrationView(
                 operatorReason,
                 health,
                 Optional.empty(),
-                Optional.empty());
+                Optional.empty(),
+                WeightOverride.NONE);
     }
 
     /** Returns a record as its users know it, without store keys. */
     static RegistrationView of(Change.RecordCopy record) {
         Instance instance = StoreKeys.plain(record.instance());
         String name = instance.serviceName().value();
+        WeightOverride weight = record.override().weight();
         boolean overridden = record.override().status() != InstanceStatus.UP;
         return new RegistrationView(
                 instance,
@@ -88,7 +94,10 @@ public record RegistrationView(
                         : Optional.empty(),
                 record.verdict(),
                 Optional.of(record.override().author()).filter(author -> overridden && !author.isEmpty()),
-                overridden ? Authors.timeOf(record.override().version()) : Optional.empty());
+                overridden ? Authors.timeOf(record.override().version()) : Optional.empty(),
+                weight.isSet()
+                        ? weight.withReason(OverrideReasons.given(weight.reason(), instance))
+                        : WeightOverride.NONE);
     }
 
     /** Returns a copy that uses the given list of equal tags, so that views can share strings. */
@@ -107,7 +116,8 @@ public record RegistrationView(
                 operatorReason,
                 health,
                 overriddenBy,
-                overriddenAt);
+                overriddenAt,
+                operatorWeight);
     }
 
     /** Returns true if the registration has no lease and lasts until it is deregistered. */
@@ -144,5 +154,26 @@ public record RegistrationView(
         return health.failing()
                 ? InstanceStatus.OUT_OF_SERVICE
                 : operatorStatus.map(instance.status()::stricter).orElse(instance.status());
+    }
+
+    /** Returns the effective weight: the operator's, or else the instance's own. */
+    public int weight() {
+        return operatorWeight.value().orElse(instance.weight());
+    }
+
+    /** Returns the instance with its effective status and weight. */
+    public Instance effective() {
+        return operatorWeight.applyTo(instance).withStatus(status());
+    }
+
+    /** Describes the weight override, if there is one. */
+    public Optional<ListedInstance.WeightInfo> weightInfo() {
+        return Optional.of(operatorWeight)
+                .filter(WeightOverride::isSet)
+                .map(override -> new ListedInstance.WeightInfo(
+                        instance.weight(),
+                        Optional.of(override.reason()).filter(reason -> !reason.isEmpty()),
+                        Optional.of(override.author()).filter(author -> !author.isEmpty()),
+                        Authors.timeOf(override.version())));
     }
 }

@@ -5,6 +5,7 @@ import io.tagbahn.concurrent.Futures;
 import io.tagbahn.model.AdminState;
 import io.tagbahn.model.CallContext;
 import io.tagbahn.model.HeartbeatResult;
+import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InstanceStatus;
 import io.tagbahn.model.InvalidArgument;
@@ -30,10 +31,13 @@ import io.tagbahn.server.protocol.CheckResult;
 import io.tagbahn.server.protocol.CheckStatus;
 import io.tagbahn.server.protocol.LeaseEvent;
 import io.tagbahn.server.protocol.RegisterCommand;
+import io.tagbahn.server.protocol.WeightChange;
+import io.tagbahn.server.protocol.WeightOverride;
 import io.tagbahn.server.protocol.WriteRequest;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -222,6 +226,40 @@ public final class Writes {
 
     /** Overrides an instance's status. */
     public CompletionStage<Void> setStatus(InstanceId id, InstanceStatus status, String reason, long deadlineNanos) {
+        return override(
+                id,
+                reason,
+                status != InstanceStatus.UP,
+                deadlineNanos,
+                stored -> coordinator()
+                        .setStatus(new WriteRequest.StatusChange(key(id), status, stored, author()), deadlineNanos));
+    }
+
+    /** Overrides an instance's weight, or clears the override if no weight is given. */
+    public CompletionStage<Void> setWeight(InstanceId id, OptionalInt weight, String reason, long deadlineNanos) {
+        weight.ifPresent(WeightOverride::check);
+        return override(
+                id,
+                reason,
+                weight.isPresent(),
+                deadlineNanos,
+                stored -> coordinator().setWeight(new WeightChange(key(id), weight, stored, author()), deadlineNanos));
+    }
+
+    private String author() {
+        return AuditEntry.author(caller, context);
+    }
+
+    /**
+     * @param sets false if the write clears an override
+     * @param write receives the reason to store
+     */
+    private CompletionStage<Void> override(
+            InstanceId id,
+            String reason,
+            boolean sets,
+            long deadlineNanos,
+            Function<String, CompletionStage<Void>> write) {
         guard.check(caller, Permissions.OPERATE);
         OverrideReasons.check(reason);
         return withinLimits(id, deadlineNanos, known -> {
@@ -229,13 +267,11 @@ public final class Writes {
             if (known.isEmpty() && !caller.isUnlimited()) {
                 throw new NotFound("instance " + id + " is not registered");
             }
-            String stored = known.filter(record -> status != InstanceStatus.UP)
+            String stored = known.filter(record -> sets)
                     .map(record -> OverrideReasons.ofLimitedToken(reason, record.instance()))
                     .orElse(reason);
             OverrideReasons.check(stored);
-            var change = new WriteRequest.StatusChange(key(id), status, stored, AuditEntry.author(caller, context));
-            return gate().setStatus(
-                            change.id(), deadlineNanos, () -> coordinator().setStatus(change, deadlineNanos));
+            return gate().setStatus(key(id), deadlineNanos, () -> write.apply(stored));
         });
     }
 
@@ -243,6 +279,20 @@ public final class Writes {
     public void validate(AdminState.OverriddenStatus override) {
         OverrideReasons.check(override.reason());
         key(override.id());
+    }
+
+    /** @throws InvalidArgument if {@link #restore} would refuse the override */
+    public void validate(AdminState.OverriddenWeight override) {
+        WeightOverride.check(override.weight());
+        OverrideReasons.check(override.reason());
+        key(override.id());
+    }
+
+    /** Sets a weight override from a backup, even if the instance is not registered. */
+    public CompletionStage<Void> restore(AdminState.OverriddenWeight override, long deadlineNanos) {
+        guard.check(caller, Permissions.ADMINISTER);
+        var change = new WeightChange(key(override.id()), OptionalInt.of(override.weight()), override.reason(), "");
+        return gate().setStatus(change.id(), deadlineNanos, () -> coordinator().restoreWeight(change, deadlineNanos));
     }
 
     /** Sets a status override from a backup, even if the instance is not registered. */
@@ -267,6 +317,8 @@ public final class Writes {
         return guard.data()
                 .store()
                 .write(deadlineNanos, (stored, now) -> stored.overrides().newest(key(id)))
+                .thenCompose(override -> endWeightOfAnotherService(request.instance(), override.weight(), deadlineNanos)
+                        .thenApply(done -> override))
                 .thenCompose(override -> override.status() != InstanceStatus.UP && endsWithLease.test(override.reason())
                         ? stored(id, deadlineNanos).thenApply(Optional::isEmpty)
                         : CompletableFuture.completedFuture(false))
@@ -276,6 +328,24 @@ public final class Writes {
                                 Map.of("instance", id.value(), "status", "up", "reason", "the lease has ended"),
                                 context,
                                 coordinator().setStatus(key(id), InstanceStatus.UP, "", deadlineNanos))
+                        : CompletableFuture.completedFuture(null));
+    }
+
+    private CompletionStage<Void> endWeightOfAnotherService(
+            Instance instance, WeightOverride weight, long deadlineNanos) {
+        if (!OverrideReasons.isForAnotherService(weight.reason(), instance)) {
+            return CompletableFuture.completedFuture(null);
+        }
+        InstanceId id = instance.id();
+        Map<String, String> details =
+                Map.of("instance", id.value(), "weight", "cleared", "reason", "it was set for another service");
+        return stored(id, deadlineNanos)
+                .thenCompose(known -> known.isEmpty()
+                        ? guard.audited(
+                                "setWeight",
+                                details,
+                                context,
+                                coordinator().restoreWeight(WeightChange.clearing(key(id)), deadlineNanos))
                         : CompletableFuture.completedFuture(null));
     }
 

@@ -40,6 +40,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
@@ -258,6 +259,27 @@ public final class RegistryService {
     }
 
     /**
+     * Overrides an instance's weight, or clears the override if no weight is given.
+     *
+     * @return fails with {@link NotFound} or {@link InvalidArgument}, and with {@link NotReady} while a member runs a release that
+     *     would ignore the weight
+     */
+    public CompletionStage<Void> setWeight(
+            InstanceId id, OptionalInt weight, Optional<String> reason, CallContext context) {
+        CompletionStage<Void> done = guard.write(
+                        context,
+                        Permissions.OPERATE,
+                        (deadlineNanos, gateway) ->
+                                gateway.writes().setWeight(id, weight, reason.orElse(""), deadlineNanos))
+                .whenComplete((nothing, error) -> statusOverrideCount.incrementAndGet());
+        Map<String, String> details = new LinkedHashMap<>();
+        details.put("instance", id.value());
+        details.put("weight", weight.isPresent() ? Integer.toString(weight.getAsInt()) : "cleared");
+        reason.ifPresent(why -> details.put("reason", why));
+        return guard.audited("setWeight", details, context, done);
+    }
+
+    /**
      * Clears the override that an earlier instance has left on the id of a new one. Does nothing while the id is registered.
      * Requires the permission to make the registration, but not the operate scope.
      *
@@ -274,7 +296,7 @@ public final class RegistryService {
                         gateway.writes().endOverrideOfPredecessor(request, endsWithLease, deadlineNanos));
     }
 
-    /** Counts the status overrides requested through this node. A cached snapshot is stale once this changes. */
+    /** Counts the overrides requested through this node. A cached snapshot is stale once this changes. */
     public long statusOverrideCount() {
         return statusOverrideCount.get();
     }

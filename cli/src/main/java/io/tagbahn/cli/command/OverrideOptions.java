@@ -1,0 +1,184 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.cli.command;
+
+import com.google.gson.JsonObject;
+import io.tagbahn.cli.console.Environment;
+import io.tagbahn.cli.console.ExitCode;
+import io.tagbahn.cli.console.Failure;
+import io.tagbahn.cli.console.JsonOption;
+import io.tagbahn.cli.console.UsageError;
+import io.tagbahn.client.RegistryClient;
+import io.tagbahn.model.DegradedReason;
+import io.tagbahn.model.InstanceId;
+import io.tagbahn.model.InstanceSelector;
+import io.tagbahn.model.InstancesPage;
+import io.tagbahn.model.NotFound;
+import io.tagbahn.model.ServiceName;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** Selects the instances for {@code set-status} and {@code set-weight}, checks the harm to their callers, and changes them. */
+final class OverrideOptions {
+
+    /** What a command does to each selected instance. */
+    interface Change {
+
+        /** Returns those of the instances that will get no calls after the change. */
+        Collection<InstanceId> withdrawn(RegistryClient client, List<InstanceId> instances);
+
+        /** Changes one instance, and returns its new state in words, such as "is draining". */
+        String apply(RegistryClient client, InstanceId instance, Optional<String> reason);
+    }
+
+    private final Environment environment;
+
+    @Mixin
+    private RegistryOptions registry = new RegistryOptions();
+
+    @Mixin
+    private NamespaceOption namespace = new NamespaceOption();
+
+    @Option(names = "--id", paramLabel = "ID", description = "Override the instance with this id.")
+    private @Nullable String id;
+
+    @Option(
+            names = {"--service", "--name"},
+            paramLabel = "NAME",
+            description = "Override all instances that this service has now. Also needs the read scope.")
+    private @Nullable String service;
+
+    @Option(
+            names = "--where",
+            paramLabel = "KEY=VALUE",
+            description =
+                    "With --service, override only instances with this zone, region, node, tag or metadata.KEY. Repeatable.")
+    private List<String> conditions = new ArrayList<>();
+
+    @Option(names = "--reason", paramLabel = "TEXT", description = "Record a reason for other operators.")
+    private @Nullable String reason;
+
+    @Mixin
+    private HarmCheck harm = new HarmCheck();
+
+    @Mixin
+    private JsonOption json = new JsonOption();
+
+    private final List<String> changed = new ArrayList<>();
+
+    OverrideOptions(Environment environment) {
+        this.environment = environment;
+    }
+
+    /**
+     * Makes the change and returns the exit code.
+     *
+     * @param result the command's own fields of the JSON output
+     */
+    int run(@Nullable String idArgument, Change change, JsonObject result) {
+        Optional<String> target = Subject.of(idArgument, "--id", id);
+        if (target.isPresent() && service != null) {
+            throw new UsageError("--id cannot be combined with --service");
+        }
+        if (service == null && !conditions.isEmpty()) {
+            throw new UsageError("--where needs --service");
+        }
+        int exitCode = service != null
+                ? overrideAll(new ServiceName(service), change)
+                : overrideOne(
+                        new InstanceId(target.orElseThrow(() -> new UsageError("missing --id or --service"))), change);
+        if (!changed.isEmpty()) {
+            harm.warnIfIncomplete(environment);
+        }
+        result.add("instanceIds", JsonOutput.strings(changed));
+        harm.addTo(result);
+        json.printIfEnabled(environment, result);
+        return exitCode;
+    }
+
+    /** Returns true if the user wants a harmful change to be refused. */
+    boolean isConditional() {
+        return harm.isRequired();
+    }
+
+    private int overrideOne(InstanceId instance, Change change) {
+        try (RegistryClient client = connect()) {
+            if (!change.withdrawn(client, List.of(instance)).isEmpty() && !harm.allows(environment, client, instance)) {
+                return ExitCode.USAGE;
+            }
+            try {
+                override(client, instance, change);
+                return ExitCode.DONE;
+            } catch (NotFound e) {
+                if (Failure.of(e).exitCode() != ExitCode.NOTHING_FOUND) {
+                    throw e; // an unknown namespace
+                }
+                environment.printStatus(Failure.of(e).message());
+                OtherNamespaces.printHint(environment, client, instance);
+                return ExitCode.NOTHING_FOUND;
+            }
+        }
+    }
+
+    private int overrideAll(ServiceName name, Change change) {
+        InstanceConditions where = InstanceConditions.parse(conditions);
+        Set<InstanceId> instances = new TreeSet<>();
+        boolean isComplete = true;
+        try (RegistryClient client = connect()) {
+            Optional<String> cursor = Optional.empty();
+            do {
+                InstancesPage page = client.inventory().instances(InstanceSelector.of(name), cursor);
+                page.instances().stream()
+                        .filter(where::accepts)
+                        .forEach(listed -> instances.add(listed.instance().id()));
+                isComplete &= page.degradedReason() != DegradedReason.INCOMPLETE;
+                cursor = page.nextCursor();
+            } while (cursor.isPresent());
+            if (isComplete && instances.isEmpty()) {
+                reportNone(client, name);
+                return ExitCode.NOTHING_FOUND;
+            }
+            Collection<InstanceId> withdrawn = change.withdrawn(client, List.copyOf(instances));
+            if (!withdrawn.isEmpty() && !harm.allows(environment, client, name, withdrawn, isComplete)) {
+                return ExitCode.USAGE;
+            }
+            for (InstanceId instance : instances) {
+                try {
+                    override(client, instance, change);
+                } catch (NotFound e) {
+                    environment.printStatus(instance.value() + " is no longer registered");
+                }
+            }
+        }
+        if (!isComplete) {
+            environment.printStatus("some nodes did not respond, so instances may be missing; run the command again");
+            return ExitCode.UNAVAILABLE;
+        }
+        return ExitCode.DONE;
+    }
+
+    private void reportNone(RegistryClient client, ServiceName name) {
+        if (conditions.isEmpty()) {
+            environment.printStatus("no instance of " + name.value() + " is registered");
+            OtherNamespaces.printHint(environment, client, name);
+        } else {
+            environment.printStatus("no instance of " + name.value() + " matches " + String.join(" and ", conditions));
+        }
+    }
+
+    private RegistryClient connect() {
+        return registry.asTarget(environment).connect(environment, namespace.target(environment));
+    }
+
+    private void override(RegistryClient client, InstanceId instance, Change change) {
+        String state = change.apply(client, instance, Optional.ofNullable(reason));
+        changed.add(instance.value());
+        environment.printStatus(instance.value() + " " + state);
+    }
+}

@@ -1,0 +1,125 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.cli.command;
+
+import com.google.gson.JsonNull;
+import com.google.gson.JsonObject;
+import io.tagbahn.cli.console.Environment;
+import io.tagbahn.cli.console.UsageError;
+import io.tagbahn.client.RegistryClient;
+import io.tagbahn.model.Instance;
+import io.tagbahn.model.InstanceId;
+import io.tagbahn.model.RegistryException;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code tagbahn set-weight}. */
+@Command(
+        name = "set-weight",
+        description = {
+            "Override the weight of an instance, or of the instances of a service.",
+            "",
+            "The override replaces the instance's own weight and survives re-registration. An instance of weight 0 gets no calls. "
+                    + "A warning names the callers that are left with no instance."
+        },
+        footer = {
+            "",
+            "Examples:",
+            "  tagbahn set-weight cards-2 5 --reason canary",
+            "  tagbahn set-weight --service cards --where metadata.version=2 0",
+            "  tagbahn set-weight cards-2 --clear"
+        })
+public final class SetWeightCommand implements Callable<Integer> {
+
+    @Mixin
+    private OverrideOptions options;
+
+    @Parameters(
+            index = "0..1",
+            arity = "0..2",
+            paramLabel = "[ID] WEIGHT",
+            hideParamSyntax = true,
+            description = "Set this relative share of calls, 0 to 65535. ID is the same as --id.")
+    private List<String> arguments = new ArrayList<>();
+
+    @Option(
+            names = "--clear",
+            description = "Remove the override, so that the instance's own weight applies. Omit WEIGHT.")
+    private boolean clear;
+
+    public SetWeightCommand(Environment environment) {
+        this.options = new OverrideOptions(environment);
+    }
+
+    @Override
+    public Integer call() {
+        JsonObject result = new JsonObject();
+        if (clear) {
+            if (arguments.size() > 1) {
+                throw new UsageError("--clear cannot be combined with WEIGHT");
+            }
+            result.add("weight", JsonNull.INSTANCE);
+            return options.run(
+                    arguments.isEmpty() ? null : arguments.get(0), new Clearing(options.isConditional()), result);
+        }
+        int weight = weight();
+        result.addProperty("weight", weight);
+        return options.run(arguments.size() > 1 ? arguments.get(0) : null, new NewWeight(weight), result);
+    }
+
+    private int weight() {
+        if (arguments.isEmpty()) {
+            throw new UsageError("missing WEIGHT or --clear");
+        }
+        String text = arguments.get(arguments.size() - 1);
+        if (!text.matches("[0-9]{1,5}") || Integer.parseInt(text) > Instance.WEIGHT_MAX) {
+            throw new UsageError(
+                    "WEIGHT must be a whole number between 0 and " + Instance.WEIGHT_MAX + ", got '" + text + "'");
+        }
+        return Integer.parseInt(text);
+    }
+
+    private record NewWeight(int weight) implements OverrideOptions.Change {
+        @Override
+        public Collection<InstanceId> withdrawn(RegistryClient client, List<InstanceId> instances) {
+            return weight == 0 ? instances : List.of();
+        }
+
+        @Override
+        public String apply(RegistryClient client, InstanceId instance, Optional<String> reason) {
+            client.setWeight(instance, OptionalInt.of(weight), reason);
+            return "has weight " + weight;
+        }
+    }
+
+    /** Clearing an override withdraws an instance that registered with weight 0. */
+    private record Clearing(boolean isConditional) implements OverrideOptions.Change {
+        @Override
+        public Collection<InstanceId> withdrawn(RegistryClient client, List<InstanceId> instances) {
+            try {
+                return client.inventory().find(instances).stream()
+                        .filter(listed -> listed.ownWeight() == 0)
+                        .map(listed -> listed.instance().id())
+                        .toList();
+            } catch (RegistryException e) {
+                if (isConditional) {
+                    throw e;
+                }
+                return List.of(); // An operator needs neither the read scope nor a registry that serves listings.
+            }
+        }
+
+        @Override
+        public String apply(RegistryClient client, InstanceId instance, Optional<String> reason) {
+            client.setWeight(instance, OptionalInt.empty(), reason);
+            return "has its own weight";
+        }
+    }
+}

@@ -1,0 +1,158 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.server.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** An operator's weight on the HTTP interfaces of five nodes, of which only some store each instance. */
+final class WeightsTest {
+
+    @TempDir
+    private static Path folder;
+
+    private static TestingCluster cluster;
+    private static TestingWeb web;
+
+    @BeforeAll
+    static void start() {
+        cluster = new TestingCluster(
+                folder,
+                2,
+                Map.of(
+                        "http.listen",
+                        "127.0.0.1:0",
+                        "compat.consul",
+                        "true",
+                        "compat.eureka",
+                        "true",
+                        "compat.eureka-warm-up",
+                        "0s"));
+        cluster.startAndSettle("a", "b", "c", "d", "e");
+        web = web(cluster.node("a"));
+    }
+
+    @AfterAll
+    static void stop() {
+        cluster.close();
+    }
+
+    private static TestingWeb web(Node node) {
+        return new TestingWeb(node.httpAddress().orElseThrow());
+    }
+
+    private void put(String path, String body) {
+        TestingWeb.Answer answer = web.put(path, body);
+        assertThat(answer.status()).as(answer.response().body()).isBetween(200, 204);
+    }
+
+    private static String weightOf(String id) {
+        return "/v1/instances/" + TestingWeb.encoded(id) + "/weight";
+    }
+
+    private static void onEveryNode(Consumer<Node> check) {
+        cluster.ids().forEach(id -> await().untilAsserted(() -> check.accept(cluster.node(id))));
+    }
+
+    @Test
+    void lookupsFollowTheWeightThroughAFallbackAndTheRegistrationStaysAsItWas() {
+        put("/v1/namespaces/preview", "{'fallback':['default']}");
+        put(
+                "/v1/instances/cards-1",
+                "{'service':'cards','host':'10.0.0.1','port':80,'weight':70,'tags':['eu'],'leaseMillis':900000}");
+        JsonNode before = web.get("/v1/instances/cards-1").json();
+
+        put(weightOf("cards-1"), "{'weight':0,'reason':'rollback'}");
+
+        for (String path : List.of(
+                "services/cards/instances?ns=preview",
+                "services/cards/instances?tag=eu",
+                "lookups?tag=eu",
+                "instances?service=cards")) {
+            onEveryNode(node -> assertThat(web(node).get("/v1/" + path).json().findValuesAsText("weight"))
+                    .as(path)
+                    .containsExactly("0"));
+        }
+        JsonNode after = web.get("/v1/instances/cards-1").json();
+        assertThat(after.get("generation")).isEqualTo(before.get("generation"));
+        assertThat(after.at("/weightOverride/ownWeight").asInt()).isEqualTo(70);
+        assertThat(after.at("/weightOverride/reason").asText()).isEqualTo("rollback");
+        assertThat(web.get("/v1/sd?service=cards").response().body()).contains("10.0.0.1:80");
+
+        assertThat(web.delete(weightOf("cards-1")).status()).isEqualTo(204);
+        onEveryNode(
+                node -> assertThat(web(node).get("/v1/lookups?tag=eu").json().findValuesAsText("weight"))
+                        .containsExactly("70"));
+    }
+
+    @Test
+    void consulsClientsGetTheOperatorsWeightAndNoPassingInstanceOfWeightZero() {
+        TestingConsul consul = TestingConsul.of(cluster.node("b"));
+        String registration = "{'Name':'wallet','Port':80,'Weights':{'Passing':3,'Warning':2}}";
+        consul.register(registration);
+        String id =
+                web.get("/v1/services/wallet/instances").json().findValue("id").asText();
+        put("/v1/instances/idle", "{'service':'wallet','host':'10.0.0.2','port':80,'weight':0}");
+
+        put(weightOf(id), "{'weight':1900}");
+        consul.register(registration);
+        onEveryNode(node -> assertThat(TestingConsul.of(node)
+                        .json("health/service/wallet?passing")
+                        .findValuesAsText("Passing"))
+                .containsExactly("19"));
+
+        put(weightOf(id), "{'weight':0}");
+        onEveryNode(
+                node -> assertThat(TestingConsul.of(node).ids("wallet?passing")).isEmpty());
+        assertThat(consul.ids("wallet")).contains("wallet");
+    }
+
+    @Test
+    void eurekasClientsGetTheWeightsOfTheWholeApplicationAndWeightZeroIsNotUp() {
+        TestingEureka eureka = TestingEureka.of(cluster.node("c"));
+        eureka.register("ORDERS", "stable", "");
+        eureka.register("ORDERS", "canary", "");
+
+        put(weightOf("orders/canary"), "{'weight':5}");
+        onEveryNode(node -> assertThat(TestingEureka.of(node).values("apps/ORDERS", "weight"))
+                .containsExactlyInAnyOrder("5", "100"));
+
+        put(weightOf("orders/canary"), "{'weight':0}");
+        eureka.register("ORDERS", "canary", "");
+        onEveryNode(node -> assertThat(TestingEureka.of(node).values("apps/ORDERS/canary", "status"))
+                .containsExactly("OUT_OF_SERVICE"));
+        assertThat(eureka.status("PUT", "apps/ORDERS/canary")).isEqualTo(200);
+
+        web.delete(weightOf("orders/canary"));
+        onEveryNode(node -> {
+            assertThat(TestingEureka.of(node).values("apps/ORDERS", "status")).containsExactly("UP", "UP");
+            assertThat(TestingEureka.of(node).values("apps/ORDERS", "weight")).isEmpty();
+        });
+    }
+
+    @Test
+    void invalidRequestsChangeNothing() {
+        put("/v1/instances/books-1", "{'service':'books','host':'10.0.0.3','port':80,'leaseMillis':900000}");
+
+        for (String body : List.of(
+                "{}", "{'weight':null}", "{'weight':-1}", "{'weight':65536}", "{'weight':0.5}", "{'weights':5}")) {
+            TestingWeb.Answer answer = web.put(weightOf("books-1"), body);
+            assertThat(answer.status()).as(body).isEqualTo(400);
+            assertThat(answer.response().body()).contains("weight");
+        }
+        assertThat(web.put(weightOf("books-1") + "?dryRun=true", "{'weight':0}").status())
+                .isEqualTo(400);
+        assertThat(web.put(weightOf("unknown"), "{'weight':5}").status()).isEqualTo(404);
+        assertThat(web.get("/v1/instances/books-1").json().has("weightOverride"))
+                .isFalse();
+    }
+}
