@@ -107,7 +107,7 @@ class DnsTest {
             }
         }
         assertThat(targets).containsExactly("a.example.org.", "b.example.org.");
-        assertThat(at.dns().udp("books.service.tagbahn.", Type.SRV).answers()).hasSize(4);
+        assertThat(at.dns().udp("books.service.tagbahn.", Type.SRV).answers()).hasSize(2);
         assertThat(at.dns().udp("_books._tcp.service.tagbahn.", Type.A).answers())
                 .isEmpty();
     }
@@ -265,6 +265,20 @@ class DnsTest {
     // ------------------------------------------------------------ order
 
     @Test
+    void serviceWithOnlyWeightZeroExistsButHasNoRecords() {
+        at.caller().register(instance("i1", "books", "10.0.0.1", 80).setWeight(0), OBRA);
+        at.caller().register(instance("i2", "books", "idle.example.org", 80).setWeight(0), OBRA);
+
+        for (String name : List.of("books.service.tagbahn.", "works.concept.tagbahn.")) {
+            for (int type : List.of(Type.A, Type.SRV)) {
+                Answer answer = at.dns().udp(name, type);
+                assertThat(answer.code()).isEqualTo(Rcode.NOERROR);
+                assertThat(answer.answers()).isEmpty();
+            }
+        }
+    }
+
+    @Test
     void heavierInstancesComeFirstInProportion() {
         at.caller().register(instance("i1", "books", "10.0.0.1", 80).setWeight(300));
         at.caller().register(instance("i2", "books", "10.0.0.2", 80).setWeight(100));
@@ -275,7 +289,7 @@ class DnsTest {
             List<Record> answers =
                     at.dns().udp("books.service.tagbahn.", Type.SRV).answers();
             first += ((SRVRecord) answers.get(0)).getWeight() == 300 ? 1 : 0;
-            assertThat(((SRVRecord) answers.get(2)).getWeight()).isZero();
+            assertThat(answers).hasSize(2);
         }
 
         // 300 are expected, with a standard deviation of 9.

@@ -150,9 +150,10 @@ final class HyperbahnEndpoints {
                         : CompletableFuture.failedFuture(error));
     }
 
-    /** Hyperbahn's IDL has IPv4 addresses only. */
+    /** Hyperbahn's IDL has IPv4 addresses only, and no weights. */
     private static boolean isCallable(Instance instance) {
         return instance.host().address().filter(Inet4Address.class::isInstance).isPresent()
+                && instance.weight() > 0
                 && TChannelInstances.speaks(instance);
     }
 

@@ -101,6 +101,20 @@ class HyperbahnEndpointsTest extends RouterFixture {
     }
 
     @Test
+    void instanceOfWeightZeroIsNeitherDiscoveredNorCalled() throws Exception {
+        Backend backend = closing(new Backend());
+        backend.serve((peer, request) -> peer.respond(request, 0, request.body()));
+        update(closing(Peer.open(router(), backend.hostPort())), "ad", "canary");
+
+        registry.setWeight(backend.as("canary").id(), OptionalInt.of(0), Optional.empty());
+
+        Peer caller = caller(router());
+        assertThat(discover(caller, "canary", 1).isSetNoPeersAvailable()).isTrue();
+        caller.call("canary", "");
+        assertThat(caller.read()).isInstanceOf(Frame.Failure.class);
+    }
+
+    @Test
     void parallelBatchesAccumulateAcrossRouters() throws IOException {
         String hostPort = closing(new Backend()).hostPort();
         List<Peer> peers = List.of(closing(Peer.open(router(), hostPort)), closing(Peer.open(router(), hostPort)));

@@ -295,9 +295,14 @@ final class Resolver {
                 && instances.stream().noneMatch(each -> port(each, target).isPresent())) {
             return Resolution.NO_SUCH_NAME;
         }
+        // Consul's directory has left out weight 0 already. There, a weight of 0 during a warning is only a low
+        // preference.
+        Collection<Instance> callable = target.source() instanceof Target.Listed
+                ? instances
+                : instances.stream().filter(each -> each.weight() > 0).toList();
         // SRV queries are exempt from the alias, as in Consul: ports and weights would otherwise be lost.
         if (target.form() == Target.Form.PLAIN && !type.equals(DnsRecordType.SRV)) {
-            Optional<RecordData> alias = alias(instances, question.domainName());
+            Optional<RecordData> alias = alias(callable, question.domainName());
             if (alias.isPresent()) {
                 return found(List.of(alias.get()));
             }
@@ -312,9 +317,9 @@ final class Resolver {
             return target.form() == Target.Form.BETWEEN ? Resolution.NO_DATA : found(List.of(RecordData.minimalAny()));
         }
         if (type.equals(DnsRecordType.SRV) && target.form() != Target.Form.BETWEEN) {
-            return found(services(instances, target, max));
+            return found(services(callable, target, max));
         }
-        return target.form() == Target.Form.PLAIN ? found(addresses(instances, type, max)) : Resolution.NO_DATA;
+        return target.form() == Target.Form.PLAIN ? found(addresses(callable, type, max)) : Resolution.NO_DATA;
     }
 
     private static OptionalInt port(Instance instance, Target.Instances target) {
