@@ -38,7 +38,7 @@ async function succeeds(request) {
 }
 
 before(async () => {
-  node = await TestingNode.start('access.mode=tokens', 'dns.listen=off');
+  node = await TestingNode.start('access.mode=tokens', 'dns.listen=off', 'compat.eureka=true');
   browser = await chromium.launch({ executablePath: process.env.CHROMIUM ?? '/usr/bin/chromium', args: ['--no-sandbox'] });
   page = await browser.newPage({ viewport: DESKTOP });
   page.setDefaultTimeout(PATIENCE_MILLIS);
@@ -132,6 +132,30 @@ test('the failing instance is found with its reason, and another is drained in t
   assert.deepEqual(links.filter(hash => !hash.endsWith('ns=prod')), []);
   await page.goto(node.url + '#/instances?status=out-of-service&ns=prod');
   await page.getByText('No instances match the filter.').waitFor();
+});
+
+test('a weight is set, listed and cleared, and reserved keys do not hide the metadata', async () => {
+  const instance = { instanceId: 'r1', app: 'REFUNDS', hostName: 'r1.example', ipAddr: '10.0.0.7', vipAddress: 'refunds', dataCenterInfo: { name: 'MyOwn' } };
+  await succeeds(() => call('POST', '/eureka/apps/REFUNDS', { instance: { ...instance, metadata: { version: '7' } } }));
+  const before = page.url();
+  await page.goto(node.url + '#/services?service=refunds&ns=default');
+  await shows('tbody .chip:first-child', ['version=7']);
+
+  await click('refunds/r1');
+  await click('Set weight…');
+  await page.getByLabel('Weight', { exact: true }).fill('0');
+  await page.getByLabel('Reason').fill(MARKUP);
+  await click('Set weight');
+  await page.getByText(`${MARKUP}; the instance's own weight is 100`).waitFor();
+  await page.getByText('weight 0: gets no calls').waitFor();
+  await fitsAPhone('weight');
+
+  await click('Clear weight…');
+  await click('Clear weight');
+  await page.getByText('weight 0: gets no calls').waitFor({ state: 'detached' });
+  assert.equal((await call('GET', '/v1/instances/refunds%2Fr1')).body.weight, 100);
+  await succeeds(() => call('DELETE', '/eureka/apps/REFUNDS/r1'));
+  await page.goto(before);
 });
 
 test('results from a fallback say so, and lead to their namespace', async () => {

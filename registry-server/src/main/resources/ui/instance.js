@@ -5,8 +5,9 @@ import { call, get, poll, token } from './api.js';
 import { harmWarning } from './callers.js';
 import { bar, definitions, duration, field, h, pill, put, said } from './dom.js';
 import { button, input } from './forms.js';
-import { checkText, hostPort, state } from './labels.js';
+import { checkText, hostPort, metadataEntries, state } from './labels.js';
 import { Trouble, confirm, dialog, link } from './ui.js';
+import { weightForm, weightText } from './weight.js';
 
 /**
  * @typedef {{ id: string, service: string, host: string, port: number, namedPorts?: Record<string, number>,
@@ -14,7 +15,8 @@ import { Trouble, confirm, dialog, link } from './ui.js';
  *   namespace?: string, check?: { kind: string, path?: string, grpcService?: string, portName?: string, tls?: boolean, intervalMillis?: number } }} Instance
  * @typedef {Instance & { ownStatus: string, operatorStatus?: string, operatorReason?: string, tags: string[], generation: number,
  *   leaseMillis: number, leaseLeftMillis: number, persistent?: boolean, health?: string, healthReason?: string,
- *   operatorChangedBy?: string, operatorChangedAtMillis?: number, failingSinceMillis?: number, actions?: string[] }} Registration
+ *   operatorChangedBy?: string, operatorChangedAtMillis?: number, failingSinceMillis?: number, actions?: string[],
+ *   weightOverride?: { ownWeight: number, reason?: string, changedBy?: string } }} Registration
  */
 
 const AGAIN_MILLIS = 3_000;
@@ -62,6 +64,7 @@ export async function details(id, signal, changed) {
     /** @type {Registration} */
     const found = await get(path(id), { actions: true }, closed.signal);
     operate.hidden = !allows(found, 'setStatus');
+    weigh.show(found, !operate.hidden);
     put(facts, ...told(found));
     put(metadata, ...entries(found.metadata ?? {}));
     const mark = JSON.stringify([found.tags, most]);
@@ -75,11 +78,13 @@ export async function details(id, signal, changed) {
       }, { class: 'more' }));
     }
   };
-  const operate = statusForm(id, async () => {
+  const refresh = async () => {
     await show();
     await changed?.();
-  });
-  const open = dialog(id, [trouble.element, facts, operate, metadata, tags], 'details');
+  };
+  const operate = statusForm(id, refresh);
+  const weigh = weightForm(path(id, '/weight'), refresh);
+  const open = dialog(id, [trouble.element, facts, operate, weigh.element, metadata, tags], 'details');
   open.addEventListener('close', () => closed.abort());
   signal.addEventListener('abort', () => open.close());
   await poll(closed.signal, AGAIN_MILLIS, show, problem => trouble.show(problem));
@@ -101,7 +106,7 @@ function told(found) {
     ['Address', [said(hostPort(found), 'code')]],
     ['Lease', [found.persistent ? 'none: persistent until it is deregistered' : h('span', { class: 'share' }, bar(left / Math.max(1, found.leaseMillis), 'lease remaining'), `${duration(left)} of ${duration(found.leaseMillis)} left`)]],
     ['Locality', [said(place || 'not set')]],
-    ['Weight', [String(found.weight)]],
+    ['Weight', [said(weightText(found))]],
     ['Generation', [String(found.generation)]],
   ];
   if (found.failingSinceMillis) {
@@ -120,7 +125,7 @@ function told(found) {
 
 /** @param {Record<string, string>} metadata */
 function entries(metadata) {
-  const all = Object.entries(metadata).sort();
+  const all = metadataEntries(metadata);
   return [h('h3', null, `Metadata (${all.length})`),
     h('dl', { class: 'facts' }, definitions(all.map(pair => pair.map(each => said(each)))))];
 }

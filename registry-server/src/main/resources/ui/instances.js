@@ -6,7 +6,7 @@ import { calledBy } from './callers.js';
 import { duration, field, h, pill, put, said, select } from './dom.js';
 import { autocomplete, button, form, input, restartable, suggestServices } from './forms.js';
 import { OVERRIDES, allows, details, override } from './instance.js';
-import { PLACE_COLUMNS, checkText, state } from './labels.js';
+import { PLACE_COLUMNS, checkText, metadataEntries, state } from './labels.js';
 import { namespaceOf } from './namespaces.js';
 import { deregister, registerButton } from './register.js';
 import { serviceSummary } from './service.js';
@@ -118,7 +118,7 @@ function actions(instance, changed) {
  * @param {Filter} filter
  */
 function metadataLinks(instance, filter) {
-  const entries = Object.entries(instance.metadata ?? {}).sort();
+  const entries = metadataEntries(instance.metadata ?? {});
   const links = entries.slice(0, METADATA_SHOWN_MAX).map(([key, value]) => {
     const metadata = [...filter.metadata.filter(([name]) => name !== METADATA + key), [METADATA + key, value]];
     return h('a', { class: 'chip', href: value !== '' && filterLink({ ...filter, metadata }), title: `${key}=${value}` }, said(`${key}=${value}`));

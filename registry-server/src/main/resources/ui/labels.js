@@ -3,6 +3,11 @@
 
 import { count, h, said } from './dom.js';
 
+const WEIGHT_DEFAULT = 100;
+
+/** The metadata keys that the registry adds for its other APIs and for imports. */
+const RESERVED_KEY = /^(consul|eureka|tagbahn)\./;
+
 const RELATIONS = new Map([['EXACT', 'same'], ['SPECIALISES', 'narrower'], ['GENERALISES', 'broader'], ['OVERLAP', 'overlapping']]);
 
 /** @param {string} degree how a tag relates to the term of a query */
@@ -41,10 +46,24 @@ export function hostPort({ host, port }) {
 }
 
 /**
- * The columns that say where an instance is.
+ * Sorts metadata by key, with the application's own entries first.
+ * @param {Record<string, string>} metadata
+ */
+export function metadataEntries(metadata) {
+  const entries = Object.entries(metadata).sort();
+  return [...entries.filter(([key]) => !RESERVED_KEY.test(key)), ...entries.filter(([key]) => RESERVED_KEY.test(key))];
+}
+
+/** @param {Instance} instance */
+function weightNote({ weight }) {
+  return weight !== WEIGHT_DEFAULT && h('small', { class: 'whole' }, weight === 0 ? h('strong', null, 'weight 0: gets no calls') : `weight ${weight}`);
+}
+
+/**
+ * The columns that say where an instance is, with its weight unless that is the default.
  * @type {Column<Instance>[]}
  */
 export const PLACE_COLUMNS = [
-  { head: 'Address', cell: each => said(hostPort(each), 'code'), sort: hostPort },
+  { head: 'Address', cell: each => [said(hostPort(each), 'code'), weightNote(each)], sort: hostPort },
   { head: 'Zone', cell: each => said(each.locality?.zone ?? '–'), sort: each => each.locality?.zone ?? '' },
 ];
