@@ -4,6 +4,7 @@ package io.tagbahn.server.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tagbahn.history.Report;
+import io.tagbahn.history.Violation;
 import io.tagbahn.server.cluster.SimulatedCluster.SimulatedNode;
 import io.tagbahn.server.ring.Placement;
 import io.tagbahn.server.sim.Seeds;
@@ -72,6 +73,17 @@ class HistorySimulationTest {
         assertThat(report.violations()).isEmpty();
         assertThat(report.mustHold()).isPositive();
         assertThat(report.mustLack()).isPositive();
+    }
+
+    @Test
+    void faultThatTheCheckerIsNotToldOfViolatesAvailability() {
+        HistoryScenario scenario = new HistoryScenario(FIRST_SEED, 1);
+        scenario.start();
+        scenario.cluster.run(Duration.ofSeconds(10));
+
+        scenario.cluster.crash("n1");
+
+        assertThat(scenario.finish().violations()).extracting(Violation::kind).containsOnly(Violation.Kind.UNAVAILABLE);
     }
 
     static LongStream replicaSeeds() {
