@@ -68,9 +68,11 @@ final class RegistryHealth implements AutoCloseable {
             details.put(registration.id().toString(), state.name());
             Map<String, String> pending = registration.pendingConcepts();
             pending.forEach((concept, reason) -> details.put("concept " + concept, reason));
+            boolean waiting =
+                    state == RegistrationState.LOST || state == RegistrationState.STANDBY || !pending.isEmpty();
             if (state == RegistrationState.SUPERSEDED || state == RegistrationState.REFUSED) {
                 status = "DOWN";
-            } else if ((state == RegistrationState.LOST || !pending.isEmpty()) && status.equals("UP")) {
+            } else if (waiting && status.equals("UP")) {
                 status = "UNKNOWN";
             }
         }

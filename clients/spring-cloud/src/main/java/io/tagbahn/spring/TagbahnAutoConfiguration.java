@@ -65,7 +65,8 @@ public class TagbahnAutoConfiguration {
                 .withNodes(NodesConfig.defaults().withHere(RegistrationSource.locality(properties.locality())))
                 .withLease(LeaseConfig.defaults()
                         .withDuration(properties.registration().lease())
-                        .withCloseTimeout(properties.registration().closeTimeout()));
+                        .withCloseTimeout(properties.registration().closeTimeout())
+                        .withStandby(properties.registration().standby()));
         if (properties.namespace() != null) {
             config = config.withNamespace(properties.namespace());
         }

@@ -126,8 +126,8 @@ public record TagbahnProperties(
      * @param timeout How long the first lookup of a service waits for the registry. Must be positive.
      * @param servicesMax Maximum number of services watched at once, from 1 to 100000. Beyond it, the least recently
      *     used watch is closed.
-     * @param meanings Semantic aliases. Each maps a service id to a concept or a statement pattern. Other service
-     *     ids are looked up by name.
+     * @param meanings Semantic aliases. Each maps a service id to a concept or a statement pattern. Any other
+     *     id means the service of that name or, if there is none, the concept of that name.
      * @param heartbeatInterval How often to check the registry's health, look for new services and, after a change,
      *     publish a HeartbeatEvent. At least 100ms.
      */
@@ -183,6 +183,8 @@ public record TagbahnProperties(
      * @param followReadiness Whether the instance is discoverable only while Spring Boot's readiness state is
      *     ACCEPTING_TRAFFIC.
      * @param concepts Concepts that this application offers, by short name, PREFIX:NAME or IRI.
+     * @param standby Whether to stand by if another process registers this instance id, and register again once the id
+     *     is free. Otherwise the registration ends, and the health indicator reports DOWN.
      */
     public record Registered(
             @DefaultValue("true") boolean enabled,
@@ -199,7 +201,8 @@ public record TagbahnProperties(
             @DefaultValue("5s") Duration drain,
             @DefaultValue("2s") Duration closeTimeout,
             @DefaultValue("true") boolean followReadiness,
-            @DefaultValue List<String> concepts) {
+            @DefaultValue List<String> concepts,
+            @DefaultValue("true") boolean standby) {
 
         @ConstructorBinding
         public Registered {
@@ -214,6 +217,42 @@ public record TagbahnProperties(
             metadata = Map.copyOf(metadata);
             concepts = List.copyOf(concepts);
             concepts.forEach(ConceptQuery::fullIri);
+        }
+
+        /** Stands by if it is superseded. */
+        public Registered(
+                boolean enabled,
+                @Nullable String serviceName,
+                @Nullable String instanceId,
+                @Nullable String host,
+                @Nullable Integer port,
+                Map<String, Integer> namedPorts,
+                List<String> tags,
+                Map<String, String> metadata,
+                int weight,
+                @Nullable Boolean secure,
+                Duration lease,
+                Duration drain,
+                Duration closeTimeout,
+                boolean followReadiness,
+                List<String> concepts) {
+            this(
+                    enabled,
+                    serviceName,
+                    instanceId,
+                    host,
+                    port,
+                    namedPorts,
+                    tags,
+                    metadata,
+                    weight,
+                    secure,
+                    lease,
+                    drain,
+                    closeTimeout,
+                    followReadiness,
+                    concepts,
+                    true);
         }
 
         /** Names no concepts. */

@@ -64,6 +64,13 @@ public final class TagbahnServiceRegistry implements ServiceRegistry {
         }
 
         @Override
+        public void onStandby(Registration registration) {
+            log.warn(
+                    "{} was superseded by another process; this one registers again once the id is free",
+                    registration.id());
+        }
+
+        @Override
         public void onRefused(Registration registration, RegistryException reason) {
             log.error("registration of {} was rejected: {}", registration.id(), reason.getMessage());
         }

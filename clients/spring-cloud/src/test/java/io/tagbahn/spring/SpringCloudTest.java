@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.tagbahn.client.OntologyFile;
+import io.tagbahn.client.Registration;
 import io.tagbahn.client.RegistryClient;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceStatus;
@@ -217,6 +218,42 @@ class SpringCloudTest {
         assertThatThrownBy(
                         () -> RestClient.create().get().uri(direct).retrieve().body(String.class))
                 .isInstanceOf(ResourceAccessException.class);
+    }
+
+    @Test
+    void supersededApplicationStandsByAndReturnsWithItsOwnData() {
+        TagbahnHealthIndicator health = provider(
+                        "a", "--tagbahn.registration.lease=3s", "--tagbahn.registration.metadata.colour=red")
+                .getBean(TagbahnHealthIndicator.class);
+        Registration successor = supersede();
+        await().atMost(PATIENCE).until(() -> health.health().getDetails().containsValue("STANDBY"));
+        assertThat(health.health().getStatus()).isEqualTo(Status.UNKNOWN);
+
+        successor.close();
+
+        await().atMost(PATIENCE).until(() -> health.health().getStatus().equals(Status.UP));
+        assertThat(awaitShop().metadata()).containsEntry("colour", "red");
+    }
+
+    @Test
+    void supersededApplicationIsDownIfStandbyIsOff() {
+        TagbahnHealthIndicator health = provider(
+                        "a", "--tagbahn.registration.lease=3s", "--tagbahn.registration.standby=false")
+                .getBean(TagbahnHealthIndicator.class);
+        supersede();
+        await().atMost(PATIENCE).until(() -> health.health().getStatus().equals(Status.DOWN));
+        assertThat(health.health().getDetails()).containsValue("SUPERSEDED");
+    }
+
+    private Registration supersede() {
+        return registry.register("shop", awaitShop().address().toString());
+    }
+
+    private Instance awaitShop() {
+        return await().atMost(PATIENCE)
+                .ignoreException(NoPeersAvailable.class)
+                .until(() -> registry.discover("shop").instances(), found -> !found.isEmpty())
+                .get(0);
     }
 
     private boolean isGone() {
