@@ -6,10 +6,13 @@ import io.tagbahn.model.RegistryFault;
 import io.tagbahn.model.ServicesQuery;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -27,6 +30,7 @@ final class ServiceNames {
     private final RegistryClient registry;
     private final Runnable onChange;
     private volatile @Nullable List<String> last;
+    private volatile @Nullable Set<String> lastInLowerCase;
 
     ServiceNames(RegistryClient registry, Runnable onChange) {
         this.registry = registry;
@@ -36,6 +40,12 @@ final class ServiceNames {
     /** Returns the last list, or empty if the registry has never returned one. */
     Optional<List<String>> last() {
         return Optional.ofNullable(last);
+    }
+
+    /** Returns whether the registry has returned a list that does not have this name in any letter case. */
+    boolean lacks(String name) {
+        Set<String> known = lastInLowerCase;
+        return known != null && !known.contains(name.toLowerCase(Locale.ROOT));
     }
 
     /** Asks the registry. The future fails only if the registry has never returned a list. */
@@ -69,6 +79,8 @@ final class ServiceNames {
                 : Stream.concat(before.stream(), names.stream()).distinct().toList();
         last = now;
         if (!now.equals(before)) {
+            lastInLowerCase =
+                    now.stream().map(name -> name.toLowerCase(Locale.ROOT)).collect(Collectors.toSet());
             onChange.run();
         }
         return now;

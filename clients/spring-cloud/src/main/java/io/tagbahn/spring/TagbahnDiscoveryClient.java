@@ -50,13 +50,15 @@ public final class TagbahnDiscoveryClient implements DiscoveryClient {
     }
 
     /**
-     * Returns the instances of a service, or an empty list for an unknown service.
+     * Returns the instances of a service, or else of the concept with that name. The list is empty if neither is known.
      *
      * @throws RegistryException if the registry is unavailable and has never returned a list for this service
      */
     @Override
     public List<ServiceInstance> getInstances(String serviceId) {
-        return orLeaveToOthers(() -> services.instances(serviceId), other -> other.getInstances(serviceId));
+        Function<DiscoveryClient, List<ServiceInstance>> lookup = other -> other.getInstances(serviceId);
+        List<ServiceInstance> found = orLeaveToOthers(() -> services.instances(serviceId), lookup);
+        return services.isFallback(serviceId, found) && othersAnswer(lookup) ? List.of() : found;
     }
 
     /**
@@ -72,11 +74,15 @@ public final class TagbahnDiscoveryClient implements DiscoveryClient {
         try {
             return own.get();
         } catch (RegistryException e) {
-            if (others.get().stream().map(lookup).allMatch(CollectionUtils::isEmpty)) {
+            if (!othersAnswer(lookup)) {
                 throw e;
             }
             return List.of();
         }
+    }
+
+    private <T> boolean othersAnswer(Function<DiscoveryClient, List<T>> lookup) {
+        return !others.get().stream().map(lookup).allMatch(CollectionUtils::isEmpty);
     }
 
     @Override

@@ -118,8 +118,9 @@ class TagbahnLoadBalancerConfiguration {
         int order = properties.discovery().order();
         Mono<List<ServiceInstance>> before = others(context, serviceId + " before Tagbahn", other -> other < order);
         Mono<List<ServiceInstance>> after = others(context, serviceId + " after Tagbahn", other -> other >= order);
-        Mono<List<ServiceInstance>> registered =
-                Monos.of(() -> services.instancesAsync(serviceId)).filter(list -> !list.isEmpty());
+        Mono<List<ServiceInstance>> registered = Monos.of(() -> services.instancesAsync(serviceId))
+                .filter(list -> !list.isEmpty())
+                .flatMap(list -> services.isFallback(serviceId, list) ? after.defaultIfEmpty(list) : Mono.just(list));
         Flux<List<ServiceInstance>> instances = before.switchIfEmpty(registered)
                 .switchIfEmpty(after)
                 .onErrorResume(RegistryException.class, error -> after.switchIfEmpty(Mono.error(error)))

@@ -5,7 +5,6 @@ import io.tagbahn.client.RegistryClient;
 import io.tagbahn.model.NotReady;
 import io.tagbahn.model.RegistryException;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.springframework.beans.factory.ObjectProvider;
@@ -60,25 +59,29 @@ public final class TagbahnReactiveDiscoveryClient implements ReactiveDiscoveryCl
      */
     @Override
     public Flux<ServiceInstance> getInstances(String serviceId) {
-        return orLeaveToOthers(() -> services.instancesAsync(serviceId), other -> other.getInstances(serviceId))
+        Function<ReactiveDiscoveryClient, Flux<ServiceInstance>> lookup = other -> other.getInstances(serviceId);
+        Mono<List<ServiceInstance>> own = Monos.of(() -> services.instancesAsync(serviceId))
+                .filterWhen(found -> services.isFallback(serviceId, found)
+                        ? othersAnswer(lookup).map(answered -> !answered)
+                        : Mono.just(true));
+        return orLeaveToOthers(own, lookup)
                 .onErrorComplete(error -> error instanceof NotReady && services.isListed(serviceId));
     }
 
     @Override
     public Flux<String> getServices() {
-        return orLeaveToOthers(services::idsAsync, ReactiveDiscoveryClient::getServices);
+        return orLeaveToOthers(Monos.of(services::idsAsync), ReactiveDiscoveryClient::getServices);
     }
 
-    private <T> Flux<T> orLeaveToOthers(
-            Supplier<CompletableFuture<List<T>>> own, Function<ReactiveDiscoveryClient, Flux<T>> lookup) {
-        return Monos.of(own)
-                .onErrorResume(
+    private <T> Flux<T> orLeaveToOthers(Mono<List<T>> own, Function<ReactiveDiscoveryClient, Flux<T>> lookup) {
+        return own.onErrorResume(
                         RegistryException.class,
-                        error -> Flux.fromIterable(others.get())
-                                .concatMap(lookup)
-                                .hasElements()
-                                .flatMap(answered -> answered ? Mono.empty() : Mono.error(error)))
+                        error -> othersAnswer(lookup).flatMap(answered -> answered ? Mono.empty() : Mono.error(error)))
                 .flatMapIterable(list -> list);
+    }
+
+    private <T> Mono<Boolean> othersAnswer(Function<ReactiveDiscoveryClient, Flux<T>> lookup) {
+        return Flux.fromIterable(others.get()).concatMap(lookup).hasElements();
     }
 
     @Override

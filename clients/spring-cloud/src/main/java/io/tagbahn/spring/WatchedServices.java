@@ -23,6 +23,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.cloud.client.ServiceInstance;
@@ -37,6 +38,7 @@ public final class WatchedServices implements AutoCloseable {
 
     private final RegistryClient registry;
     private final Map<String, CallTarget> meanings;
+    private final TagbahnProperties.Discovery config;
     private final Duration timeout;
     private final int servicesMax;
     /** By service id, in least-recently-used order. Guarded by itself. */
@@ -45,6 +47,9 @@ public final class WatchedServices implements AutoCloseable {
     private final ServiceNames names;
     private final AtomicLong version = new AtomicLong();
     private final AtomicBoolean warnedOfNoNames = new AtomicBoolean();
+    /** Completes when the first request for the service names has ended, with any outcome. */
+    private final CompletableFuture<Void> firstListing = new CompletableFuture<>();
+
     private volatile boolean idsRequested;
     private boolean closed;
 
@@ -54,6 +59,7 @@ public final class WatchedServices implements AutoCloseable {
     public WatchedServices(RegistryClient registry, TagbahnProperties.Discovery config) {
         this.registry = registry;
         this.names = new ServiceNames(registry, version::incrementAndGet);
+        this.config = config;
         this.timeout = config.timeout();
         this.servicesMax = config.servicesMax();
         Map<String, CallTarget> targets = new LinkedHashMap<>();
@@ -62,7 +68,7 @@ public final class WatchedServices implements AutoCloseable {
     }
 
     /** One watched service. Converts its instances to Spring's type once per change. */
-    private static final class Service implements AutoCloseable {
+    private final class Service implements AutoCloseable {
         private final String id;
         /** Completes with the first list, or fails with an earlier authorization error, which waiting would not fix. */
         private final CompletableFuture<List<Instance>> firstUpdate = new CompletableFuture<>();
@@ -73,15 +79,23 @@ public final class WatchedServices implements AutoCloseable {
         /** Whether a lookup has waited in vain for an unavailable registry. Later ones do not wait again. */
         private volatile boolean gaveUp;
 
+        private final ConceptProbe probe;
+        /** The watch of the concept with this name, while lookups fall back to it. Guarded by {@code services}. */
+        private @Nullable Service concept;
+
         private record Seen(List<Instance> instances, List<ServiceInstance> asSpring) {}
 
-        Service(String id, RegistryClient registry, CallTarget target, Runnable onChange) {
+        Service(String id, CallTarget target) {
             this.id = id;
+            this.probe = new ConceptProbe(registry, id, config);
             this.watch = InstanceWatch.trustingEmptyLists(registry, target, new InstanceWatch.Listener() {
                 @Override
                 public void changed(List<Instance> instances) {
                     firstUpdate.complete(instances);
-                    onChange.run();
+                    version.incrementAndGet();
+                    if (!instances.isEmpty()) {
+                        closeConcept();
+                    }
                 }
 
                 @Override
@@ -116,8 +130,24 @@ public final class WatchedServices implements AutoCloseable {
             return now;
         }
 
+        /** Returns whether the service has available instances, even if their weight is 0. */
+        boolean hasInstances() {
+            return !watch.instances().orElse(List.of()).isEmpty();
+        }
+
+        private void closeConcept() {
+            synchronized (services) {
+                Service watched = concept;
+                concept = null;
+                if (watched != null) {
+                    watched.close();
+                }
+            }
+        }
+
         @Override
         public void close() {
+            closeConcept();
             watch.close();
         }
     }
@@ -129,6 +159,7 @@ public final class WatchedServices implements AutoCloseable {
     CompletableFuture<List<String>> idsAsync() {
         idsRequested = true;
         return names.fetch().handle((listed, error) -> {
+            firstListing.complete(null);
             if (error == null) {
                 return knownIds();
             }
@@ -185,17 +216,33 @@ public final class WatchedServices implements AutoCloseable {
 
     /**
      * Returns the current instances of a service, or an empty list if there are none. Leaves out instances of
-     * weight 0. An id in upper case, as Eureka writes it, also finds a service whose name differs only in case.
+     * weight 0. An id in upper case, as Eureka writes it, also finds a service whose name differs only in case. An id
+     * that names no service, in any status, finds the instances of the concept with that name.
      *
      * @return a future that is safe to cancel, as Reactor does after use. Before the first list has arrived, it fails
      *     with a {@link RegistryException} on timeout, or immediately with {@link Unauthorized} if access is denied
      */
     public CompletableFuture<List<ServiceInstance>> instancesAsync(String serviceId) {
+        return meanings.containsKey(serviceId)
+                ? exactly(serviceId)
+                : orElse(byName(serviceId), () -> byConcept(serviceId));
+    }
+
+    /**
+     * Returns whether a lookup found these instances only by falling back to a concept. A service of that name in
+     * another discovery client takes precedence over them.
+     */
+    boolean isFallback(String serviceId, List<ServiceInstance> found) {
+        return !meanings.containsKey(serviceId)
+                && !found.isEmpty()
+                && found.get(0) instanceof TagbahnServiceInstance first
+                && !first.instance().serviceName().value().equalsIgnoreCase(serviceId);
+    }
+
+    private CompletableFuture<List<ServiceInstance>> byName(String serviceId) {
         CompletableFuture<List<ServiceInstance>> exact = exactly(serviceId);
         String lowerCase = serviceId.toLowerCase(Locale.ROOT);
-        if (lowerCase.equals(serviceId)
-                || !serviceId.equals(serviceId.toUpperCase(Locale.ROOT))
-                || meanings.containsKey(serviceId)) {
+        if (lowerCase.equals(serviceId) || !serviceId.equals(serviceId.toUpperCase(Locale.ROOT))) {
             return exact;
         }
         // Listings omit the fallback namespaces, so the usual spelling is tried without one.
@@ -213,22 +260,59 @@ public final class WatchedServices implements AutoCloseable {
 
     /** Looks up the only listed name that equals an id, ignoring case. */
     private CompletableFuture<List<ServiceInstance>> asListed(String serviceId) {
-        // After the first request, HeartbeatPublisher keeps the names current.
-        CompletableFuture<?> listed = idsRequested ? CompletableFuture.completedFuture(null) : idsAsync();
-        return listed.thenCompose(done -> {
+        return listed().thenCompose(done -> {
             List<String> spellings =
                     knownIds().stream().filter(serviceId::equalsIgnoreCase).toList();
             return spellings.size() == 1 ? exactly(spellings.get(0)) : CompletableFuture.completedFuture(List.of());
         });
     }
 
+    /** Waits for the first listing of the service names. After that, {@link HeartbeatPublisher} keeps them current. */
+    private CompletableFuture<?> listed() {
+        return idsRequested ? firstListing : idsAsync();
+    }
+
+    /** Looks up the concept with this name. A drained service still hides the concept, as it does in Eureka's API. */
+    private CompletableFuture<List<ServiceInstance>> byConcept(String serviceId) {
+        CompletableFuture<List<ServiceInstance>> none = CompletableFuture.completedFuture(List.of());
+        return CompletableFuture.completedFuture(serviceId)
+                .thenApply(this::service)
+                .thenCompose(this::namesOnlyAConcept)
+                .thenCompose(fallsBack -> fallsBack ? instancesOf(concept(serviceId)) : none);
+    }
+
+    private CompletableFuture<Boolean> namesOnlyAConcept(Service service) {
+        CompletableFuture<Boolean> no = CompletableFuture.completedFuture(false);
+        if (service.hasInstances()) {
+            return no;
+        }
+        return service.probe
+                .isConcept()
+                .thenCompose(isConcept -> isConcept ? listed().thenApply(done -> names.lacks(service.id)) : no);
+    }
+
+    private Service concept(String serviceId) {
+        synchronized (services) {
+            Service named = service(serviceId);
+            Service concept = named.concept;
+            if (concept == null) {
+                log.info("no service is named {}; using the concept of that name", serviceId);
+                concept = new Service(serviceId, CallTarget.concept(serviceId));
+                named.concept = concept;
+            }
+            return concept;
+        }
+    }
+
     private CompletableFuture<List<ServiceInstance>> exactly(String serviceId) {
-        Service service;
         try {
-            service = service(serviceId);
+            return instancesOf(service(serviceId));
         } catch (RegistryException e) {
             return CompletableFuture.failedFuture(e);
         }
+    }
+
+    private CompletableFuture<List<ServiceInstance>> instancesOf(Service service) {
         Optional<List<ServiceInstance>> known = service.instances();
         if (known.isPresent()) {
             return CompletableFuture.completedFuture(known.get());
@@ -240,7 +324,7 @@ public final class WatchedServices implements AutoCloseable {
         return first.exceptionallyCompose(error -> {
             Optional<RegistryException> lastFailure = service.lastFailure;
             service.gaveUp = lastFailure.isPresent();
-            String what = "the instances of " + serviceId;
+            String what = "the instances of " + service.id;
             return CompletableFuture.failedFuture(
                     lastFailure.isPresent() && error instanceof TimeoutException
                             ? notReady(what, String.valueOf(lastFailure.get().getMessage()))
@@ -299,7 +383,7 @@ public final class WatchedServices implements AutoCloseable {
             }
             CallTarget meaning = meanings.get(serviceId);
             CallTarget target = meaning == null ? CallTarget.named(serviceId) : meaning;
-            Service started = new Service(serviceId, registry, target, version::incrementAndGet);
+            Service started = new Service(serviceId, target);
             services.put(serviceId, started);
             if (services.size() > servicesMax) {
                 var eldest = services.entrySet().iterator();
