@@ -11,7 +11,8 @@ import org.springframework.cloud.client.ServiceInstance;
  * A registered instance as a Spring Cloud {@link ServiceInstance}.
  *
  * <p>The metadata is the instance's own, plus the keys {@code node}, {@code zone}, {@code region} and {@code weight}
- * for Spring Cloud LoadBalancer, unless the instance sets them itself.
+ * for Spring Cloud LoadBalancer, unless the instance sets them itself. A weight other than the default replaces the
+ * instance's own key, so that Spring's weighted balancer follows an operator's weight.
  *
  * @param serviceId the requested service id, which differs from the instance's service name for a semantic alias
  * @param instance the registered instance
@@ -36,6 +37,9 @@ public record TagbahnServiceInstance(String serviceId, Instance instance, Map<St
         instance.locality().region().ifPresent(region -> metadata.put("region", region));
         metadata.put("weight", String.valueOf(instance.weight()));
         metadata.putAll(instance.metadata());
+        if (instance.weight() != Instance.WEIGHT_DEFAULT) {
+            metadata.put("weight", String.valueOf(instance.weight()));
+        }
         return new TagbahnServiceInstance(serviceId, instance, metadata);
     }
 
