@@ -11,6 +11,7 @@ import io.tagbahn.model.ServiceName;
 import io.tagbahn.model.Tag;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -50,23 +51,28 @@ final class RegistrationSource {
     private TagbahnRegistration registration(int port, Optional<Integer> managementPort, boolean accepting) {
         TagbahnProperties.Registered config = properties.registration();
         Host host = Host.parse(config.host() == null ? ownHost.get() : config.host());
-        Map<String, Integer> ports = new HashMap<>();
-        managementPort.ifPresent(value -> ports.put("management", value));
-        ports.putAll(config.namedPorts());
-        Map<String, String> metadata = new HashMap<>();
-        boolean secure = config.secure() == null ? serverHasTls : config.secure();
-        metadata.put(TagbahnServiceInstance.SECURE, String.valueOf(secure));
-        metadata.putAll(config.metadata());
         Instance instance = Instance.of(serviceName(), new HostPort(host, port))
-                .withNamedPorts(ports)
                 .withLocality(locality(properties.locality()))
-                .withMetadata(metadata)
-                .withWeight(config.weight())
                 .withStatus(accepting ? InstanceStatus.UP : InstanceStatus.DRAINING);
         if (config.instanceId() != null) {
             instance = instance.withId(new InstanceId(config.instanceId()));
         }
-        return new TagbahnRegistration(instance, Tag.parseAll("tagbahn.registration.tags", config.tags()));
+        return described(instance, managementPort, config);
+    }
+
+    /** Gives an instance the properties that may change while it runs: its named ports, metadata, weight and tags. */
+    TagbahnRegistration described(
+            Instance instance, Optional<Integer> managementPort, TagbahnProperties.Registered config) {
+        Map<String, Integer> ports = new HashMap<>();
+        managementPort.ifPresent(value -> ports.put("management", value));
+        ports.putAll(config.namedPorts());
+        Map<String, String> metadata = new HashMap<>();
+        boolean secure = Objects.requireNonNullElse(properties.registration().secure(), serverHasTls);
+        metadata.put(TagbahnServiceInstance.SECURE, String.valueOf(secure));
+        metadata.putAll(config.metadata());
+        return new TagbahnRegistration(
+                instance.withNamedPorts(ports).withMetadata(metadata).withWeight(config.weight()),
+                Tag.parseAll("tagbahn.registration.tags", config.tags()));
     }
 
     private ServiceName serviceName() {

@@ -19,6 +19,7 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.cloud.context.environment.EnvironmentChangeEvent;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.core.env.Environment;
@@ -45,6 +46,17 @@ public class TagbahnAutoConfiguration {
         @ConditionalOnMissingBean(TraceSource.class)
         CurrentSpan tagbahnTraceSource(ObjectProvider<Tracer> tracers) {
             return new CurrentSpan(tracers);
+        }
+    }
+
+    /** Follows changes to the properties if Spring Cloud can refresh them. */
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass(EnvironmentChangeEvent.class)
+    static class Refreshed {
+        @Bean
+        RegistrationRefresh tagbahnRegistrationRefresh(
+                Environment environment, ObjectProvider<TagbahnAutoRegistration> registration) {
+            return new RegistrationRefresh(environment, registration);
         }
     }
 

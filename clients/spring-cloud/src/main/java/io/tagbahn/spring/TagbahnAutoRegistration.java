@@ -34,10 +34,12 @@ public final class TagbahnAutoRegistration implements AutoServiceRegistration, S
     private final RegistrationSource source;
     private final ApplicationAvailability availability;
     private final boolean followReadiness;
-    private final Duration drain;
     private final List<String> concepts;
     private final ApplicationContext context;
     private volatile @Nullable TagbahnRegistration current;
+    /** The properties as of the last refresh. */
+    private volatile TagbahnProperties.Registered config;
+
     private volatile boolean running;
     private volatile boolean draining;
 
@@ -52,7 +54,7 @@ public final class TagbahnAutoRegistration implements AutoServiceRegistration, S
         this.source = source;
         this.availability = availability;
         this.followReadiness = config.followReadiness();
-        this.drain = config.drain();
+        this.config = config;
         this.concepts = config.concepts();
     }
 
@@ -75,14 +77,13 @@ public final class TagbahnAutoRegistration implements AutoServiceRegistration, S
         register();
     }
 
-    private void register() {
+    private synchronized void register() {
         // Spring Boot sets these properties when its servers start. The event for that differs between Boot 3 and 4.
-        Optional<Integer> server = port("local.server.port");
-        Optional<Integer> management = port("local.management.port");
         Optional<TagbahnRegistration> made = source.registration(
-                server,
-                management.equals(server) ? Optional.empty() : management,
-                !followReadiness || availability.getReadinessState() == ReadinessState.ACCEPTING_TRAFFIC);
+                        port("local.server.port"),
+                        managementPort(),
+                        !followReadiness || availability.getReadinessState() == ReadinessState.ACCEPTING_TRAFFIC)
+                .map(initial -> source.described(initial.instance(), managementPort(), config));
         if (made.isEmpty()) {
             log.info("not registering: there is no web server and tagbahn.registration.port is not set");
             return;
@@ -93,6 +94,31 @@ public final class TagbahnAutoRegistration implements AutoServiceRegistration, S
         registry.addConcepts(made.get(), concepts);
         // As with Eureka, the event does not wait for the registry, which may be down.
         context.publishEvent(new InstanceRegisteredEvent<>(this, made.get()));
+    }
+
+    /**
+     * Applies the weight, metadata, tags, named ports and drain time, without a gap in the registration.
+     *
+     * @throws io.tagbahn.model.RegistryException if a value is invalid or forbidden; the previous values then stay
+     */
+    synchronized void refresh(TagbahnProperties.Registered changed) {
+        TagbahnRegistration before = current;
+        if (before != null && !draining) {
+            TagbahnRegistration after = source.described(before.instance(), managementPort(), changed);
+            if (!after.equals(before)) {
+                registry.update(before, after);
+                current = after;
+            }
+            if (!after.tags().containsAll(before.tags())) {
+                registry.addConcepts(after, concepts); // a removed tag may have been the IRI of one of them
+            }
+        }
+        config = changed;
+    }
+
+    private Optional<Integer> managementPort() {
+        Optional<Integer> management = port("local.management.port");
+        return management.equals(port("local.server.port")) ? Optional.empty() : management;
     }
 
     private Optional<Integer> port(String property) {
@@ -125,6 +151,7 @@ public final class TagbahnAutoRegistration implements AutoServiceRegistration, S
 
     /** Waits for the drain time while the web server keeps serving. */
     private void awaitOthers() {
+        Duration drain = config.drain();
         log.info("draining for {}", drain);
         try {
             new CountDownLatch(1).await(drain.toNanos(), TimeUnit.NANOSECONDS);

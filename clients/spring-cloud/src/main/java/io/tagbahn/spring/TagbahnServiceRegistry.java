@@ -4,15 +4,24 @@ package io.tagbahn.spring;
 import io.tagbahn.client.Registration;
 import io.tagbahn.client.RegistrationListener;
 import io.tagbahn.client.RegistryClient;
+import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InstanceStatus;
+import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.LeaseGrant;
 import io.tagbahn.model.RegistryException;
+import io.tagbahn.model.Tag;
+import io.tagbahn.model.Unauthorized;
 import io.tagbahn.text.Causes;
 import java.time.Duration;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -112,6 +121,36 @@ public final class TagbahnServiceRegistry implements ServiceRegistry {
         }
     }
 
+    /**
+     * Changes a running registration, but keeps its status and the tags that its concepts have added. If the registry
+     * is unavailable, the client sends the change later.
+     *
+     * @throws RegistryException if the registry refuses the change; the previous values then stay
+     */
+    synchronized void update(TagbahnRegistration before, TagbahnRegistration after) {
+        Registration running = kept.get(before.instance().id());
+        if (running == null || running.state().isFinal()) {
+            return;
+        }
+        Instance previous = running.instance();
+        List<Tag> previousTags = running.tags();
+        Set<Tag> tags = new LinkedHashSet<>(previousTags);
+        before.tags().forEach(tags::remove);
+        tags.addAll(after.tags());
+        Throwable error = failureOf(
+                        running.updateAsync(after.instance().withStatus(previous.status()), List.copyOf(tags)))
+                .orElse(null);
+        if (error == null) {
+            log.info("updated the registration of {}", running.id());
+        } else if (error instanceof InvalidArgument || error instanceof Unauthorized) {
+            // The client would keep retrying a forbidden change, and every later status would be refused with it.
+            failureOf(running.updateAsync(previous, previousTags)).ifPresent(error::addSuppressed);
+            throw (RegistryException) error;
+        } else {
+            log.warn("the update of {} has not been applied yet: {}", running.id(), Causes.reason(error));
+        }
+    }
+
     /** Deregisters an instance and waits up to the client's {@code lease.closeTimeout} for the registry. */
     public void deregister(TagbahnRegistration registration) {
         Registration ended = kept.remove(registration.instance().id());
@@ -126,21 +165,34 @@ public final class TagbahnServiceRegistry implements ServiceRegistry {
     }
 
     /** @throws IllegalArgumentException if the status is unknown */
-    public void setStatus(TagbahnRegistration registration, String status) {
+    public synchronized void setStatus(TagbahnRegistration registration, String status) {
         InstanceStatus requested = status(status);
         Registration one = kept.get(registration.instance().id());
         if (one == null || one.state().isFinal() || one.instance().status() == requested) {
             return;
         }
+        failureOf(one.updateAsync(one.instance().withStatus(requested)))
+                .ifPresentOrElse(
+                        error -> log.warn(
+                                "the registry has not confirmed yet that {} is {}: {}",
+                                one.id(),
+                                requested,
+                                Causes.reason(error)),
+                        () -> log.info("status of {} is now {}", one.id(), requested));
+    }
+
+    /** Waits for an update up to the timeout, and returns the reason if the registry has not confirmed it. */
+    private Optional<Throwable> failureOf(CompletionStage<LeaseGrant> update) {
         try {
-            one.updateAsync(one.instance().withStatus(requested))
-                    .toCompletableFuture()
-                    .get(closeTimeout.toNanos(), TimeUnit.NANOSECONDS);
-            log.info("status of {} is now {}", one.id(), requested);
-        } catch (ExecutionException | TimeoutException e) {
-            log.warn("the registry has not confirmed yet that {} is {}: {}", one.id(), requested, Causes.reason(e));
+            update.toCompletableFuture().get(closeTimeout.toNanos(), TimeUnit.NANOSECONDS);
+            return Optional.empty();
+        } catch (ExecutionException e) {
+            return Optional.of(Objects.requireNonNullElse(e.getCause(), e));
+        } catch (TimeoutException e) {
+            return Optional.of(e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
+            return Optional.of(e);
         }
     }
 
