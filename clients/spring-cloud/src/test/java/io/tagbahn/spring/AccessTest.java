@@ -9,23 +9,37 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.AppenderBase;
+import io.tagbahn.client.OntologyFile;
+import io.tagbahn.model.Iri;
+import io.tagbahn.model.Namespace;
+import io.tagbahn.model.NamespaceInfo;
 import io.tagbahn.model.NewToken;
+import io.tagbahn.model.NoPeersAvailable;
+import io.tagbahn.model.TokenRequest;
+import io.tagbahn.model.TokenRule;
 import io.tagbahn.model.Unauthorized;
 import io.tagbahn.testing.GuardedRegistry;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
+import org.springframework.boot.availability.AvailabilityChangeEvent;
+import org.springframework.boot.availability.ReadinessState;
 import org.springframework.cloud.client.discovery.DiscoveryClient;
 import org.springframework.cloud.client.discovery.ReactiveDiscoveryClient;
+import org.springframework.cloud.context.environment.EnvironmentManager;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.web.client.RestClient;
 
@@ -100,6 +114,48 @@ class AccessTest {
             await().atMost(PATIENCE)
                     .ignoreException(Unauthorized.class)
                     .until(() -> blocking.getInstances("books").size() == 1);
+        }
+    }
+
+    @Test
+    void firstLookupsFindAConceptInAFallbackNamespaceWithATokenForThatConcept(@TempDir Path folder) throws IOException {
+        Path file = Files.writeString(
+                folder.resolve("media.ttl"),
+                "<http://example.org/radio> <http://www.w3.org/2000/01/rdf-schema#subClassOf> <http://example.org/media> .");
+        registry.operator().ontologies().put(OntologyFile.read(new Iri("http://example.org/ontology"), file));
+        registry.operator().register("news", "10.0.0.8:8080", "http://example.org/radio");
+        registry.operator()
+                .namespaces()
+                .put(new NamespaceInfo(new Namespace("preview"), List.of(Namespace.DEFAULT), OptionalInt.empty()));
+        TokenRule rule = TokenRule.parse("read namespace=preview concept=http://example.org/media");
+        NewToken token = registry.operator().tokens().create(TokenRequest.of(rule, Optional.empty(), Optional.empty()));
+
+        try (ConfigurableApplicationContext consumer = consumer("--tagbahn.token=" + token.token())) {
+            WatchedServices services = consumer.getBean(WatchedServices.class);
+            assertThat(Stream.generate(() -> services.instancesAsync("media"))
+                            .limit(5)
+                            .toList())
+                    .allSatisfy(lookup -> assertThat(lookup.join()).hasSize(1));
+        }
+    }
+
+    @Test
+    void refreshWithAForbiddenTagFailsAndLeavesTheApplicationAbleToDrain() {
+        try (ConfigurableApplicationContext provider = Shop.provider(
+                registry.address(),
+                "c",
+                authorities(),
+                "--tagbahn.token=" + registry.tokenFor("games").token(),
+                "--tagbahn.registration.service-name=games",
+                "--tagbahn.registration.close-timeout=30s")) {
+            assertThat(registry.operator().discover("games").instances()).hasSize(1);
+
+            assertThatThrownBy(() -> provider.getBean(EnvironmentManager.class)
+                            .setProperty("tagbahn.registration.tags", "books"))
+                    .isInstanceOf(Unauthorized.class);
+
+            AvailabilityChangeEvent.publish(provider, ReadinessState.REFUSING_TRAFFIC);
+            assertThatThrownBy(() -> registry.operator().discover("games")).isInstanceOf(NoPeersAvailable.class);
         }
     }
 

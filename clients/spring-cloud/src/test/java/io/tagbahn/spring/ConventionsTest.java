@@ -2,26 +2,36 @@
 package io.tagbahn.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import com.sun.net.httpserver.HttpServer;
+import io.tagbahn.client.OntologyFile;
 import io.tagbahn.client.RegistryClient;
 import io.tagbahn.model.HostPort;
 import io.tagbahn.model.Instance;
+import io.tagbahn.model.InstanceQuery;
 import io.tagbahn.model.InstanceStatus;
+import io.tagbahn.model.Iri;
 import io.tagbahn.model.NotReady;
+import io.tagbahn.model.RankedInstance;
 import io.tagbahn.model.ServiceName;
 import io.tagbahn.testing.RegistryCluster;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
@@ -32,10 +42,12 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.slf4j.LoggerFactory;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.cloud.client.ServiceInstance;
 import org.springframework.cloud.client.discovery.DiscoveryClient;
+import org.springframework.cloud.client.discovery.ReactiveDiscoveryClient;
 import org.springframework.cloud.client.discovery.event.InstancePreRegisteredEvent;
 import org.springframework.cloud.client.discovery.event.InstanceRegisteredEvent;
 import org.springframework.cloud.client.loadbalancer.LoadBalanced;
@@ -71,6 +83,7 @@ class ConventionsTest {
     private RegistryClient registry;
     private ConfigurableApplicationContext gateway;
     private String healthWithoutRegistry;
+    private Path settings;
     private String first;
     private String second;
 
@@ -127,6 +140,7 @@ class ConventionsTest {
         second = startServer("second");
         cluster = open(RegistryCluster.start(folder, 1));
         cluster.stop(0);
+        settings = Files.writeString(folder.resolve("gateway.properties"), "tagbahn.registration.enabled=true");
         List<String> arguments = new ArrayList<>(List.of(
                 "--tagbahn.token=",
                 "--tagbahn.registration.service-name=gateway",
@@ -134,7 +148,10 @@ class ConventionsTest {
                 "--spring.cloud.loadbalancer.clients.weighted-shares.configurations=weighted",
                 "--tagbahn.discovery.heartbeat-interval=100ms",
                 "--tagbahn.discovery.meanings.anything=http://example.org/Anything",
-                "--management.endpoints.web.exposure.include=health,serviceregistry",
+                "--management.endpoints.web.exposure.include=health,serviceregistry,refresh",
+                "--spring.config.import=file:" + settings,
+                "--tagbahn.registration.concepts=http://example.org/Entrance",
+                "--spring.cloud.discovery.client.simple.instances.freight[0].uri=http://" + second,
                 "--management.endpoint.health.show-details=always",
                 "--spring.cloud.gateway.server.webflux.discovery.locator.enabled=true"));
         BALANCERS.forEach(name ->
@@ -149,6 +166,16 @@ class ConventionsTest {
         cluster.start(0);
         registry = open(RegistryClient.connect(cluster.addresses()));
         eventually(() -> assertThat(listed()).contains("gateway"));
+    }
+
+    /** Loads a concept, and registers the first server under a narrower one. */
+    private void offer(String concept) throws IOException {
+        String iri = "http://example.org/" + concept;
+        Path file = Files.writeString(
+                settings.resolveSibling(concept + ".ttl"),
+                "<%s-by-air> <http://www.w3.org/2000/01/rdf-schema#subClassOf> <%s> .".formatted(iri, iri));
+        registry.ontologies().put(OntologyFile.read(new Iri(iri + "/ontology"), file));
+        registry.register(concept + "-planes", first, iri + "-by-air");
     }
 
     private <T extends AutoCloseable> T open(T resource) {
@@ -238,11 +265,109 @@ class ConventionsTest {
     void balancerGivesEachInstanceItsShare(String service) {
         registry.register(service, first);
         registry.register(
-                Instance.of(new ServiceName(service), HostPort.parse(second)).withWeight(25), List.of());
+                Instance.of(new ServiceName(service), HostPort.parse(second))
+                        .withWeight(25)
+                        .withMetadata(Map.of("weight", "100")),
+                List.of());
         eventually(() -> assertThat(instances(service)).hasSize(2));
 
         assertThat(Stream.generate(() -> balanced(service)).limit(50).filter("second"::equals))
                 .hasSizeBetween(8, 12);
+    }
+
+    @Test
+    void idThatNamesNoServiceFindsTheConceptOnceItIsLoaded() throws IOException {
+        eventually(() -> assertThat(instances("delivery")).isEmpty());
+        offer("delivery");
+
+        eventually(() -> assertThat(balanced("delivery")).isEqualTo("first"));
+        eventually(() -> assertThat(balanced("DELIVERY")).isEqualTo("first"));
+        assertThat(instances("delivery")).hasSize(1);
+        assertThat(reactiveInstances("delivery")).hasSize(1);
+        assertThat(listed()).as("the gateway must not open a route").doesNotContain("delivery");
+    }
+
+    @Test
+    void serviceHidesTheConceptOfItsNameUntilItDeregisters() throws IOException {
+        offer("mail");
+        eventually(() -> assertThat(balanced("mail")).isEqualTo("first"));
+
+        var service = registry.register("mail", second);
+        Instance up = service.instance();
+        for (Instance unused : List.of(up.withWeight(0), up.withStatus(InstanceStatus.DRAINING))) {
+            service.update(up);
+            eventually(() -> assertThat(balanced("mail")).isEqualTo("second"));
+            service.update(unused);
+            eventually(() -> assertThat(instances("mail")).isEmpty());
+        }
+
+        service.close();
+        eventually(() -> assertThat(balanced("mail")).isEqualTo("first"));
+    }
+
+    @Test
+    void serviceOfAnotherDiscoveryClientHidesTheConcept() throws IOException {
+        offer("freight");
+        eventually(() -> assertThat(gateway.getBean(WatchedServices.class).instances("freight"))
+                .hasSize(1));
+
+        assertThat(balanced("freight")).isEqualTo("second");
+        assertThat(Stream.concat(instances("freight").stream(), reactiveInstances("freight")))
+                .extracting(instance -> instance.getUri().getAuthority())
+                .containsExactly(second, second);
+    }
+
+    private Stream<ServiceInstance> reactiveInstances(String service) {
+        return gateway.getBean(ReactiveDiscoveryClient.class)
+                .getInstances(service)
+                .toStream();
+    }
+
+    @Test
+    void refreshUpdatesTheRegistrationAndNamesWhatNeedsARestart() throws IOException {
+        ListAppender<ILoggingEvent> log = new ListAppender<>();
+        log.start();
+        ((Logger) LoggerFactory.getLogger("io.tagbahn.spring.RegistrationRefresh")).addAppender(log);
+        eventually(() -> assertThat(tagged("http://example.org/Entrance")).hasSize(1));
+
+        refresh("weight=7", "metadata.version=2", "namedPorts.admin=9090", "tags[0]=beta", "host=10.0.0.9");
+
+        eventually(() -> assertThat(tagged("beta")).singleElement().satisfies(instance -> {
+            assertThat(instance.weight()).isEqualTo(7);
+            assertThat(instance.metadata()).containsEntry("version", "2");
+            assertThat(instance.namedPorts()).containsEntry("admin", 9090);
+            assertThat(instance.host()).hasToString("127.0.0.1");
+        }));
+        assertThat(tagged("http://example.org/Entrance")).hasSize(1);
+        assertThat(log.list)
+                .extracting(ILoggingEvent::getFormattedMessage)
+                .containsExactly("restart the application to apply the change of tagbahn.registration.host");
+
+        assertThatThrownBy(() -> refresh("weight=-1")).isInstanceOf(RestClientResponseException.class);
+        assertThat(tagged("beta")).extracting(Instance::weight).containsExactly(7);
+
+        setStatus("OUT_OF_SERVICE");
+        refresh();
+        assertThat(routed("actuator/serviceregistry")).contains("OUT_OF_SERVICE");
+        setStatus("UP");
+        eventually(
+                () -> assertThat(tagged("gateway")).extracting(Instance::weight).containsExactly(100));
+        assertThat(tagged("beta")).isEmpty();
+    }
+
+    private void refresh(String... properties) throws IOException {
+        Files.write(
+                settings,
+                Stream.concat(Stream.of("enabled=true"), Stream.of(properties))
+                        .map("tagbahn.registration."::concat)
+                        .toList());
+        RestClient.create().post().uri(url("/actuator/refresh")).retrieve().toBodilessEntity();
+    }
+
+    private List<Instance> tagged(String tag) {
+        return registry.query(InstanceQuery.builder().all(tag).build()).instances().stream()
+                .map(RankedInstance::instance)
+                .toList();
     }
 
     @Test
