@@ -114,6 +114,9 @@ test('pick takes preferred, then near instances by weight', async () => {
   assert.deepEqual(await picked({ concept: 'payment', prefer: ['eu'] }), ['far']);
   assert.deepEqual(await picked({ anyOf: ['payment'], noneOf: ['card-payment'] }), ['far']);
   assert.deepEqual(await picked({ allOf: ['payment'], where: { zone: 'west' } }), ['far']);
+  const onlyIdle = await east.discover({ allOf: ['cards', 'eu'] });
+  assert.deepEqual(onlyIdle.instances.map(({ id }) => id), ['idle']);
+  assert.throws(() => onlyIdle.pick(), NoInstances);
 });
 
 test('watches apply changes and survive their listeners', async () => {

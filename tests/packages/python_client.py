@@ -106,6 +106,9 @@ class ClientTest(unittest.TestCase):
         self.assertEqual({"far"}, picked(concept="payment", prefer=["eu"]))
         self.assertEqual({"far"}, picked(any_of=["payment"], none_of=["card-payment"]))
         self.assertEqual({"far"}, picked(all_of=["payment"], where={"zone": "west"}))
+        only_idle = east.discover(all_of=["cards", "eu"])
+        self.assertEqual(["idle"], ids(only_idle))
+        self.assertRaises(NoInstances, only_idle.pick)
 
     def test_watches_apply_changes_and_survive_their_listeners(self):
         client = self.client()

@@ -43,11 +43,9 @@ final class Addresses {
         this.lookup = lookup;
     }
 
-    /** Resolves host names and may block. Skips instances of weight 0, unless all have weight 0. */
+    /** Resolves host names and may block. Every instance must have a weight above 0. */
     Found of(List<Instance> instances) {
-        List<Instance> weighty =
-                instances.stream().filter(each -> each.weight() > 0).toList();
-        List<Instance> ordered = new ArrayList<>(weighty.isEmpty() ? instances : weighty);
+        List<Instance> ordered = new ArrayList<>(instances);
         ordered.sort(Comparator.comparingDouble(this::rank)
                 .thenComparing(each -> each.id().toString()));
         List<EquivalentAddressGroup> groups = new ArrayList<>();
@@ -67,7 +65,7 @@ final class Addresses {
      */
     private double rank(Instance instance) {
         long key = ((long) seed << Integer.SIZE) + instance.id().hashCode();
-        return -Math.log(1 - new SplittableRandom(key).nextDouble()) / Math.max(1, instance.weight());
+        return -Math.log(1 - new SplittableRandom(key).nextDouble()) / instance.weight();
     }
 
     private List<SocketAddress> addresses(Instance instance) throws UnknownHostException {

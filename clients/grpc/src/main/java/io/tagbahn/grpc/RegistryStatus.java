@@ -47,6 +47,10 @@ final class RegistryStatus {
                 "cannot resolve the host name of any instance of " + target.hosts() + "; check DNS");
     }
 
+    static Status noWeight(TagbahnTarget target) {
+        return Status.UNAVAILABLE.withDescription("every live instance of " + target.hosts() + " has weight 0");
+    }
+
     static Status noInstances(TagbahnTarget target) {
         return Status.UNAVAILABLE.withDescription("no live instance of " + target.hosts());
     }

@@ -16,7 +16,7 @@ public final class TagbahnAttributes {
 
     public static final Attributes.Key<String> REGION = Attributes.Key.create("io.tagbahn.grpc.region");
 
-    /** The instance's relative weight, up to 65,535. It is 0 only if all instances have weight 0. */
+    /** The instance's relative weight, from 1 to 65,535. Instances of weight 0 are left out. */
     public static final Attributes.Key<Integer> WEIGHT = Attributes.Key.create("io.tagbahn.grpc.weight");
 
     private TagbahnAttributes() {}

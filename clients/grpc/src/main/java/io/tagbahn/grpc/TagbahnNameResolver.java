@@ -27,8 +27,8 @@ import org.jspecify.annotations.Nullable;
  * the last addresses stay in effect. While it lists no instance, calls fail.
  *
  * <p>A bad token gives {@code UNAUTHENTICATED}, a missing permission {@code PERMISSION_DENIED}, and a rejected query {@code INTERNAL}.
- * Addresses are shuffled by weight for each channel, and carry {@link TagbahnAttributes}. Instances with weight 0 are left out unless
- * there are no others.
+ * Addresses are shuffled by weight for each channel, and carry {@link TagbahnAttributes}. Instances with weight 0 are left out, so
+ * that no policy calls them.
  */
 final class TagbahnNameResolver extends NameResolver {
 
@@ -150,8 +150,10 @@ final class TagbahnNameResolver extends NameResolver {
         cancelRetry();
         long turn = ++asked;
         offload.execute(() -> {
-            Addresses.Found found = addresses.of(instances);
-            ConfigOrError config = ServiceConfig.parsed(instances, parser);
+            List<Instance> callable =
+                    instances.stream().filter(each -> each.weight() > 0).toList();
+            Addresses.Found found = addresses.of(callable);
+            ConfigOrError config = ServiceConfig.parsed(callable, parser);
             context.execute(() -> {
                 if (turn == asked && !shutdown) {
                     answered = turn;
@@ -181,7 +183,10 @@ final class TagbahnNameResolver extends NameResolver {
     /** Reports an error on every refresh, so that it replaces the error from connecting to {@link #NOWHERE}. */
     private void noAddresses(List<Instance> instances) {
         taken = null;
-        Set<String> ids = instances.stream().map(each -> each.id().toString()).collect(Collectors.toSet());
+        Set<String> ids = instances.stream()
+                .filter(each -> each.weight() > 0)
+                .map(each -> each.id().toString())
+                .collect(Collectors.toSet());
         // If only DNS fails, the channel may keep its connections.
         if (!published.stream()
                 .allMatch(group -> ids.contains(group.getAttributes().get(TagbahnAttributes.INSTANCE_ID)))) {
@@ -189,7 +194,14 @@ final class TagbahnNameResolver extends NameResolver {
             // The service config stays, because it may tell calls to wait or retry.
             publishResult(StatusOr.fromValue(NOWHERE), publishedConfig);
         }
-        Status error = instances.isEmpty() ? RegistryStatus.noInstances(target) : RegistryStatus.unknownHosts(target);
+        Status error;
+        if (instances.isEmpty()) {
+            error = RegistryStatus.noInstances(target);
+        } else if (ids.isEmpty()) {
+            error = RegistryStatus.noWeight(target);
+        } else {
+            error = RegistryStatus.unknownHosts(target);
+        }
         publishResult(StatusOr.fromStatus(error), publishedConfig);
     }
 

@@ -199,6 +199,24 @@ class TagbahnNameResolverTest {
         }
     }
 
+    @Test
+    void noPolicyCallsAnInstanceOfWeightZero() {
+        Registration a = serve("books", "a", List.of(), Map.of()).registration();
+        List<ManagedChannel> channels = Stream.of("round_robin", "tagbahn_weighted", "pick_first")
+                .map(policy -> channel("tagbahn:///books", policy))
+                .toList();
+        channels.forEach(channel -> awaitOutcome(channel, "a"));
+
+        a.update(a.instance().withWeight(0));
+        channels.forEach(channel -> awaitOutcome(channel, "UNAVAILABLE: every live instance of books has weight 0"));
+
+        serve("books", "b", List.of(), Map.of());
+        for (ManagedChannel channel : channels) {
+            awaitOutcome(channel, "b");
+            assertThat(answering(channel, 10)).containsExactly("b");
+        }
+    }
+
     /** Waits for less than the 30 s for which a suspect list retains its instances. */
     private static void awaitOutcome(ManagedChannel channel, String expected) {
         await().atMost(Duration.ofSeconds(20))

@@ -154,6 +154,16 @@ final class LoadDistributionTest {
     }
 
     @Test
+    void hostOfWeightZeroGetsNoCallEvenIfItIsTheLast() {
+        Instance host = TestingHosts.host(0);
+        List<Caller> callers = callers(1, CallerConfig.defaults());
+        list.list(List.of(host));
+        list.list(List.of(host.withWeight(0)));
+        assertThat(load(callers, 10, Duration.ofSeconds(3))).isPositive();
+        assertThat(served(host)).isZero();
+    }
+
+    @Test
     void newHostRampsUpGradually() {
         List<Instance> old = TestingHosts.hosts(4);
         Instance fresh = TestingHosts.host(9);
