@@ -20,6 +20,7 @@ public final class Progress {
     private final Optional<Executor> executor;
     private final AtomicBoolean probing = new AtomicBoolean();
     private volatile boolean advanced;
+    private volatile boolean ended;
     private volatile @Nullable Thread thread;
 
     /** Confined to the watchdog's thread. */
@@ -51,13 +52,18 @@ public final class Progress {
         }
     }
 
+    /** Reports that the thread is being stopped on purpose, so that its silence is no stall. */
+    public void end() {
+        ended = true;
+    }
+
     String name() {
         return name;
     }
 
     /** Returns what the thread has done since the previous call. */
     Activity observe() {
-        if (advanced) {
+        if (advanced || ended) {
             advanced = false;
             return Activity.ADVANCED;
         }

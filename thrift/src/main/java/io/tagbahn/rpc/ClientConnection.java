@@ -339,6 +339,10 @@ final class ClientConnection {
         if (connecting || closed) {
             return;
         }
+        if (loop.isShuttingDown()) {
+            failWaiting(new Unreachable("client of " + client.target() + " is closed"));
+            return;
+        }
         if (backingOff) {
             if (client.config().whileDisconnected() == RpcClientConfig.WhileDisconnected.FAIL) {
                 failWaiting(unreachable("no connection to " + client.target()));

@@ -72,6 +72,16 @@ final class WatchdogTest {
     }
 
     @Test
+    void threadThatWasStoppedOnPurposeIsNotStalled() {
+        worker.progress().end();
+        worker.close();
+
+        observe(300);
+
+        assertThat(events).isEmpty();
+    }
+
+    @Test
     void threadWithALongQueueIsNotStalled() {
         Semaphore begun = new Semaphore(0);
         for (int i = 0; i < 500; i++) {

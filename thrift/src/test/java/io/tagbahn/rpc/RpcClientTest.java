@@ -97,6 +97,23 @@ class RpcClientTest {
     }
 
     @Test
+    void firstCallWhileTheLoopShutsDownIsUnreachable() throws Exception {
+        try (EventLoops single = EventLoops.start("stopping", 1, System::nanoTime);
+                RpcClient client = RpcClient.create(single, closedPort(), CONFIG, new SplittableRandom(1))) {
+            EventLoop loop = single.group().next();
+            CompletableFuture<String> call = CompletableFuture.completedFuture(loop)
+                    .thenComposeAsync(
+                            stopping -> {
+                                var unused = stopping.shutdownGracefully(0, 1, TimeUnit.SECONDS);
+                                return owners(client, "x", LONG);
+                            },
+                            loop);
+
+            assertThat(call).failsWithin(LONG).withThrowableThat().withCauseInstanceOf(Unreachable.class);
+        }
+    }
+
+    @Test
     void failFastCallWithoutAServerIsUnreachableImmediately() throws Exception {
         try (RpcClient client = client(closedPort(), FAIL)) {
             for (int i = 0; i < 5; i++) { // calls made before the next attempt also get the cause

@@ -61,6 +61,7 @@ public final class Gossip implements Membership {
     private final MultiThreadIoEventLoopGroup group;
     private final EventLoop loop;
     private final ScheduledThreadPoolExecutor notifier;
+    private final List<Progress> progress;
     private final ExecutorService disk = Executors.newSingleThreadExecutor(Threads.daemon("gossip-disk"));
     private final ExecutorService lookups = Executors.newSingleThreadExecutor(Threads.daemon("gossip-lookup"));
     private final MachineDriver driver;
@@ -88,6 +89,7 @@ public final class Gossip implements Membership {
                 new MultiThreadIoEventLoopGroup(1, new DefaultThreadFactory("gossip", true), NioIoHandler.newFactory());
         this.loop = group.next();
         this.notifier = new ScheduledThreadPoolExecutor(1, Threads.daemon("gossip-news"));
+        this.progress = List.of(Progress.ofExecutor("gossip", loop), Progress.ofExecutor("gossip-news", notifier));
         NodeRecord record = new NodeRecord(
                 self.id(),
                 self.peerAddress(),
@@ -260,7 +262,7 @@ public final class Gossip implements Membership {
 
     /** Returns the progress of the threads that keep the list of members current. */
     public List<Progress> progress() {
-        return List.of(Progress.ofExecutor("gossip", loop), Progress.ofExecutor("gossip-news", notifier));
+        return progress;
     }
 
     /** Returns a snapshot of the machine's counters. */
@@ -355,6 +357,7 @@ public final class Gossip implements Membership {
     }
 
     private void endThreads() {
+        progress.forEach(Progress::end);
         notifier.shutdownNow();
         lookups.shutdownNow();
         try {
