@@ -169,6 +169,11 @@ public final class Principal {
                         .toList();
     }
 
+    /** Returns whether the ontologies decide what the scope allows. A tag prefix counts, because it covers concepts by their IRIs. */
+    public boolean dependsOnConcepts(Scope scope) {
+        return limits(scope).stream().anyMatch(TokenLimits::isOfTags);
+    }
+
     /** Returns whether the caller has the read scope in every namespace, whatever its limits. */
     public boolean readsAllNamespaces() {
         return covering.stream()

@@ -204,7 +204,22 @@ public final class Cluster implements AutoCloseable {
 
     /** Returns true if this is the only node and its local store can answer every query completely. */
     public boolean isAlone() {
-        return view().isAlone() && !ownership.isDegraded() && !ownership.isStale();
+        return view().isAlone() && !mayLackInstances();
+    }
+
+    /** See {@link Ownership#isRecovering}. */
+    public boolean isRecovering() {
+        return ownership.isRecovering();
+    }
+
+    /** Returns true while every result of this node is incomplete, whichever nodes respond. */
+    public boolean mayLackInstances() {
+        return ownership.isDegraded() || ownership.isStale();
+    }
+
+    /** See {@link Ownership#mayLackServices}. */
+    public boolean mayLackServices() {
+        return ownership.mayLackServices();
     }
 
     /** See {@link Ownership#mayLackLeases}. */

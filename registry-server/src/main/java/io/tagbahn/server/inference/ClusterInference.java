@@ -22,7 +22,10 @@ import io.tagbahn.server.cluster.Cluster;
 import io.tagbahn.server.cluster.read.LookupResult;
 import io.tagbahn.server.cluster.read.ReadGap;
 import io.tagbahn.server.cluster.replica.PeerLookup;
+import io.tagbahn.server.ontology.cluster.OntologyReplicator;
 import io.tagbahn.server.store.InstanceView;
+import io.tagbahn.server.trace.Span;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -44,6 +47,7 @@ public final class ClusterInference {
     private static final int RESTARTS_MAX = 3;
 
     private final InferenceEngine engine;
+    private final OntologyReplicator ontologies;
     private final Cluster cluster;
     private final ReadCache cache;
     private final ReadMode mode;
@@ -55,12 +59,18 @@ public final class ClusterInference {
      *
      * @param peers all nodes, this one included
      */
-    public ClusterInference(InferenceEngine engine, Cluster cluster, ReadCache cache, PeerLookup<InferencePeer> peers) {
-        this(engine, cluster, cache, ReadMode.UNCACHED, peers, new MismatchCache());
+    public ClusterInference(
+            InferenceEngine engine,
+            OntologyReplicator ontologies,
+            Cluster cluster,
+            ReadCache cache,
+            PeerLookup<InferencePeer> peers) {
+        this(engine, ontologies, cluster, cache, ReadMode.UNCACHED, peers, new MismatchCache());
     }
 
     private ClusterInference(
             InferenceEngine engine,
+            OntologyReplicator ontologies,
             Cluster cluster,
             ReadCache cache,
             ReadMode mode,
@@ -68,6 +78,7 @@ public final class ClusterInference {
             MismatchCache mismatches) {
         this.mismatches = mismatches;
         this.engine = engine;
+        this.ontologies = ontologies;
         this.cluster = cluster;
         this.peers = peers;
         this.cache = cache;
@@ -76,7 +87,7 @@ public final class ClusterInference {
 
     /** Returns the same queries with another use of the cache. */
     public ClusterInference in(ReadMode other) {
-        return new ClusterInference(engine, cluster, cache, other, peers, mismatches);
+        return new ClusterInference(engine, ontologies, cluster, cache, other, peers, mismatches);
     }
 
     public InferenceEngine engine() {
@@ -91,7 +102,7 @@ public final class ClusterInference {
     /**
      * Finds the instances that match a query, best first.
      *
-     * @return fails with {@link NotReady} if missing data could hide every match or let an excluded instance pass
+     * @return fails with {@link NotReady} if missing data could let an excluded instance pass
      * @throws io.tagbahn.model.InvalidArgument if a short name is ambiguous
      */
     public CompletionStage<QueryLookupResult> query(InstanceQuery query, Visibility visibility, long deadlineNanos) {
@@ -103,26 +114,46 @@ public final class ClusterInference {
             InstanceQuery query, MeaningSince since, Visibility visibility, long deadlineNanos) {
         // An exclusion takes effect as soon as its tag is acknowledged, even for a caller that accepts stale reads.
         ClusterInference reads = mode == ReadMode.STALE && !query.not().isEmpty() ? in(ReadMode.CONFIRMED) : this;
-        return reads.query(query, since, visibility, RESTARTS_MAX, deadlineNanos);
+        return afterCatchUp(deadlineNanos, () -> reads.query(query, since, visibility, RESTARTS_MAX, deadlineNanos));
+    }
+
+    /** @throws NotReady if the query has {@code not} terms, and outdated ontologies could let an excluded instance pass */
+    public void checkMayExclude(InstanceQuery query) {
+        if (!query.not().isEmpty()) {
+            ontologies.checkCaughtUp();
+        }
+    }
+
+    /** Waits for half of the deadline at most, and only if the ontologies are about to catch up. */
+    private <T> CompletionStage<T> afterCatchUp(long deadlineNanos, Supplier<CompletionStage<T>> lookup) {
+        if (!ontologies.isAboutToCatchUp()) {
+            return lookup.get();
+        }
+        Duration patience = Duration.ofNanos((deadlineNanos - cluster.context().nowNanos()) / 2);
+        return Span.carried(ontologies.awaitCaughtUp(patience)).thenCompose(released -> lookup.get());
     }
 
     private CompletionStage<QueryLookupResult> query(
             InstanceQuery query, MeaningSince since, Visibility visibility, int restartsLeft, long deadlineNanos) {
+        checkMayExclude(query);
+        boolean isBehind = !ontologies.isCaughtUp(); // before the closure is read, which may then only be newer
         Closure closure = closure();
         Supplier<TermReads> reads = () -> termReads(closure, visibility, deadlineNanos);
         QueryPlan plan = QueryPlan.of(query, closure, since);
         RecordCheck records = recordCheck(closure, visibility, deadlineNanos);
-        return new QueryLookup(plan, engine, reads, records, deadlineNanos)
-                .find()
-                .thenCompose(result -> {
-                    if (result.isPresent()) {
-                        return CompletableFuture.completedFuture(result.get());
-                    }
-                    if (restartsLeft == 0) {
-                        throw new NotReady("the ontologies kept changing during the query; retry", Optional.empty());
-                    }
-                    return query(query, since, visibility, restartsLeft - 1, deadlineNanos);
-                });
+        QueryLookup lookup = new QueryLookup(plan, engine, reads, records, deadlineNanos);
+        if (isBehind) {
+            lookup.markBehind();
+        }
+        return lookup.find().thenCompose(result -> {
+            if (result.isPresent()) {
+                return CompletableFuture.completedFuture(result.get());
+            }
+            if (restartsLeft == 0) {
+                throw new NotReady("the ontologies kept changing during the query; retry", Optional.empty());
+            }
+            return query(query, since, visibility, restartsLeft - 1, deadlineNanos);
+        });
     }
 
     /**
@@ -133,7 +164,7 @@ public final class ClusterInference {
      */
     public CompletionStage<SemanticLookupResult> match(
             MatchQuery query, Selector selector, Visibility visibility, long deadlineNanos) {
-        return matchUpToLimit(query, selector, visibility, deadlineNanos)
+        return afterCatchUp(deadlineNanos, () -> matchUpToLimit(query, selector, visibility, deadlineNanos))
                 .thenApply(result -> query.limitDiagnostic(result.found().size())
                         .map(result::withDiagnostic)
                         .orElse(result));
@@ -420,6 +451,10 @@ public final class ClusterInference {
 
     private CompletionStage<SemanticLookupResult> lookUp(
             Namespace namespace, MatchQuery query, boolean exhaustive, long deadlineNanos) {
+        boolean isBehind = !ontologies.isCaughtUp();
+        if (isBehind) {
+            ontologies.checkHasVersion();
+        }
         TagPattern pattern = query.pattern();
         if (pattern instanceof TagPattern.Name || pattern instanceof TagPattern.NamedShape) {
             // Other nodes get the IRIs, which every release understands.
@@ -436,15 +471,21 @@ public final class ClusterInference {
                                 .thenApply(unknown -> new SemanticLookupResult(
                                         List.of(),
                                         closure.version(),
-                                        DegradedReason.NONE,
+                                        isBehind ? DegradedReason.INCOMPLETE : DegradedReason.NONE,
                                         List.of(unknown.reason()),
                                         Set.of()));
             }
-            return lookUp(namespace, query.withPattern(resolved), exhaustive, deadlineNanos);
+            return read(new MatchRead(namespace, query.withPattern(resolved), exhaustive), isBehind, deadlineNanos);
         }
-        MatchRead read = new MatchRead(namespace, query, exhaustive);
-        MatchLoader loader =
-                new MatchLoader(() -> new SemanticLookup(read, engine, cluster.context(), peers, deadlineNanos));
-        return cache.read(read, mode, deadlineNanos, loader).thenApply(SemanticLookup.Gathered::merged);
+        return read(new MatchRead(namespace, query, exhaustive), isBehind, deadlineNanos);
+    }
+
+    private CompletionStage<SemanticLookupResult> read(MatchRead read, boolean isBehind, long deadlineNanos) {
+        Supplier<SemanticLookup> lookup =
+                () -> new SemanticLookup(read, engine, ontologies::isCurrent, cluster.context(), peers, deadlineNanos);
+        CompletionStage<SemanticLookup.Gathered> gathered = isBehind
+                ? lookup.get().findWithAnyVersion()
+                : cache.read(read, mode, deadlineNanos, new MatchLoader(lookup));
+        return gathered.thenApply(SemanticLookup.Gathered::merged);
     }
 }

@@ -10,6 +10,7 @@ import io.tagbahn.model.QueryResult;
 import io.tagbahn.model.RankedInstance;
 import io.tagbahn.model.Where;
 import io.tagbahn.server.cluster.read.LookupResult;
+import io.tagbahn.server.cluster.read.ReadGap;
 import io.tagbahn.server.store.InstanceView;
 import io.tagbahn.text.TermWarnings;
 import java.time.Duration;
@@ -110,12 +111,17 @@ public final class Fallback {
         return result.found().stream().flatMap(found -> found.peers().stream());
     }
 
-    /** Runs a query over several terms. */
+    /** Runs a query over several terms. It fails with {@link NotReady} if the result is empty and incomplete. */
     public static CompletionStage<QueryLookupResult> query(
             Visibility visibility, Function<Visibility, CompletionStage<QueryLookupResult>> lookup) {
         Function<QueryLookupResult, Yield> yieldOf = found -> Yield.of(
                 found.result().instances().isEmpty(), () -> !instances(found).allMatch(ImportMetadata::isUnconfirmed));
         return first(visibility, lookup, yieldOf, Fallback::including)
+                .thenApply(found -> {
+                    QueryResult result = found.result();
+                    ReadGap.refuseIfEmpty(result, result.instances().isEmpty(), result.diagnostics());
+                    return found;
+                })
                 .thenApply(found -> instances(found).anyMatch(ImportMetadata::isUnconfirmed)
                         ? with(
                                 found,

@@ -86,6 +86,11 @@ final class QueryLookup {
         this.deadlineNanos = deadlineNanos;
     }
 
+    /** Marks the result, because this node may lack a change to the ontologies that gives any term more matches. */
+    void markBehind() {
+        reads.markBehind();
+    }
+
     /** Returns the result, or empty if the ontologies changed meanwhile. */
     CompletionStage<Optional<QueryLookupResult>> find() {
         return readAndJoin().whenComplete((result, error) -> memory.close());
@@ -222,7 +227,10 @@ final class QueryLookup {
     // ------------------------------------------------------------ substitutes
 
     private CompletionStage<List<QueryJoin.Row>> afterNoMatch() {
-        checkNothingIsHidden();
+        if (reads.degradedReason() == DegradedReason.INCOMPLETE) {
+            // A substitute must not stand in for a match that is only hidden.
+            return CompletableFuture.completedFuture(new ArrayList<>());
+        }
         return compute(size(), () -> new QueryJoin(plan, hits, excluded, null).missingClauses())
                 .thenCompose(missing -> {
                     missing.forEach(clause -> unmet.add(describe(clause)));
@@ -233,13 +241,6 @@ final class QueryLookup {
                     return engine.submit(deadlineNanos, () -> substitutes.ancestors(missing))
                             .thenCompose(ancestors -> substitutes.find(ancestors));
                 });
-    }
-
-    /** Call this if no instance matches, because missing data may be the reason. */
-    private void checkNothingIsHidden() {
-        if (reads.degradedReason() == DegradedReason.INCOMPLETE) {
-            throw reads.incomplete("cannot tell whether any instance matches");
-        }
     }
 
     private String describe(QueryPlan.Clause clause) {
@@ -253,9 +254,7 @@ final class QueryLookup {
     // ------------------------------------------------------------ the result
 
     private QueryLookupResult result(List<QueryJoin.Row> rows) {
-        if (rows.isEmpty()) {
-            checkNothingIsHidden();
-        }
+
         if (exclusionReads.degradedReason() == DegradedReason.INCOMPLETE && !records.isRecovering()) {
             throw exclusionReads.incomplete("cannot tell which instances the not terms exclude");
         }

@@ -18,6 +18,7 @@ import io.tagbahn.server.cluster.read.ScatterGather;
 import io.tagbahn.server.cluster.replica.PeerLookup;
 import io.tagbahn.server.protocol.MatchRequest;
 import io.tagbahn.server.protocol.MatchResponse;
+import io.tagbahn.server.protocol.OntologyVersion;
 import io.tagbahn.server.protocol.ReplicaStatus;
 import io.tagbahn.server.protocol.RetaggedInstances;
 import io.tagbahn.server.store.InstanceView;
@@ -33,6 +34,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
 /**
@@ -40,7 +42,8 @@ import java.util.function.LongSupplier;
  * are merged.
  *
  * <p>All nodes must use the coordinator's set of ontologies. While a change replicates they differ briefly, and the
- * query is retried for up to 2 s or half its deadline. After that the mixed result is marked incomplete.
+ * query is retried for up to 2 s or half its deadline. After that the mixed result is marked incomplete. Other owners stand in
+ * for a node that knows that it is behind.
  */
 final class SemanticLookup {
 
@@ -49,6 +52,8 @@ final class SemanticLookup {
     private static final Duration DIFFERING_MAX = Duration.ofSeconds(2);
 
     private static final int DIAGNOSTICS_MAX = 20;
+
+    static final String MIXED = "registry nodes currently use different sets of ontologies";
 
     static final String TOO_OLD =
             "some nodes run an earlier release, which cannot match plain names or prefixes; upgrade them";
@@ -63,6 +68,7 @@ final class SemanticLookup {
     private final MatchQuery query;
     private final boolean exhaustive;
     private final InferenceEngine engine;
+    private final BooleanSupplier ontologiesCurrent;
     private final Ownership ownership;
     private final PeerLookup<InferencePeer> peers;
     private final Scheduler timer;
@@ -73,6 +79,7 @@ final class SemanticLookup {
     SemanticLookup(
             MatchRead read,
             InferenceEngine engine,
+            BooleanSupplier ontologiesCurrent,
             ClusterContext context,
             PeerLookup<InferencePeer> peers,
             long deadlineNanos) {
@@ -80,6 +87,7 @@ final class SemanticLookup {
         this.query = read.query();
         this.exhaustive = read.exhaustive();
         this.engine = engine;
+        this.ontologiesCurrent = ontologiesCurrent;
         this.ownership = context.ownership();
         this.peers = peers;
         this.timer = context.timer();
@@ -93,8 +101,11 @@ final class SemanticLookup {
     CompletionStage<Gathered> find(Map<String, MatchResponse<InstanceView>> known) {
         String version = engine.closure().version();
         return ask(version, known).thenCompose(responses -> {
-            Collection<MatchResponse<InstanceView>> all = responses.byNode().values();
-            if (all.stream().allMatch(response -> response.ontologyVersion().agreesWith(version))) {
+            boolean agreed = responses.byNode().entrySet().stream()
+                    .allMatch(each -> each.getValue().ontologyVersion().agreesWith(version)
+                            || (isBehind(each.getValue())
+                                    && !responses.counted().containsKey(each.getKey())));
+            if (agreed) {
                 return CompletableFuture.completedFuture(merged(responses, version, false));
             }
             if (ticker.getAsLong() - retryUntilNanos < 0) {
@@ -110,8 +121,22 @@ final class SemanticLookup {
                         }));
                 return later;
             }
-            return ask("", Map.of()).thenApply(mixed -> merged(mixed, version, true));
+            return findWithAnyVersion();
         });
+    }
+
+    /** Lets each node match with the ontologies that it has. The result is incomplete. */
+    CompletionStage<Gathered> findWithAnyVersion() {
+        String version = engine.closure().version();
+        return ask("", Map.of()).thenApply(mixed -> merged(mixed, version, true));
+    }
+
+    /** A node that lacks a change and has this node's version proves that this node lacks the change too. */
+    private boolean isBehind(MatchResponse<InstanceView> response) {
+        OntologyVersion other = response.ontologyVersion();
+        return !other.isCurrent()
+                && !other.closure().equals(engine.closure().version())
+                && ontologiesCurrent.getAsBoolean();
     }
 
     private CompletionStage<ScatterGather.Responses<MatchResponse<InstanceView>>> ask(
@@ -130,7 +155,7 @@ final class SemanticLookup {
     /** Counts a node that cannot find all matches as one with incomplete data, so that other owners are asked too. */
     private ReplicaStatus statusOf(MatchResponse<InstanceView> response) {
         ReplicaStatus node = response.node();
-        return isTooOld(response) ? node.withCompleteRings(List.of()) : node;
+        return isTooOld(response) || isBehind(response) ? node.withCompleteRings(List.of()) : node;
     }
 
     private boolean isTooOld(MatchResponse<InstanceView> response) {
@@ -172,7 +197,7 @@ final class SemanticLookup {
             reported.add(TOO_OLD);
         }
         if (mixed) {
-            reported.add("registry nodes currently use different sets of ontologies");
+            reported.add(MIXED);
         }
         SemanticLookupResult merged = new SemanticLookupResult(
                 found,

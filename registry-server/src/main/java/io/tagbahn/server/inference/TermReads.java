@@ -148,11 +148,17 @@ public final class TermReads {
         degradedReason = DegradedReason.INCOMPLETE;
     }
 
+    synchronized void markBehind() {
+        markIncomplete();
+        diagnostics.add(SemanticLookup.MIXED);
+    }
+
     /** Returns the error for a result that cannot be given, because these reads are incomplete. */
     synchronized NotReady incomplete(String consequence) {
-        String cause = diagnostics.contains(SemanticLookup.TOO_OLD)
-                ? SemanticLookup.TOO_OLD
-                : "some nodes did not respond or have only part of their data; retry later";
+        String cause = diagnostics.stream()
+                .filter(text -> text.equals(SemanticLookup.TOO_OLD) || text.equals(SemanticLookup.MIXED))
+                .findFirst()
+                .orElse("some nodes did not respond or have only part of their data; retry later");
         return new NotReady(consequence + ": " + cause, Optional.of(RETRY_AFTER));
     }
 

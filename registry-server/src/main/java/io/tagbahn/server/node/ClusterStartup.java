@@ -177,7 +177,8 @@ record ClusterStartup(
         PeerLookup<InferencePeer> matchers = connections.role(PeerClient::features);
         cluster.reportOntologyVersion(matcher::ontologyVersion);
         ReadCache cache = new ReadCache(cluster, engine::closure, CacheBudget.READS.bytesMax());
-        ClusterInference inference = new ClusterInference(engine, cluster, cache, matchers.withLocal(matcher));
+        ClusterInference inference =
+                new ClusterInference(engine, ontologies, cluster, cache, matchers.withLocal(matcher));
         TokenReplicator tokens = new TokenReplicator(
                 resources.access().tokens(), cluster.context(), connections.role(PeerClient::features));
         Tables tables = new Tables(

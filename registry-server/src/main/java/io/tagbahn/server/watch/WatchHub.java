@@ -530,8 +530,7 @@ public final class WatchHub implements WatchPeer, AutoCloseable {
 
     private void onResult(Subscription subscription, WatchAnswer result, long nowNanos) {
         subscription.failure = null;
-        // The mark of a restored checkpoint lasts for a whole lease, so waiting for it to pass is pointless.
-        boolean isLasting = cluster.ownership().isRecovering();
+        boolean isLasting = queries.staysIncomplete(subscription.target);
         boolean mayPass = result.mayBeIncomplete() && !isLasting;
         subscription.stale = mayPass && isHeldBack(subscription, nowNanos);
         subscription.incomplete = mayPass;

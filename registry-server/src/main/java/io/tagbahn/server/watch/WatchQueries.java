@@ -28,6 +28,11 @@ record WatchQueries(Cluster cluster, ClusterInference inference, OntologyReplica
                 : CompletableFuture.completedFuture(answer));
     }
 
+    /** Returns true if the target's results are incomplete for a cause that will not pass within seconds. */
+    boolean staysIncomplete(WatchTarget target) {
+        return cluster.isRecovering() || (!(target instanceof WatchTarget.Entries) && ontologies.isLate());
+    }
+
     private CompletionStage<WatchAnswer> runOnce(WatchTarget target, Set<String> followed, long deadlineNanos) {
         if (target instanceof WatchTarget.Entries exact) {
             return Fallback.entries(
@@ -42,7 +47,7 @@ record WatchQueries(Cluster cluster, ClusterInference inference, OntologyReplica
                                             .where(exact.where())))
                     .thenApply(WatchAnswer::of);
         }
-        ontologies.checkCaughtUp(); // a waiting reader has passed the gateway long ago
+
         if (target instanceof WatchTarget.Semantic semantic) {
             return Fallback.matches(
                             target.visibility(),

@@ -37,7 +37,7 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
-/** A node answers from its ontologies only while they are current: not while it starts, resumes or lacks a change. */
+/** A node that starts, resumes or lacks a change gives no unmarked result from its outdated ontologies. */
 final class OutdatedOntologiesTest {
 
     private static final CallContext CALLER = CallContext.NONE;
@@ -282,14 +282,14 @@ final class OutdatedOntologiesTest {
     }
 
     @Test
-    void nodeThatKnowsOfAChangeThatItLacksIsNotReadyAndStillAnswersByName() {
+    void nodeThatKnowsOfAChangeThatItLacksRefusesConceptsIfItHasNoVersion() {
         SimulatedApis lagging = SimulatedApis.start(cluster.node("n2"));
         cluster.run(Duration.ofSeconds(6));
         // The document does not exist, so it cannot be fetched.
         lagging.node().ontologies.ontologyChanged("n0", HEAD, cluster.deadline());
         cluster.run(Duration.ofMillis(100));
 
-        assertThat(isReady(lagging)).isFalse();
+        assertThat(isReady(lagging)).isTrue();
         assertThat(await(lagging.services().discovery().discover("cards", CALLER))
                         .peers())
                 .hasSize(1);
@@ -299,8 +299,8 @@ final class OutdatedOntologiesTest {
         cluster.run(Duration.ofSeconds(2));
 
         assertThat(wrong).isEmpty();
-        assertThat(answered).isEqualTo(READS.size());
-        assertThat(isReady(lagging)).isTrue();
+        assertThat(refused).isPositive();
+        assertAnswersAll(lagging);
     }
 
     @Test

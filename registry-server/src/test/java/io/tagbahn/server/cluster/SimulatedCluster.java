@@ -303,7 +303,7 @@ public final class SimulatedCluster {
             PeerLookup<InferencePeer> matchers = links.role(SimulatedFeatureLink::new);
             cluster.reportOntologyVersion(matcher::ontologyVersion);
             this.cache = new ReadCache(cluster, meaning::closure, CACHE_BYTES_MAX);
-            this.inference = new ClusterInference(meaning, cluster, cache, matchers.withLocal(matcher));
+            this.inference = new ClusterInference(meaning, ontologies, cluster, cache, matchers.withLocal(matcher));
             InstantSource clock = () -> Instant.ofEpochMilli(now().epochMillis());
             TokenTable table =
                     new TokenTable(tokenStores.computeIfAbsent(id, node -> new SimulatedTokenStore()), 1_000, clock);

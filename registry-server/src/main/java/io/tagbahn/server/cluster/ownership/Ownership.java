@@ -276,9 +276,16 @@ public final class Ownership {
         return recovery.isIncomplete();
     }
 
+    /** Returns true for one default lease after too many nodes were lost at once. */
+    public boolean hasLostData() {
+        return state.dataLost();
+    }
+
     /** Returns true if this node may lack most services, rather than only the latest registrations. */
     public boolean mayLackServices() {
-        return isStale() || recovery.isRecoveringFromNothing();
+        return isStale()
+                || recovery.isRecoveringFromNothing()
+                || (isRecovering() && quorum().absent().size() >= ClusterView.HOMES);
     }
 
     /**

@@ -36,7 +36,7 @@ public enum ReadGap {
     public static <T extends Degradable> T refuseIfEmpty(T result, boolean isEmpty, List<String> diagnostics) {
         if (isEmpty && result.mayBeIncomplete()) {
             throw new NotReady(
-                    "no instance was found, but the result is incomplete; retry later or on another node"
+                    "cannot tell whether any instance matches, because data may be missing; retry later or on another node"
                             + (diagnostics.isEmpty() ? "" : " (" + String.join("; ", diagnostics) + ")"),
                     Optional.of(RETRY_AFTER));
         }

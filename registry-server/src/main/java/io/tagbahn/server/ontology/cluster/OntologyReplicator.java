@@ -97,6 +97,9 @@ public final class OntologyReplicator implements OntologyPeer {
     /** Caches the last requested document, because its parts are requested in sequence. */
     private final AtomicReference<@Nullable Cached> last = new AtomicReference<>();
 
+    /** The documents that are being announced. Reading them back would queue behind the compilation of the next upload. */
+    private final Map<OntologyHead, byte[]> announced = new ConcurrentHashMap<>();
+
     private record Cached(OntologyHead head, CompletableFuture<byte[]> document) {}
 
     public OntologyReplicator(OntologyRepository repository, ClusterContext context, PeerLookup<OntologyPeer> peers) {
@@ -123,31 +126,51 @@ public final class OntologyReplicator implements OntologyPeer {
     }
 
     /**
-     * Returns true if this node may answer requests from its ontologies. It may not while it starts, after a pause, or while
-     * it lacks a change that it knows of or a document that it has stored. A node that cannot reach a majority answers, as
-     * on one side of a partition.
+     * Returns true if results from this node's ontologies need no mark. They do while it starts, after a pause, and while it lacks
+     * a change that it knows of or a document that it has stored. A partition alone does not count.
      */
     public boolean isCaughtUp() {
         return acceptsChanges() && repository.unreadable().isEmpty();
     }
 
     private boolean acceptsChanges() {
-        return !sync.freshness().isCatchingUp() && hasKnownChanges();
+        return !sync.freshness().isCatchingUp() && hasStarted() && !lacksKnownChange();
     }
 
-    /**
-     * Returns true if this node has all that the other nodes can give it, or will after the short wait that follows a pause. An
-     * unreadable document that no other node has does not count: plain lookups and the upload that repairs it need a ready node.
-     */
-    public boolean isAvailable() {
-        return (context.freshness().isHolding() || !sync.freshness().isCatchingUp()) && hasKnownChanges();
-    }
-
-    private boolean hasKnownChanges() {
+    /** Returns true once this node has compared its ontologies with those of the nodes that it met at its start. */
+    public boolean hasStarted() {
         // A node that started alone becomes ready with the documents on its disk, and meets the others later.
         return isReady()
-                && (sync.freshness().hasMetMajority() || !(context.view().isJoiningOthers() || sync.isCatchingUp()))
-                && missed.isEmpty(repository.active(), context.view(), context.ticker());
+                && (sync.freshness().hasMetMajority() || !(context.view().isJoiningOthers() || sync.isCatchingUp()));
+    }
+
+    private boolean lacksKnownChange() {
+        return !missed.isEmpty(repository.active(), context.view(), context.ticker());
+    }
+
+    /** Returns true if this node is known to lack a change or a stored document. That may last until an operator acts. */
+    public boolean isLate() {
+        return lacksKnownChange() || !repository.unreadable().isEmpty();
+    }
+
+    /** Returns true just after a start or a pause, when a short wait usually spares a result its mark. */
+    public boolean isAboutToCatchUp() {
+        return !acceptsChanges() && (context.freshness().isHolding() || !hasStarted());
+    }
+
+    /** @throws NotReady until this node {@linkplain #isReady is ready} */
+    public void checkReady() {
+        if (!isReady()) {
+            throw new NotReady(LOADING, Optional.of(RETRY));
+        }
+    }
+
+    /** @throws NotReady if this node is behind, and has no previous version from which it could answer for a concept */
+    public void checkHasVersion() {
+        if (!repository.unreadable().isEmpty()
+                || repository.active().ontologies().isEmpty()) {
+            checkCaughtUp();
+        }
     }
 
     /** @throws NotReady unless this node {@linkplain #isCaughtUp has caught up} */
@@ -187,9 +210,7 @@ public final class OntologyReplicator implements OntologyPeer {
      * healed. It then starts to catch up.
      */
     public boolean isCurrent() {
-        return !sync.isCatchingUp()
-                && repository.unreadable().isEmpty()
-                && missed.isEmpty(repository.active(), context.view(), context.ticker());
+        return !sync.isCatchingUp() && !isLate();
     }
 
     /** Returns this node's repository. It may lack active documents until {@link #isReady}. */
@@ -211,9 +232,10 @@ public final class OntologyReplicator implements OntologyPeer {
             return CompletableFuture.failedFuture(leaving());
         }
         IfUnwritable ifUnwritable = context.view().isAlone() ? IfUnwritable.REJECT : IfUnwritable.USE_FROM_MEMORY;
-        return repository
-                .apply(head, document, draft, admission, ifUnwritable)
-                .thenCompose(taken -> broadcast(head, deadlineNanos));
+        return repository.apply(head, document, draft, admission, ifUnwritable).thenCompose(taken -> {
+            announced.put(head, document);
+            return broadcast(head, deadlineNanos).whenComplete((result, error) -> announced.remove(head));
+        });
     }
 
     /**
@@ -385,6 +407,10 @@ public final class OntologyReplicator implements OntologyPeer {
 
     /** Reads the document of a local head. */
     private CompletionStage<byte[]> bytes(OntologyHead head) {
+        byte[] document = announced.get(head);
+        if (document != null) {
+            return CompletableFuture.completedFuture(document);
+        }
         Cached cached = last.get();
         if (cached != null && cached.head().equals(head) && !cached.document().isCompletedExceptionally()) {
             return cached.document();

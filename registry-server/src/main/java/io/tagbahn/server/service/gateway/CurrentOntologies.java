@@ -1,17 +1,22 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.service.gateway;
 
+import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.NotReady;
+import io.tagbahn.model.Scope;
 import io.tagbahn.semantics.Closure;
+import io.tagbahn.server.access.Principal;
 import io.tagbahn.server.ontology.cluster.OntologyReplicator;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
- * Provides this node's ontologies, and only while they are current. An outdated closure would find nothing under a new
- * concept, and would let the instances pass that a query excludes by it. Thread-safe; reads take no lock.
+ * Provides this node's ontologies. A node that is behind gives its previous version to results that can be marked, and refuses
+ * the uses that could do harm, such as authorizing a token by its concepts. Thread-safe; reads take no lock.
  */
 final class CurrentOntologies implements Supplier<Closure> {
 
@@ -32,6 +37,40 @@ final class CurrentOntologies implements Supplier<Closure> {
         OntologyReplicator replicator = data.ontologies();
         replicator.checkCaughtUp();
         return replicator;
+    }
+
+    /**
+     * Returns the closure, whether or not it is current.
+     *
+     * @throws NotReady while the node loads its ontologies
+     */
+    Closure latest() {
+        OntologyReplicator replicator = data.ontologies();
+        replicator.checkReady();
+        return replicator.repository().active().closure();
+    }
+
+    /** Returns the closure that authorizes a caller. It must be current only if it decides what the caller may do. */
+    Supplier<Closure> toAuthorize(Principal caller) {
+        return () -> ifCurrent()
+                .orElseGet(() -> Stream.of(Scope.values()).anyMatch(caller::dependsOnConcepts) ? get() : latest());
+    }
+
+    /** Like {@link #toAuthorize}, for what a caller may see. */
+    Supplier<Closure> toRead(Principal caller) {
+        return () -> ifCurrent().orElseGet(() -> caller.dependsOnConcepts(Scope.READ) ? get() : latest());
+    }
+
+    /** Resolves names with the {@link #latest} closure. Only a current closure may reject one, because it may be new. */
+    <T> T resolve(Function<Closure, T> resolver) {
+        if (ifCurrent().isEmpty()) {
+            try {
+                return resolver.apply(latest());
+            } catch (InvalidArgument e) {
+                return resolver.apply(get());
+            }
+        }
+        return resolver.apply(latest());
     }
 
     /** See {@link OntologyReplicator#checkAcceptsChanges}. */

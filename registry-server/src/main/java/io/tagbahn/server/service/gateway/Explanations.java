@@ -87,6 +87,9 @@ public final class Explanations {
         }
 
         CompletionStage<List<String>> run() {
+            if (guard.closureIfCurrent().isEmpty()) {
+                explanation.markIncomplete();
+            }
             List<Namespace> searched = new ArrayList<>(List.of(caller.namespace()));
             if (context.fallback()) {
                 searched.addAll(guard.namespaces().fallback(caller.namespace()));

@@ -56,7 +56,8 @@ public final class Exports {
         List<RegisterRequest> requests = page.copies().stream()
                 .flatMap(copy -> copy.record().stream())
                 .map(Change.RecordCopy::plain)
-                .filter(record -> Permissions.mayExport(caller, record.instance(), record.entries(), guard::closure))
+                .filter(record ->
+                        Permissions.mayExport(caller, record.instance(), record.entries(), guard.closureFor(caller)))
                 .map(Exports::request)
                 .toList();
         if (requests.isEmpty() && page.next().isPresent()) {

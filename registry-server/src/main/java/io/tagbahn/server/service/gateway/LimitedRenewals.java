@@ -7,7 +7,6 @@ import io.tagbahn.model.LeaseRef;
 import io.tagbahn.model.PartialHeartbeat;
 import io.tagbahn.model.StoreKeys;
 import io.tagbahn.model.Unauthorized;
-import io.tagbahn.semantics.Closure;
 import io.tagbahn.server.access.Permissions;
 import io.tagbahn.server.access.Principal;
 import io.tagbahn.server.cluster.Cluster;
@@ -49,15 +48,15 @@ final class LimitedRenewals {
 
     private final RequestGuard guard;
     private final Supplier<Cluster> cluster;
-    private final Supplier<Closure> closures;
+
     private final LongSupplier ticker;
     /** Oldest first. */
     private final Map<Key, Permit> permits = new LinkedHashMap<>();
 
-    LimitedRenewals(RequestGuard guard, Supplier<Cluster> cluster, Supplier<Closure> closures, LongSupplier ticker) {
+    LimitedRenewals(RequestGuard guard, Supplier<Cluster> cluster, LongSupplier ticker) {
         this.guard = guard;
         this.cluster = cluster;
-        this.closures = closures;
+
         this.ticker = ticker;
     }
 
@@ -87,12 +86,13 @@ final class LimitedRenewals {
     private final class Batch {
         private final Principal caller;
         private final long deadlineNanos;
-        private final String ontologyVersion = closures.get().version();
+        private final String ontologyVersion;
         private final Map<LeaseRef, Unauthorized> denied = new ConcurrentHashMap<>();
         private final Map<LeaseRef, Throwable> unread = new ConcurrentHashMap<>();
 
         Batch(Principal caller, long deadlineNanos) {
             this.caller = caller;
+            this.ontologyVersion = guard.closureFor(caller).get().version();
             this.deadlineNanos = deadlineNanos;
         }
 
@@ -173,7 +173,7 @@ final class LimitedRenewals {
                 record.map(Change.RecordCopy::plain)
                         .map(found -> Permissions.renew(found.instance(), found.entries()))
                         .orElseGet(() -> Permissions.modifyUnregistered(StoreKeys.plain(lease.instanceId())))
-                        .check(caller, closures);
+                        .check(caller, guard.closureFor(caller));
             } catch (Unauthorized e) {
                 denied.put(lease, e);
                 return;

@@ -118,7 +118,7 @@ public final class Lookups {
 
     /** @throws io.tagbahn.model.InvalidArgument if a short name in the query is ambiguous */
     public void checkResolves(InstanceQuery query) {
-        QueryPlan.of(query, guard.closure(), MeaningSince.NOW);
+        guard.resolveNames(closure -> QueryPlan.of(query, closure, MeaningSince.NOW));
     }
 
     /** Runs a query over several terms. */

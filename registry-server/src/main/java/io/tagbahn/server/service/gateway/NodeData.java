@@ -63,9 +63,9 @@ public final class NodeData {
         return cache.get();
     }
 
-    /** @throws io.tagbahn.model.NotReady unless the ontologies are current */
+    /** @throws io.tagbahn.model.NotReady while the node loads its ontologies */
     ClusterInference inference() {
-        ontologies().checkCaughtUp();
+        ontologies().checkReady();
         return inference.get();
     }
 

@@ -141,11 +141,13 @@ public final class Records {
      * @param executor does the counting
      */
     public CompletionStage<ServiceInventory> inventory(Executor executor, long deadlineNanos) {
-        Closure closure = guard.closure();
+        DegradedReason ofClosure =
+                guard.closureIfCurrent().isPresent() ? DegradedReason.NONE : DegradedReason.INCOMPLETE;
+        Closure closure = guard.ontologies().toRead(caller).get();
         return services(deadlineNanos)
                 .thenCombineAsync(
                         guard.census(caller.namespace()).counts(closure.concepts(), executor),
-                        (services, counts) -> new ServiceInventory(caller, closure, services, counts),
+                        (services, counts) -> new ServiceInventory(caller, closure, ofClosure, services, counts),
                         executor);
     }
 

@@ -11,12 +11,13 @@ import io.tagbahn.model.ImportMetadata;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.Namespace;
+import io.tagbahn.model.NotReady;
+import io.tagbahn.model.Scope;
 import io.tagbahn.model.StoreKeys;
 import io.tagbahn.semantics.Closure;
 import io.tagbahn.server.access.Permissions;
 import io.tagbahn.server.access.Principal;
 import io.tagbahn.server.callers.Question;
-import io.tagbahn.server.cluster.ownership.Ownership;
 import io.tagbahn.server.cluster.read.RecordMirror;
 import io.tagbahn.server.inference.MeaningSince;
 import io.tagbahn.server.protocol.Change;
@@ -100,7 +101,9 @@ public final class RegistryMirror implements AutoCloseable {
 
     private void followOntologies() {
         thread.after(ONTOLOGY_CHECK, this::followOntologies);
-        guard.closureIfCurrent().ifPresent(this::apply);
+        if (guard.data().ontologies().isReady()) {
+            apply(guard.ontologies().latest());
+        }
     }
 
     private void apply(Closure closure) {
@@ -159,12 +162,16 @@ public final class RegistryMirror implements AutoCloseable {
                 context, Permissions.READ, RequestGuard.READ_DEADLINE_DEFAULT, (deadlineNanos, gateway) -> {
                     Viewer viewer = new Viewer(gateway.caller(), context);
                     viewer.checkFallback();
+                    viewer.checkConcepts();
                     return isCurrent()
                             ? CompletableFuture.completedFuture(viewer)
                             : guard.whileAllowed(
                                     gateway.caller(),
                                     catchUp(Optional.empty())
-                                            .thenApply(lag -> viewer)
+                                            .thenApply(lag -> {
+                                                viewer.checkConcepts();
+                                                return viewer;
+                                            })
                                             .toCompletableFuture());
                 });
     }
@@ -182,23 +189,25 @@ public final class RegistryMirror implements AutoCloseable {
                 : Optional.of(new WriteLimits(
                         caller.id(),
                         view -> Permissions.mayModify(
-                                caller, view.instance(), view.tags(), view.generation(), guard.ontologies())));
+                                caller, view.instance(), view.tags(), view.generation(), guard.closureFor(caller))));
     }
 
     /** @param token the id of the token that has these limits */
     public record WriteLimits(String token, Predicate<RegistrationView> covers) {}
 
-    /** Completes once the listeners have received every write and every ontology that was acknowledged before this call. */
+    /** Completes once the listeners have received every write that was acknowledged before this call, and this node's ontologies. */
     CompletionStage<MirrorLag> catchUp(Optional<Duration> lagMax) {
         RecordMirror started = records;
         if (started == null) {
             return CompletableFuture.failedFuture(RecordMirror.incomplete());
         }
         return guard.afterHold(CallContext.NONE, () -> started.catchUp(lagMax))
-                .thenCompose(lag -> guard.ontologies().await(ONTOLOGY_WAIT).thenApply(released -> lag))
+                .thenCompose(lag -> guard.data().ontologies().isAboutToCatchUp()
+                        ? guard.ontologies().await(ONTOLOGY_WAIT).thenApply(released -> lag)
+                        : CompletableFuture.completedFuture(lag))
                 .thenApplyAsync(
                         lag -> {
-                            apply(guard.closure());
+                            apply(guard.ontologies().latest());
                             checkComplete();
                             return lag;
                         },
@@ -211,9 +220,8 @@ public final class RegistryMirror implements AutoCloseable {
         return started != null
                 && started.isCurrent()
                 && !guard.isHolding()
-                && guard.closureIfCurrent()
-                        .filter(closure -> closure.equals(applied))
-                        .isPresent();
+                && !guard.data().ontologies().isAboutToCatchUp()
+                && guard.ontologies().latest().equals(applied);
     }
 
     /** Returns true unless registrations may be missing from the copy. */
@@ -298,10 +306,13 @@ public final class RegistryMirror implements AutoCloseable {
             RegistryMirror.this.checkComplete();
         }
 
-        /** Returns true if a native lookup would now be marked as incomplete. The APIs of other registries have no such mark. */
+        /** Returns true if a native concept lookup would now be marked as incomplete. The APIs of other registries have no such mark. */
         public boolean mayBeIncomplete() {
-            Ownership ownership = guard.data().cluster().ownership();
-            return ownership.isDegraded() || ownership.isStale();
+            return mayLackInstances() || guard.closureIfCurrent().isEmpty();
+        }
+
+        private boolean mayLackInstances() {
+            return guard.data().cluster().mayLackInstances();
         }
 
         /**
@@ -312,11 +323,14 @@ public final class RegistryMirror implements AutoCloseable {
         public void checkMayAnswer(Finding finding) {
             boolean misleads = switch (finding) {
                 case INSTANCES -> false;
-                case LISTING -> guard.data().cluster().ownership().mayLackServices();
-                case NOTHING, NOTHING_BY_CONCEPT -> mayBeIncomplete();
+                case LISTING -> guard.data().cluster().mayLackServices();
+                case NOTHING -> mayLackInstances();
+                case NOTHING_BY_CONCEPT -> mayBeIncomplete();
             };
             if (misleads) {
-                throw RecordMirror.incomplete();
+                throw new NotReady(
+                        "the result may lack live instances, because this node is recovering or lacks a change to the ontologies; retry later or on another node",
+                        Optional.of(RequestGuard.NOT_READY_RETRY));
             }
         }
 
@@ -383,6 +397,13 @@ public final class RegistryMirror implements AutoCloseable {
         public void recheck() {
             guard.recheck(caller);
             checkFallback();
+            checkConcepts();
+        }
+
+        private void checkConcepts() {
+            if (caller.dependsOnConcepts(Scope.READ)) {
+                guard.data().ontologies().checkCaughtUp();
+            }
         }
 
         private void checkFallback() {

@@ -48,7 +48,8 @@ import java.util.function.Supplier;
  * <p>Authorization happens here for all protocols. An edge only forwards the token's text. A request that passes
  * gets a {@link Gateway}.
  *
- * <p>A request never gets outdated data. Tokens, fallback lists and ontologies are checked where they are obtained, so a request
+ * <p>A request never gets outdated data without a mark.
+ * Tokens, fallback lists and ontologies are checked where they are obtained, so a request
  * that needs one of them waits briefly or fails with {@link NotReady}, and a request that needs none is not delayed.
  */
 public final class RequestGuard {
@@ -88,7 +89,7 @@ public final class RequestGuard {
         this.callers = new CallerRecord(access::epochMillis, ticker, data);
         namespaces.onChange(polls::endDenied);
         namespaces.onChange(() -> data.store().leaseEvents().retain(namespaces::exists));
-        this.limitedRenewals = new LimitedRenewals(this, data::cluster, closure, ticker);
+        this.limitedRenewals = new LimitedRenewals(this, data::cluster, ticker);
         this.censuses = ConceptCensus.byNamespace(data::cluster, ticker);
     }
 
@@ -116,12 +117,12 @@ public final class RequestGuard {
         return phase == Phase.READY;
     }
 
-    /** Returns true if this node has its data, current ontologies and current tokens, so that it is worth sending requests to. */
+    /** Returns true if this node has its data, ontologies and current tokens, so that it is worth sending requests to. */
     public boolean isServing() {
         return isReady()
                 && data.isReady()
                 && !data.cluster().isStalled()
-                && data.ontologies().isAvailable()
+                && data.ontologies().hasStarted()
                 && access.isAvailable();
     }
 
@@ -175,6 +176,16 @@ public final class RequestGuard {
     /** Like {@link #closure}, for advice that a response can do without. It is empty if the ontologies may be outdated. */
     public Optional<Closure> closureIfCurrent() {
         return closure.ifCurrent();
+    }
+
+    /** See {@link CurrentOntologies#resolve}. */
+    public <T> T resolveNames(Function<Closure, T> resolver) {
+        return closure.resolve(resolver);
+    }
+
+    /** See {@link CurrentOntologies#toAuthorize}. */
+    public Supplier<Closure> closureFor(Principal caller) {
+        return closure.toAuthorize(caller);
     }
 
     public CallerRecord callers() {
@@ -347,7 +358,8 @@ public final class RequestGuard {
      */
     Principal caller(CallContext context, Permission permission) {
         return counted(() -> {
-            Principal caller = permission.check(caller(context), closure);
+            Principal authenticated = caller(context);
+            Principal caller = permission.check(authenticated, closureFor(authenticated));
             // A caller learns nothing about the namespaces that it may not use, not even from a request about the
             // cluster.
             if (caller.hasRuleHere()) {
@@ -484,17 +496,17 @@ public final class RequestGuard {
 
     /** Checks a further permission that depends on data read during the request. */
     void check(Principal caller, Permission permission) {
-        counted(() -> permission.check(caller, closure));
+        counted(() -> permission.check(caller, closureFor(caller)));
     }
 
     /** Returns what the caller may see. */
     TokenVisibility visibility(Principal caller) {
-        return new TokenVisibility(caller, closure);
+        return new TokenVisibility(caller, closure.toRead(caller));
     }
 
     /** @throws io.tagbahn.model.InvalidArgument if the pattern is a short name that is unknown or ambiguous */
     public void checkResolves(TagPattern pattern) {
-        resolve(pattern);
+        resolveNames(latest -> latest.concepts().resolveBriefly(pattern));
     }
 
     /** Returns the patterns that a pattern stands for, or throws like {@link #checkResolves}. */

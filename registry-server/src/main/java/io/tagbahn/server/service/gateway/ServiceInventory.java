@@ -25,13 +25,20 @@ public final class ServiceInventory {
 
     private final Principal caller;
     private final Closure closure;
+    private final DegradedReason ofClosure;
     private final Records.ServiceList services;
     private final ConceptCensus.Counts counts;
     private final Map<String, Set<String>> lostTerms = new HashMap<>();
 
-    ServiceInventory(Principal caller, Closure closure, Records.ServiceList services, ConceptCensus.Counts counts) {
+    ServiceInventory(
+            Principal caller,
+            Closure closure,
+            DegradedReason ofClosure,
+            Records.ServiceList services,
+            ConceptCensus.Counts counts) {
         this.caller = caller;
         this.closure = closure;
+        this.ofClosure = ofClosure;
         this.services = services;
         this.counts = counts;
         for (LostInstance lost : services.lost()) {
@@ -55,7 +62,7 @@ public final class ServiceInventory {
     }
 
     public DegradedReason degradedReason() {
-        return services.degradedReason().worst(counts.degradedReason());
+        return services.degradedReason().worst(counts.degradedReason()).worst(ofClosure);
     }
 
     /** Returns the concepts under which queries find a service's instances, or found them if it is lost. */

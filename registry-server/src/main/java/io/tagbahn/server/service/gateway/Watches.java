@@ -96,6 +96,7 @@ public final class Watches {
 
     /** Watches a query over several terms. */
     public CompletionStage<WatchHub.Update> query(InstanceQuery query, Poll poll) {
+        guard.data().inference().checkMayExclude(query);
         return watchTerms(
                 WatchTarget.Query.terms(query),
                 since -> new WatchTarget.Query(query, guard.lookupVisibility(caller, context), since),
@@ -105,7 +106,7 @@ public final class Watches {
     /** A poll without a token begins a watch, whose terms mean what they mean in a lookup until an ontology changes. */
     private CompletionStage<WatchHub.Update> watchTerms(
             List<String> terms, Function<MeaningSince, WatchTarget> target, Poll poll) {
-        Closure closure = guard.closure();
+        Closure closure = guard.ontologies().latest();
         MeaningSince since =
                 poll.token().map(MeaningTokens::since).orElseGet(() -> MeaningSince.beginning(terms, closure));
         Poll unmarked = new Poll(

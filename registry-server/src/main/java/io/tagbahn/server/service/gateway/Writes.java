@@ -117,7 +117,7 @@ public final class Writes {
         long generation = request.generation().orElseThrow();
         List<String> tags = request.tags().stream().map(Tag::spelling).toList();
         if (generation - 1 > stored.generation()
-                && !Permissions.mayModify(caller, request.instance(), tags, generation, guard::closure)) {
+                && !Permissions.mayModify(caller, request.instance(), tags, generation, guard.closureFor(caller))) {
             throw new InvalidArgument(
                     "generation",
                     "only earlier ontologies let this token register these tags, so it could not change or end a registration of generation "
@@ -128,7 +128,7 @@ public final class Writes {
     private boolean mayRegisterAnew(RegisterRequest request) {
         return caller.isUnlimited()
                 || Permissions.mayRegister(
-                        caller.limits(Scope.REGISTER), request.instance(), request.tags(), guard::closure);
+                        caller.limits(Scope.REGISTER), request.instance(), request.tags(), guard.closureFor(caller));
     }
 
     /** Renews leases. */
@@ -221,7 +221,8 @@ public final class Writes {
 
     private boolean mayModify(Change.RecordCopy plain) {
         return caller.isUnlimited()
-                || Permissions.mayModify(caller, plain.instance(), plain.entries(), plain.generation(), guard::closure);
+                || Permissions.mayModify(
+                        caller, plain.instance(), plain.entries(), plain.generation(), guard.closureFor(caller));
     }
 
     /** Overrides an instance's status. */

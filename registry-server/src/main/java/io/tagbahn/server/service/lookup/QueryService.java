@@ -76,9 +76,11 @@ public final class QueryService {
      */
     public CompletionStage<SemanticDiscoverResult> matchesOfLabel(String label, CallContext context) {
         Question.DnsLabel question = new Question.DnsLabel(label);
-        return concepts(context)
-                .thenCompose(concepts -> question.resolve(concepts)
-                        .map(query -> matches(question, query, Optional.empty(), context)
+        return guard.read(
+                        context,
+                        Permissions.READ_ONTOLOGIES,
+                        deadlineNanos -> CompletableFuture.completedFuture(resolve(question)))
+                .thenCompose(resolved -> resolved.map(query -> matches(question, query, Optional.empty(), context)
                                 .thenApply(QueryService::conclusive))
                         // The caller may have got instances until the ontologies changed, so it is still recorded.
                         .orElseGet(() -> guard.read(
@@ -110,24 +112,29 @@ public final class QueryService {
 
     private CompletionStage<SemanticDiscoverResult> match(
             MatchQuery query, Selector selector, Optional<Locality> near, Lookups lookups, long deadlineNanos) {
-        Concepts concepts = guard.closure().concepts();
-        concepts.resolveBriefly(query.pattern());
+        guard.checkResolves(query.pattern());
         return lookups.match(query, selector, deadlineNanos).thenApply(found -> {
             if (found.found().isEmpty()) {
                 // An ambiguous prefix is an error only now, because a tag may have that very spelling.
-                concepts.find(query.pattern().spelling());
+                guard.resolveNames(
+                        closure -> closure.concepts().find(query.pattern().spelling()));
             }
             return ordered(found, near);
         });
     }
 
-    /** Returns the concepts of this node's current ontologies. */
+    /** Only current ontologies can tell that a label means nothing. */
+    private Optional<MatchQuery> resolve(Question.DnsLabel label) {
+        return guard.resolveNames(closure -> label.resolve(closure.concepts()))
+                .or(() -> label.resolve(guard.closure().concepts()));
+    }
+
+    /** Returns the concepts of this node's ontologies, which may lack a change. */
     public CompletionStage<Concepts> concepts(CallContext context) {
         return guard.read(
                 context,
                 Permissions.READ_ONTOLOGIES,
-                deadlineNanos ->
-                        CompletableFuture.completedFuture(guard.closure().concepts()));
+                deadlineNanos -> CompletableFuture.completedFuture(guard.resolveNames(Closure::concepts)));
     }
 
     /** Returns this node's current closure, for a reader of a copy of all registrations. Its token must allow that. */

@@ -13,7 +13,6 @@ import io.tagbahn.model.ServiceSummary;
 import io.tagbahn.model.ServicesPage;
 import io.tagbahn.model.ServicesQuery;
 import io.tagbahn.model.Unauthorized;
-import io.tagbahn.semantics.Concepts;
 import io.tagbahn.server.access.Permission;
 import io.tagbahn.server.access.Permissions;
 import io.tagbahn.server.access.Principal;
@@ -173,10 +172,11 @@ public final class RegistrationsService {
     }
 
     private Iri currentConcept(String name) {
-        Concepts concepts = guard.closure().concepts();
         try {
-            Iri named = concepts.require(name);
-            return concepts.renamedTo(named).orElse(named);
+            return guard.resolveNames(closure -> {
+                Iri named = closure.concepts().require(name);
+                return closure.concepts().renamedTo(named).orElse(named);
+            });
         } catch (InvalidArgument e) {
             throw e.at("concept");
         }
@@ -266,7 +266,7 @@ public final class RegistrationsService {
 
     private boolean allows(Principal caller, Permission permission) {
         try {
-            permission.check(caller, guard::closure);
+            permission.check(caller, guard.closureFor(caller));
             return true;
         } catch (Unauthorized e) {
             return false;
