@@ -226,6 +226,7 @@ record ClusterStartup(
         quotas.start();
         health.start();
         callers.start(cluster.context(), connections);
+        DegradedCause.logTransitions(joined.parts());
     }
 
     private HealthChecker healthChecker(Cluster cluster, PeerLookup<HealthPeer> peers) {

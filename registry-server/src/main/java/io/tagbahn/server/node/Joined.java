@@ -98,6 +98,10 @@ final class Joined {
         return state.memberPort().flatMap(port -> port.gossip().clusterId()).map(Object::toString);
     }
 
+    Optional<ClusterParts> presentParts() {
+        return state.parts();
+    }
+
     Optional<Cluster> presentCluster() {
         return state.parts().map(ClusterParts::cluster);
     }

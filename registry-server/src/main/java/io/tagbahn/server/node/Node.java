@@ -201,6 +201,7 @@ public final class Node implements AutoCloseable {
             this.compat = new CompatApis(config, services, this::advertised, directory, watchdog, sources, opened);
             CallMeters meters = new CallMeters();
             this.metrics = new NodeMetrics(parts(store, inference, meters, directory.writer()), watchdog);
+            DegradedCause.register(metrics.metrics(), joined);
             CredentialMetrics.register(metrics.metrics(), access, keys, sources.clock());
             ThriftAdmission thriftAdmission = new ThriftAdmission(admission);
 

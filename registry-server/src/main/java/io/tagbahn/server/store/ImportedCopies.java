@@ -126,6 +126,10 @@ public final class ImportedCopies {
         return group != null && group.unconfirmed;
     }
 
+    public synchronized boolean hasUnconfirmed() {
+        return groups.values().stream().anyMatch(group -> group.unconfirmed);
+    }
+
     /** Returns the copies whose leases should be {@linkplain #sampled read} now, for a limited number of imports. */
     public synchronized Set<InstanceId> sample(int importsMax, long nowNanos) {
         Set<InstanceId> sample = new LinkedHashSet<>();

@@ -144,6 +144,8 @@ class MarkedResultsTest {
 
         await().untilAsserted(() -> assertThat(marks("cards")).containsOnly("NONE"));
         assertThat(marks("Wallet")).containsOnly("EXPIRY_PAUSED");
+        assertThat(web.get("/metrics").response().body())
+                .contains("tagbahn_degraded{cause=\"restored_leases\"} 1", "tagbahn_degraded{cause=\"restart\"} 0");
         assertThat(dns.udp("cards.service.tagbahn.", Type.A).answers())
                 .extracting(Record::getTTL)
                 .containsExactly(30L);

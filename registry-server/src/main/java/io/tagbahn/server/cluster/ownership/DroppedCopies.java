@@ -29,7 +29,7 @@ public final class DroppedCopies {
         this.ranks = ranks;
     }
 
-    boolean isLacking() {
+    public boolean isLacking() {
         return lacking;
     }
 
