@@ -160,6 +160,30 @@ final class LauncherIT {
     }
 
     @Test
+    void fileSystemWithoutLinksIsReported() throws IOException {
+        Path tools = Files.createDirectory(folder.resolve("tools"));
+        Path ln = Files.writeString(tools.resolve("ln"), "#!/bin/sh\necho 'ln: not permitted' >&2\nexit 1\n");
+        Files.setPosixFilePermissions(ln, PosixFilePermissions.fromString("rwxr-xr-x"));
+        try (TestingProcess process =
+                TestingProcess.start(folder, launcher, Map.of("PATH", tools + ":" + System.getenv("PATH")))) {
+            assertThat(process.exitCode()).isEqualTo(3);
+            assertThat(process.err()).contains("ln: not permitted", "symbolic link", "WSL");
+        }
+    }
+
+    @Test
+    void abandonedLockThatCannotBeRemovedIsReported() throws IOException, InterruptedException {
+        Process dead = new ProcessBuilder("true").start();
+        assertThat(dead.waitFor()).isZero();
+        Files.createDirectories(checkout.resolve("cli/target/build.lock." + dead.pid()));
+        Files.createSymbolicLink(checkout.resolve("cli/target/build.lock"), Path.of(Long.toString(dead.pid())));
+        try (TestingProcess process = start()) {
+            assertThat(process.exitCode()).isEqualTo(3);
+            assertThat(process.err()).contains("remove", "build.lock");
+        }
+    }
+
+    @Test
     void missingCompilerIsReported() {
         try (TestingProcess process = TestingProcess.start(
                 folder, launcher, Map.of("JAVA_HOME", folder.resolve("none").toString()))) {
