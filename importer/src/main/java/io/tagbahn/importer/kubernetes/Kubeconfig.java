@@ -172,7 +172,7 @@ final class Kubeconfig {
 
     private static URI server(String text, String defaultScheme) {
         try {
-            URI url = new URI(text.contains("://") ? text.strip() : defaultScheme + "://" + text.strip());
+            URI url = Urls.parse(text.strip(), defaultScheme);
             if (Urls.hasAddress(url) && Set.of("http", "https").contains(String.valueOf(url.getScheme()))) {
                 return url;
             }

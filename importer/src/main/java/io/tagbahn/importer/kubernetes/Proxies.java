@@ -38,14 +38,18 @@ final class Proxies {
 
     /** @param field where the URL comes from */
     static URI parse(String field, String url) {
+        boolean hasCredentials = url.contains("@");
+        String hint = hasCredentials ? "; percent-encode characters such as / ? # % and spaces in the password" : "";
         URI proxy;
         try {
-            proxy = new URI(url.contains("://") ? url : "http://" + url);
+            proxy = Urls.parse(url, "http");
         } catch (URISyntaxException e) {
-            throw new InvalidArgument(field, "must be a URL, such as http://HOST:3128");
+            throw new InvalidArgument(field, "must be a URL, such as http://HOST:3128" + hint);
         }
-        if (!Urls.hasAddress(proxy) || !Set.of("http", "https", "socks5").contains(String.valueOf(proxy.getScheme()))) {
-            throw new InvalidArgument(field, "must be a URL with a host and the scheme http, https or socks5");
+        if (!Urls.hasAddress(proxy)
+                || (hasCredentials && Urls.userInfo(proxy).isEmpty())
+                || !Set.of("http", "https", "socks5").contains(String.valueOf(proxy.getScheme()))) {
+            throw new InvalidArgument(field, "must be a URL with a host and the scheme http, https or socks5" + hint);
         }
         if (proxy.getScheme().equals("socks5") && Urls.userInfo(proxy).isPresent()) {
             throw new InvalidArgument(field, "a SOCKS proxy with a password is not supported; use an HTTP proxy");

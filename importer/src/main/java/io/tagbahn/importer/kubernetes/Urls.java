@@ -2,6 +2,7 @@
 package io.tagbahn.importer.kubernetes;
 
 import java.net.URI;
+import java.net.URISyntaxException;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
@@ -16,7 +17,19 @@ final class Urls {
     private static final Pattern AUTHORITY =
             Pattern.compile("(?:(?<user>[^@]*)@)?(?<host>[\\w.-]+|\\[[^]]+])(?::(?<port>0*\\d{1,5})?)?");
 
+    private static final Pattern CREDENTIALS = Pattern.compile("\\w+://[^/?#]*(?=@)");
+
     private Urls() {}
+
+    /** Parses a URL whose scheme is optional. As in kubectl, the credentials end at the authority's last {@code @}. */
+    static URI parse(String text, String defaultScheme) throws URISyntaxException {
+        String url = text.contains("://") ? text : defaultScheme + "://" + text;
+        Matcher credentials = CREDENTIALS.matcher(url);
+        return new URI(
+                credentials.lookingAt()
+                        ? credentials.group().replace("@", "%40") + url.substring(credentials.end())
+                        : url);
+    }
 
     /** Returns true if the URL has a host, and no port or a valid one. The other methods require that. */
     static boolean hasAddress(URI url) {

@@ -116,6 +116,31 @@ final class ApiServerTest {
     }
 
     @Test
+    void proxyPasswordEndsAtTheLastAtSign() throws IOException {
+        for (String address : List.of("squid:3128", "[2001:db8::1]:3128")) {
+            URI proxy = proxy("http://me:a@b@c@" + address);
+
+            assertThat(Urls.address(proxy)).isEqualTo(address);
+            assertThat(Urls.userInfo(proxy)).contains("me:a@b@c");
+        }
+    }
+
+    @Test
+    void proxyPasswordThatNeedsEncodingIsNamedButNotShown() {
+        for (String password : List.of("secret#1", "secret/1", "secret?1", "secret 1", "secret%", "123/secret")) {
+            assertThatThrownBy(() -> proxy("http://me:" + password + "@squid:3128"))
+                    .hasMessageContaining("percent-encode")
+                    .hasMessageNotContaining("secret");
+        }
+    }
+
+    private URI proxy(String url) throws IOException {
+        return config("server: 'https://kube', proxy-url: '" + url + "'", "")
+                .proxy()
+                .orElseThrow();
+    }
+
+    @Test
     void hostsMayHaveUnderscores() throws IOException {
         ApiServerConfig config =
                 config("server: 'https://kube_api:6443/k8s/', proxy-url: 'http://me:a%40b+c@squid_1:3128'", "");

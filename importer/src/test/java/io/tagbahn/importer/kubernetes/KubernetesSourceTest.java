@@ -348,6 +348,7 @@ final class KubernetesSourceTest {
     @ParameterizedTest
     @CsvSource({
         "CONNECT, http://me:secret@, Proxy-Authorization: Basic bWU6c2VjcmV0",
+        "CONNECT, http://me@shop:p@ss@, Proxy-Authorization: Basic bWVAc2hvcDpwQHNz",
         "SOCKS, socks5://, hidden.invalid"
     })
     void proxyCarriesMutualTlsWithAnotherServerName(Behaviour behaviour, String prefix, String line)
