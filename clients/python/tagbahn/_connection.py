@@ -7,7 +7,7 @@ import struct
 import time
 from typing import Any
 
-from thrift.protocol.TBinaryProtocol import TBinaryProtocol, TBinaryProtocolAccelerated
+from thrift.protocol.TBinaryProtocol import TBinaryProtocol
 from thrift.Thrift import TApplicationException, TMessageType
 from thrift.transport.TTransport import TMemoryBuffer
 
@@ -145,9 +145,8 @@ class Connection:
 
 def decode(frame: bytes, method: str, sequence: int) -> Any:
     """Returns the result of the call with this sequence number, or None if the frame answers another call."""
-    protocol = TBinaryProtocolAccelerated(
-        TMemoryBuffer(frame), string_length_limit=len(frame), container_length_limit=len(frame)
-    )
+    # Not the accelerated protocol: before Thrift 0.25, deep nesting makes it crash the process (CVE-2026-66858).
+    protocol = TBinaryProtocol(TMemoryBuffer(frame), string_length_limit=len(frame), container_length_limit=len(frame))
     try:
         _, kind, answered = protocol.readMessageBegin()
         if answered != sequence:
