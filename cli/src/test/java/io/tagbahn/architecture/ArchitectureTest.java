@@ -29,4 +29,7 @@ final class ArchitectureTest {
 
     @ArchTest
     static final ArchTests gateway = ArchTests.in(GatewayRules.class);
+
+    @ArchTest
+    static final ArchTests advisories = ArchTests.in(AdvisoryRules.class);
 }

@@ -27,6 +27,7 @@ final class ManualTest {
         List<Path> pages = new ArrayList<>(pagesIn(DOCS));
         pages.add(ROOT.resolve("README.md"));
         pages.add(ROOT.resolve("CONTRIBUTING.md"));
+        pages.add(ROOT.resolve("SECURITY.md"));
         List<String> broken = new ArrayList<>();
         for (Path page : pages) {
             for (String link : find(RELATIVE_LINK, page)) {

@@ -323,6 +323,9 @@ class OntologyReaderTest {
         for (String open : List.of("{ ", "[ :p ", "( ")) {
             assertThat(refusal(turtle(":s :p " + open.repeat(100_000)))).contains("nested deeper");
         }
+        for (String open : List.of("<< :s :p ", "<<( :s :p ", ":o {| :p ")) {
+            assertThat(refusal(turtle(":s :p " + open.repeat(100_000)))).contains("not Turtle 1.1");
+        }
     }
 
     @Test

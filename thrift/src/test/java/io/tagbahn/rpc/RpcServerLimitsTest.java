@@ -76,6 +76,24 @@ class RpcServerLimitsTest {
         }
     }
 
+    @Test
+    void overlongVarintsAreRefused() throws Exception {
+        WireForm form = WireForm.of(true, true);
+        byte[] call = RawClient.owners(WireForm.of(false, true), 1, "x");
+        try (ServerCase node = new ServerCase(LIMITS);
+                RawClient raw = node.raw()) {
+            // An unknown i32 or i64 field replaces the stop byte. Its value is a zero in eleven bytes.
+            for (byte header : new byte[] {0x75, 0x76}) {
+                byte[] padded = Arrays.copyOf(call, call.length + 12);
+                padded[call.length - 1] = header;
+                raw.send(RawClient.framed(Arrays.copyOf(padded, call.length + 2)));
+                assertThat(raw.receive(form).owner()).as("a zero in one byte").isEqualTo("x");
+                Arrays.fill(padded, call.length, call.length + 10, (byte) 0x80);
+                expectRefused(raw, form, RawClient.framed(padded));
+            }
+        }
+    }
+
     @ParameterizedTest
     @EnumSource
     void nestingIsAllowedUpToTheLimit(WireForm form) throws Exception {

@@ -21,6 +21,7 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -404,7 +405,7 @@ class SparqlTest {
                 "SELECT * { { SELECT * { OPTIONAL { SERVICE <CANARY> { ?s ?p ?o } } } } }|SERVICE",
                 "SELECT * FROM <CANARY> { ?s ?p ?o }|remote graphs are not fetched",
                 "SELECT * FROM NAMED <CANARY> { GRAPH ?g { ?s ?p ?o } }|remote graphs are not fetched",
-                "SELECT * FROM <file:///etc/passwd> { ?s ?p ?o }|remote graphs are not fetched",
+                "SELECT * FROM <FILE> { ?s ?p ?o }|remote graphs are not fetched",
                 "ASK { FILTER (<java:io.tagbahn.server.node.SparqlTest$Loaded>(1)) }|not supported",
                 "SELECT (<java:io.tagbahn.server.node.SparqlTest$Loaded>(?o) AS ?x) { ?s ?p ?o }|not supported",
                 "SELECT * { ?s ?p ?o } ORDER BY <java:io.tagbahn.server.node.SparqlTest$Loaded>(?o)|not supported",
@@ -416,14 +417,18 @@ class SparqlTest {
                 "SELECT (<http://jena.apache.org/ARQ/function/aggregate#stdev>(?o) AS ?x) { ?s ?p ?o }|supported",
                 "INSERT DATA { <urn:a> <urn:b> <urn:c> }|read-only",
                 "LOAD <CANARY>|read-only",
+                "LOAD <FILE>|read-only",
                 "SELECT (CALL(<java:x.Y>, 1) AS ?x) {}|line 1, column",
                 "SELECT * { LATERAL { ?s ?p ?o } }|line 1, column",
                 "JSON { \"a\": ?s } WHERE { ?s ?p ?o }|line 1, column",
                 "SELECT * { ?t tb:satisfies ?what }|must be bound",
                 "SELECT * { ?t tb:satisfies \"_:b\" }|blank",
             })
-    void externalAccessIsRejectedAndMakesNoRequest(String query, String reason) {
-        assertRefused(get(query.replace("CANARY", "http://127.0.0.1:" + canary.getLocalPort() + "/x")), reason);
+    void externalAccessIsRejectedAndMakesNoRequest(String query, String reason) throws IOException {
+        Path file = Files.writeString(folder.resolve("private.nt"), "<urn:s> <urn:p> <urn:o> .");
+        String url = "http://127.0.0.1:" + canary.getLocalPort() + "/x";
+        assertRefused(
+                get(query.replace("CANARY", url).replace("FILE", file.toUri().toString())), reason);
         assertThat(CALLS_TO_CANARY).hasValue(0);
         assertThat(LOADED).hasValue(0);
     }
@@ -617,6 +622,13 @@ class SparqlTest {
                     .isIn(200, 400);
         }
         assertThat(ask("ASK { ?i tb:id \"c\" }")).isTrue();
+    }
+
+    /** Jena's optimizer would expand such a path into one pattern for each repetition. */
+    @Test
+    void pathsWithARepetitionCountAreRefused() {
+        assertRefused(post("ASK { ?s <urn:p>{3} ?o }"), "line 1, column");
+        assertRefused(post("ASK { ?s <urn:p>{1,3} ?o }"), "line 1, column");
     }
 
     @Test

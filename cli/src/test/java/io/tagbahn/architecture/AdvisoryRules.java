@@ -1,0 +1,33 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.architecture;
+
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+
+import com.tngtech.archunit.junit.ArchTest;
+import com.tngtech.archunit.lang.ArchRule;
+import org.apache.jena.riot.Lang;
+
+/** SECURITY.md calls some advisories unreachable because Tagbahn does not use these parts of its libraries. */
+final class AdvisoryRules {
+
+    @ArchTest
+    static final ArchRule jenaRunsNoUpdates = noClasses()
+            .should()
+            .dependOnClassesThat()
+            .haveNameMatching("org\\.apache\\.jena\\.(fuseki|shacl|update|sparql\\.exec\\.Update).*");
+
+    /** {@code RDFLanguages} and {@code RDFDataMgr} would let a content type or a file name choose the format. */
+    @ArchTest
+    static final ArchRule jenaReadsNoBinaryRdf = noClasses()
+            .should()
+            .dependOnClassesThat()
+            .haveNameMatching("org\\.apache\\.jena\\.riot\\.(thrift|protobuf|RDFLanguages|RDFDataMgr).*")
+            .orShould()
+            .accessField(Lang.class, "RDFTHRIFT");
+
+    @ArchTest
+    static final ArchRule thriftProvidesNoServerOrNetworkTransport = noClasses()
+            .should()
+            .dependOnClassesThat()
+            .haveNameMatching("org\\.apache\\.thrift\\..*\\.T(\\w*Server|Socket|Sasl\\w*|SSL\\w*|Zlib\\w*|JSON\\w*)");
+}
