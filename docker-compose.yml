@@ -1,12 +1,13 @@
 # SPDX-License-Identifier: Apache-2.0
 #
-# Three nodes, a sample service and a router:
+# Three nodes that partition the tags among them, the ontology and three services of the case study, and a router:
 #
-#   docker-compose up --build --detach
-#   docker-compose exec node-1 tagbahn members
-#   docker-compose exec node-2 tagbahn discover --name books
+#   docker compose up --build --wait
+#   docker compose exec node-1 tagbahn members
 #   curl http://127.0.0.1:3000/
-#   docker-compose stop
+#   docker compose stop
+#
+# docs/install.md shows how to run the case study's query, and how to see which nodes own a tag.
 #
 # On the host, the nodes serve Thrift at 127.0.0.1:21300, :21310 and :21320, and HTTP at :8500, :8510 and :8520.
 # The router listens at 127.0.0.1:3000, and has its metrics at :3001.
@@ -35,6 +36,21 @@ x-node: &node
     retries: 3
     start_period: 30s
 
+# Registers a backend, renews its lease, and deregisters it on stopping. A service can also do this itself, with a
+# client library, the HTTP API or the Thrift API.
+x-registrar: &registrar
+  <<: *service
+  environment: &registry
+    TAGBAHN_REGISTRY: node-1:21300,node-2:21300,node-3:21300
+  depends_on:
+    ontology: {condition: service_completed_successfully}
+
+x-lookup-check: &lookup-check
+  interval: 10s
+  timeout: 10s
+  retries: 3
+  start_period: 10s
+
 services:
   node-1:
     <<: *node
@@ -51,10 +67,14 @@ services:
       - --listen=0.0.0.0:21300
       - --set=http.listen=0.0.0.0:8500
       - --set=http.local-names-only=true
+      # The names by which other containers reach the HTTP API.
+      - --set=http.allowed-hosts=node-1,node-2,node-3
       - --advertise=node-1:21300
       - --seed=node-2:21300
       - --seed=node-3:21300
       - --data-dir=/var/lib/tagbahn
+      # Each tag is on two of the three nodes. With the default of three, every node would hold every tag.
+      - --set=cluster.replicas=2
       # Traffic between nodes (port 21301) is not encrypted: the port is not published, and only these containers are on
       # the network. On a shared network, use cluster keys instead (docs/guides/secure-cluster.md).
       - --set=cluster.plain=true
@@ -73,10 +93,12 @@ services:
       - --listen=0.0.0.0:21300
       - --set=http.listen=0.0.0.0:8500
       - --set=http.local-names-only=true
+      - --set=http.allowed-hosts=node-1,node-2,node-3
       - --advertise=node-2:21300
       - --seed=node-1:21300
       - --seed=node-3:21300
       - --data-dir=/var/lib/tagbahn
+      - --set=cluster.replicas=2
       - --set=cluster.plain=true
       - --set=access.mode=open
     ports: ["127.0.0.1:21310:21300", "127.0.0.1:8510:8500"]
@@ -91,28 +113,46 @@ services:
       - --listen=0.0.0.0:21300
       - --set=http.listen=0.0.0.0:8500
       - --set=http.local-names-only=true
+      - --set=http.allowed-hosts=node-1,node-2,node-3
       - --advertise=node-3:21300
       - --seed=node-1:21300
       - --seed=node-2:21300
       - --data-dir=/var/lib/tagbahn
+      - --set=cluster.replicas=2
       - --set=cluster.plain=true
       - --set=access.mode=open
     ports: ["127.0.0.1:21320:21300", "127.0.0.1:8520:8500"]
     volumes: ["node-3:/var/lib/tagbahn"]
 
-  # A stand-in for your service: a web server that knows nothing about Tagbahn.
+  # Uploads the ontology, which says that books, films and paintings are works, and exits.
+  ontology:
+    <<: *service
+    restart: on-failure
+    command: [ontology, put, /etc/obras.ttl, --timeout=30s]
+    environment: *registry
+    volumes: ["./ontology/src/main/resources/io/tagbahn/casestudy/obras.ttl:/etc/obras.ttl:ro,z"]
+    depends_on:
+      node-1: {condition: service_healthy}
+      node-2: {condition: service_healthy}
+      node-3: {condition: service_healthy}
+
+  # A stand-in for your services: three web servers that know nothing about Tagbahn.
   backend:
     <<: *service
     image: busybox:1.37
     pull_policy: missing
     user: nobody
     init: true
-    command: ["sh", "-c", "echo 'Hello from books' >/tmp/index.html && exec httpd -f -p 8080 -h /tmp"]
+    working_dir: /tmp
+    command:
+      - sh
+      - -c
+      - |
+        serve() { mkdir -p $$1 && echo "Hello from $$1" >$$1/index.html && busybox httpd -f -h $$1 -p 0.0.0.0:$$2; }
+        serve books 8080 & serve films 8081 & serve paintings 8082
 
-  # Registers the backend, renews its lease, and deregisters it on stopping. A service can also do this itself, with
-  # the Java client, the HTTP API or the Thrift API.
   sample:
-    <<: *service
+    <<: *registrar
     hostname: sample
     command:
       - register
@@ -122,19 +162,38 @@ services:
       - --prefix==http://example.org/obras#
       - "--tag=:Obra a :Livro"
       - "--tag=:Livro :temUmGenero :Terror"
-    environment:
-      TAGBAHN_REGISTRY: node-1:21300,node-2:21300,node-3:21300
-    depends_on:
-      node-1: {condition: service_healthy}
-      node-2: {condition: service_healthy}
-      node-3: {condition: service_healthy}
     healthcheck:
+      <<: *lookup-check
       # Exits with 0 if an instance is found.
       test: ["CMD", "tagbahn", "discover", "--name", "books", "--timeout", "3s"]
-      interval: 10s
-      timeout: 10s
-      retries: 3
-      start_period: 10s
+
+  films:
+    <<: *registrar
+    hostname: films
+    command:
+      - register
+      - --name=films
+      - --address=backend:8081
+      - --ttl=10s
+      - --prefix==http://example.org/obras#
+      - "--tag=:Filme :temUmGenero :Terror"
+    healthcheck:
+      <<: *lookup-check
+      test: ["CMD", "tagbahn", "discover", "--name", "films", "--timeout", "3s"]
+
+  paintings:
+    <<: *registrar
+    hostname: paintings
+    command:
+      - register
+      - --name=paintings
+      - --address=backend:8082
+      - --ttl=10s
+      - --prefix==http://example.org/obras#
+      - "--tag=:Obra a :Pintura"
+    healthcheck:
+      <<: *lookup-check
+      test: ["CMD", "tagbahn", "discover", "--name", "paintings", "--timeout", "3s"]
 
   router:
     <<: *service
@@ -150,8 +209,8 @@ services:
       - --allow-any-target
       # Turns on the guard against DNS rebinding, which is otherwise active only on a loopback address.
       - --allowed-host=localhost
-    environment:
-      TAGBAHN_REGISTRY: node-1:21300,node-2:21300,node-3:21300
+      - --allowed-host=router
+    environment: *registry
     ports: ["127.0.0.1:3000:3000", "127.0.0.1:3001:3001"]
     depends_on:
       backend: {condition: service_started}

@@ -85,10 +85,10 @@ final class ContainersTest {
         assertThat(ContainerFiles.run("useradd")).contains("useradd --uid 10001 --gid 10001");
         assertThat(ContainerFiles.last("VOLUME")).isEqualTo(DATA);
         assertThat(ContainerFiles.run("useradd")).contains("install -d -o tagbahn -g tagbahn -m 0750 " + DATA);
-        assertThat(ownServices()).hasSize(5);
+        assertThat(ownServices()).hasSize(8);
         assertThat(requireNonNull(ContainerFiles.services().get("backend")).text("user"))
                 .isEqualTo("nobody");
-        assertThat(ContainerFiles.services()).hasSize(6).allSatisfy((name, service) -> {
+        assertThat(ContainerFiles.services()).hasSize(9).allSatisfy((name, service) -> {
             assertThat(service.text("read_only")).isEqualTo("true");
             assertThat(service.list("cap_drop")).containsExactly("ALL");
         });
@@ -155,7 +155,7 @@ final class ContainersTest {
     @Test
     void routerRefusesForeignHostNames() {
         assertThat(requireNonNull(ContainerFiles.services().get("router")).options("allowed-host"))
-                .containsExactly("localhost");
+                .containsExactly("localhost", "router");
     }
 
     @Test
@@ -166,7 +166,8 @@ final class ContainersTest {
                         .map(HostPort::parse)
                         .map(each -> each.host().toString()))
                 .containsExactlyElementsOf(nodes().toList());
-        assertThat(sample.map("depends_on"))
+        assertThat(sample.map("depends_on")).containsOnlyKeys("ontology");
+        assertThat(requireNonNull(ContainerFiles.services().get("ontology")).map("depends_on"))
                 .hasSize(3)
                 .allSatisfy(
                         (name, condition) -> assertThat(condition).isEqualTo(Map.of("condition", "service_healthy")));
