@@ -16,7 +16,7 @@ class LanguagesTest(unittest.TestCase):
         work = cls.work = cls.enterClassContext(Workspace())
         shutil.copytree(TESTS / "languages", work.path, dirs_exist_ok=True)
         shutil.copytree((ROOT / IDL).parent, (work.path / IDL).parent)
-        node = Node(work, "node", ["access.mode=open"])
+        node = cls.node = Node(work, "node", ["access.mode=open"])
         node.start()
         node.await_ready()
         eventually(node.load_shop)
@@ -31,6 +31,14 @@ class LanguagesTest(unittest.TestCase):
     def test_cpp_20_by_the_manuals_commands(self):
         self.work.run(["bash", "-ec", code_block(ROOT / "docs/reference/thrift.md", "sh", "c++20")], seconds=600)
         self.assertEqual("cards\n", self.work.run(["./lookup", self.port]))
+
+    def test_the_manuals_three_calls_from_python(self):
+        page = ROOT / "docs/reference/thrift.md"
+        (self.work.path / "example.py").write_text(code_block(page, "python").replace("21300", self.port))
+        # Only Debian's Python has the library.
+        output = self.work.run(["bash", "-ec", code_block(page, "sh", "example.py")], {"PATH": "/usr/bin:/bin"})
+        self.addCleanup(self.node.request, "DELETE", "/v1/instances/wallet%2F10.0.0.6:8080")
+        self.assertEqual(code_block(page, "text"), output)
 
     def test_ruby(self):
         self.check("rb", "ruby", "-W0", "-Igen-rb", "lookup.rb")

@@ -20,6 +20,7 @@ import io.tagbahn.model.TagPeers;
 import io.tagbahn.semantics.MatchQuery;
 import io.tagbahn.semantics.Ontology;
 import io.tagbahn.semantics.OntologyReader;
+import io.tagbahn.semantics.Reasoning;
 import io.tagbahn.server.node.Node;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -244,6 +245,26 @@ class DocumentedExamplesTest {
         }
     }
 
+    @Test
+    void inferenceWithJena() throws IOException {
+        Path file = SHOP_ONTOLOGY;
+        try (RegistryClient registry = RegistryClient.connect(TestNodes.patient(node))) {
+            registry.register("mail", "10.0.0.7:8080");
+            // [jena]
+            registry.ontologies().put(OntologyFile.read(new Iri("https://shop.example/ns"), file));
+            registry.register("wallet", "10.0.0.6:8080", "https://shop.example/ns#wallet-payment");
+
+            SemanticIndex index = SemanticIndex.over(registry, Reasoning.rdfs());
+            for (Instance instance : index.discover("payment").instances()) {
+                System.out.println("a payment at " + instance.address());
+            }
+            // [end]
+            assertThat(index.discover("payment").instances())
+                    .extracting(Instance::address)
+                    .containsExactly(HostPort.parse("10.0.0.6:8080"));
+        }
+    }
+
     private static void copyAndWatch(RegistryClient registry) {
         // [copy]
         SemanticCopy copy = SemanticCopy.of(registry);
@@ -312,7 +333,7 @@ class DocumentedExamplesTest {
                 examples++;
             }
         }
-        assertThat(examples).isEqualTo(14);
+        assertThat(examples).isEqualTo(15);
     }
 
     private static String withoutIndent(String text) {
