@@ -1,0 +1,82 @@
+# SPDX-License-Identifier: Apache-2.0
+#
+# Runs each stage of .ci/run as a job of its own. Add new checks to that script, not here.
+name: CI
+
+on:
+  push:
+    branches: [main]
+  pull_request:
+
+permissions:
+  contents: read
+
+concurrency:
+  group: ${{ github.workflow }}-${{ github.ref }}
+  cancel-in-progress: ${{ github.event_name == 'pull_request' }}
+
+defaults:
+  run:
+    shell: bash
+
+jobs:
+  list:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 5
+    outputs:
+      stages: ${{ steps.list.outputs.stages }}
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - id: list
+        run: |
+          stages=$(.ci/run --list | jq --null-input --raw-input --compact-output '[inputs]')
+          echo "stages=$stages" >>"$GITHUB_OUTPUT"
+
+  stage:
+    name: ${{ matrix.stage }}
+    needs: list
+    runs-on: ubuntu-24.04
+    timeout-minutes: 45
+    # The stages install Debian's packages as root, and some tests create network namespaces.
+    container:
+      image: node:20-bookworm
+      options: --init --privileged
+    strategy:
+      fail-fast: false
+      matrix:
+        stage: ${{ fromJSON(needs.list.outputs.stages) }}
+    env:
+      LANG: C.UTF-8
+      STAGE: ${{ matrix.stage }}
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          # A test upgrades the packages of the last release.
+          fetch-depth: 0
+          persist-credentials: false
+      - name: Let Git use the checkout, which belongs to another user
+        run: git config --global --add safe.directory '*'
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          # The last one is the default.
+          java-version: |
+            25
+            17
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          init-shell: none
+      - run: NEW_JDK=$JAVA_HOME_25_X64 .ci/run "$STAGE"
+
+  # These checks need a Docker engine, which .ci/run does not.
+  docker:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - run: .ci/check-image docker
+      - run: tests/compose/run --docker
