@@ -8,10 +8,12 @@ import java.util.Set;
 /** A documented reason for refusals or marks. Without a call of {@link #ended}, it never ends. */
 public final class Cause {
 
-    /** What a cause may do to reads. An empty result that is incomplete is refused, so that mark allows refusals too. */
+    /** What a cause may do to reads, mildest first. An empty result that is incomplete is refused, so that mark allows refusals too. */
     public enum Effect {
         /** Results may be marked as possibly holding dead instances. */
         DEAD_INSTANCES,
+        /** {@linkplain History#listRecords Listings of records} may be incomplete. */
+        INCOMPLETE_LISTINGS,
         /** Reads may be incomplete, except for {@linkplain History#readByName lookups by name}. */
         INCOMPLETE_QUERIES,
         /** Any read may be incomplete. */
@@ -39,8 +41,7 @@ public final class Cause {
     boolean explains(Result result, Answer.Mark mark) {
         boolean allows = mark == Answer.Mark.EXPIRY_PAUSED
                 ? effects.contains(Effect.DEAD_INSTANCES)
-                : effects.contains(Effect.INCOMPLETE_READS)
-                        || (effects.contains(Effect.INCOMPLETE_QUERIES) && !result.byName());
+                : effects.stream().anyMatch(effect -> effect.compareTo(result.incompleteFrom()) >= 0);
         return allows
                 && new Interval(startNanos, endNanos).overlaps(result.interval())
                 && node.map(result::isFrom).orElse(true);

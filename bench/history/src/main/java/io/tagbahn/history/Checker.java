@@ -80,7 +80,7 @@ final class Checker {
                                 || (mayBeIncomplete && cause.explains(result, Answer.Mark.INCOMPLETE)))) {
             return;
         }
-        String read = result.byName() ? "a lookup by name" : "a read";
+        String read = result.incompleteFrom() == Cause.Effect.INCOMPLETE_READS ? "a lookup by name" : "a read";
         String outcome =
                 result.content() instanceof Result.Failure failure ? failure.description() : "is marked " + mark;
         findings.add(

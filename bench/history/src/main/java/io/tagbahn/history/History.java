@@ -125,12 +125,17 @@ public final class History {
 
     /** Begins a lookup, a query, a listing, an export or an authentication. */
     public Read read(String via) {
-        return new Read(this, via, nowNanos(), false);
+        return new Read(this, via, nowNanos(), Cause.Effect.INCOMPLETE_QUERIES);
     }
 
     /** Begins a lookup of names or tags, which depends neither on the taxonomy nor on the homes of its instances. */
     public Read readByName(String via) {
-        return new Read(this, via, nowNanos(), true);
+        return new Read(this, via, nowNanos(), Cause.Effect.INCOMPLETE_READS);
+    }
+
+    /** Begins a listing of services or instances, which is complete only if all nodes agree on the ring. */
+    public Read listRecords(String via) {
+        return new Read(this, via, nowNanos(), Cause.Effect.INCOMPLETE_LISTINGS);
     }
 
     /**

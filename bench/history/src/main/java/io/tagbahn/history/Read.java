@@ -13,10 +13,10 @@ public final class Read {
     private final History history;
     private final String via;
     private final long startNanos;
-    private final boolean byName;
+    private final Cause.Effect incompleteFrom;
 
-    Read(History history, String via, long startNanos, boolean byName) {
-        this.byName = byName;
+    Read(History history, String via, long startNanos, Cause.Effect incompleteFrom) {
+        this.incompleteFrom = incompleteFrom;
         this.history = history;
         this.via = via;
         this.startNanos = startNanos;
@@ -82,6 +82,6 @@ public final class Read {
     }
 
     private void add(Result.Content content) {
-        history.add(new Result(via, new Interval(startNanos, history.nowNanos()), content, byName));
+        history.add(new Result(via, new Interval(startNanos, history.nowNanos()), content, incompleteFrom));
     }
 }

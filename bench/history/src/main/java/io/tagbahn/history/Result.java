@@ -9,9 +9,9 @@ import java.util.Set;
  * A finished read.
  *
  * @param via has the id of the node as one of its words
- * @param byName whether it looked up names or tags, without inference
+ * @param incompleteFrom the mildest effect that can make it incomplete
  */
-record Result(String via, Interval interval, Content content, boolean byName) {
+record Result(String via, Interval interval, Content content, Cause.Effect incompleteFrom) {
 
     /** What a read returned. */
     sealed interface Content {}

@@ -97,7 +97,8 @@ public final class Watch {
     }
 
     private void record(Answer answer, long lagNanos) {
-        new Read(history, "a watch at " + via, history.nowNanos() - lagNanos, false).answered(Map.of(query, answer));
+        new Read(history, "a watch at " + via, history.nowNanos() - lagNanos, Cause.Effect.INCOMPLETE_QUERIES)
+                .answered(Map.of(query, answer));
     }
 
     /** A time in which a watch kept a value that no lookup confirmed. */

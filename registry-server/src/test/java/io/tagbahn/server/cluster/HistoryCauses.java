@@ -37,9 +37,10 @@ final class HistoryCauses {
         history.judgeAvailability();
     }
 
-    /** A node joins, restarts or leaves. That must not affect the reads at other nodes. */
+    /** A node joins, restarts or leaves. That must not affect the lookups at other nodes. */
     void startsOrStops(String node) {
         add(history.unavailable(node), Duration.ZERO);
+        add(history.cause(Effect.INCOMPLETE_LISTINGS), Duration.ZERO);
     }
 
     /** A node crashes, or is silent for a time. Lookups by name stay complete as long as one of their owners is left. */

@@ -124,7 +124,7 @@ final class HistoryOperator {
     }
 
     private void listServices(SimulatedNode node) {
-        Read read = history.read(node.id);
+        Read read = history.listRecords(node.id);
         ServicesQuery query = new ServicesQuery(JOB, "name", OptionalInt.empty(), Optional.empty());
         clients.call(node, services -> services.registrations().services(query, CONTEXT))
                 .whenComplete((page, error) -> {

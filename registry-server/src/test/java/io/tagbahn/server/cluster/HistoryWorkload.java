@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.cluster;
 
+import io.tagbahn.history.Cause;
 import io.tagbahn.history.History;
 import io.tagbahn.history.Shop;
 import io.tagbahn.history.Write;
@@ -134,6 +135,8 @@ final class HistoryWorkload {
 
     /** Registers a new instance for each service process. The previous ones expire. */
     void replaceInstances(SimulatedNode via) {
+        // So many silent leases start self-preservation, which keeps them for two more leases.
+        history.cause(Cause.Effect.DEAD_INSTANCES).ended(LEASE.multipliedBy(3));
         for (Slot slot : slots.subList(0, INSTANCES)) {
             slot.replaceInstance();
             register(slot, via);
