@@ -3,9 +3,8 @@
  * Write coordination, heartbeats and lease expiry.
  *
  * <p>Only the primary applies tag additions and removals; other homes receive full records. Otherwise a home that
- * missed a message would have different tags under the same generation. Registering a generation again is rejected even
- * with identical data: a retry learns that the write was applied, and two processes with one generation can be told
- * apart.
+ * missed a message would have different tags under the same generation. Repeating a write with its generation
+ * succeeds, so that a caller can retry it. A different write with that generation fails.
  *
  * <p>A lease taken over by a new home keeps its remaining time. Restarting it would keep a dead instance for two leases
  * after each node crash.
