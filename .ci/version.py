@@ -56,6 +56,9 @@ def set_version(version: str) -> None:
     require_unreleased(version)
     for file, pattern in list(places()):
         file.write_text(pattern.sub(rf"\g<1>{version}", file.read_text("utf-8")), "utf-8")
+    # The manifest has a checksum that depends on the version.
+    if subprocess.run([ROOT / ".ci/check-chart", "--write"]).returncode != 0:
+        sys.exit("The Kubernetes manifest may be out of date. Fix the error above, and run this command again.")
 
 
 def check() -> None:

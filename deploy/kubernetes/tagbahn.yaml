@@ -57,7 +57,7 @@ metadata:
     app.kubernetes.io/name: tagbahn
     app.kubernetes.io/part-of: tagbahn
   annotations:
-    tagbahn.io/template-checksum: "06dce0f609ac0b68"
+    tagbahn.io/template-checksum: "95eded28b46fc9be"
 spec:
   serviceName: tagbahn-nodes
   replicas: 3
