@@ -95,6 +95,23 @@ for number in range(3):
         self.assertEqual(b"", subprocess.check_output([sys.executable, "-c", program], stderr=subprocess.STDOUT))
         self.assertEqual([], ids(self.client().discover("exiting")))
 
+    def test_an_exit_handler_can_use_and_close_the_async_client(self):
+        program = f"""
+import asyncio, atexit, tagbahn
+client = tagbahn.AsyncClient("{LONE_NODE}", **{OPTIONS})
+registration = asyncio.run(client.register("leaving", "{ADDRESS}"))
+asyncio.run(client.watch("leaving", on_change=lambda result: None))
+
+async def leave():
+    await registration.update(weight=7)
+    print((await client.discover("leaving")).pick().weight)
+    await client.close()
+
+atexit.register(lambda: asyncio.run(leave()))
+"""
+        self.assertEqual(b"7\n", subprocess.check_output([sys.executable, "-c", program], stderr=subprocess.STDOUT))
+        self.assertEqual([], ids(self.client().discover("leaving")))
+
     def test_closing_in_an_outage_takes_one_deadline(self):
         client = self.client(timeout_seconds=SHORT_SECONDS)
         for number in range(40):

@@ -72,7 +72,7 @@ class AsyncClient:
         lookup = self._client._lookup(service, conditions)
         if stale := lookup.during_outage():
             return stale
-        return await asyncio.wrap_future(self._lookups.submit(lookup.fetch))
+        return await asyncio.wrap_future(submit(self._lookups, lookup.fetch))
 
     async def watch(
         self,
@@ -90,7 +90,10 @@ class AsyncClient:
         return watch
 
     async def close(self) -> None:
-        """See `Client.close`. If the call is cancelled, closing goes on in the background."""
+        """See `Client.close`. If the call is cancelled, closing goes on in the background.
+
+        `atexit` awaits nothing, so register `lambda: asyncio.run(client.close())` there.
+        """
         for watch in list(self._watches):
             watch.close()
         await to_completion(self._close)
@@ -170,7 +173,8 @@ class AsyncWatch:
         """Ends the watch, and the loops over it. Its last result stays available, marked as stale."""
         self._closed = True
         self._watch.close()
-        self._changed.set()
+        with contextlib.suppress(RuntimeError):  # The readers' loop has ended.
+            self._changed.set()
         self._on_close(self)
 
     async def __aiter__(self) -> AsyncIterator[Result]:
@@ -211,10 +215,20 @@ class AsyncWatch:
                 log.exception("the listener of the watch of %s failed", self._watch._target)
 
 
+def submit(executor: Executor, call: Callable[[], Value]) -> Future[Value]:
+    """Runs a call on the executor. Once the interpreter is exiting, executors accept no work, so it runs here."""
+    try:
+        return executor.submit(call)
+    except RuntimeError:
+        future: Future[Value] = Future()
+        future.set_result(call())
+        return future
+
+
 def on_own_thread(call: Callable[[], Value]) -> Future[Value]:
     """Runs a rare call without making it wait behind lookups."""
     executor = ThreadPoolExecutor(1, "tagbahn-call")
-    future = executor.submit(call)
+    future = submit(executor, call)
     executor.shutdown(wait=False)
     return future
 
@@ -229,9 +243,7 @@ async def opened(start: Callable[[], Handle]) -> Handle:
 
     def close(started: Future[Any]) -> None:
         if not started.cancelled() and not started.exception():
-            # The interpreter starts no thread once it is exiting. The lease then expires.
-            with contextlib.suppress(RuntimeError):
-                on_own_thread(started.result().close)
+            on_own_thread(started.result().close)
 
     future = on_own_thread(start)
     try:
