@@ -2223,106 +2223,6 @@ const StatusQuery = module.exports.StatusQuery = class {
   }
 
 };
-const WeightQuery = module.exports.WeightQuery = class {
-  constructor(args) {
-    this.instanceId = null;
-    this.weight = null;
-    this.reason = null;
-    this.context = null;
-    if (args) {
-      if (args.instanceId !== undefined && args.instanceId !== null) {
-        this.instanceId = args.instanceId;
-      } else {
-        throw new Thrift.TProtocolException(Thrift.TProtocolExceptionType.UNKNOWN, 'Required field instanceId is unset!');
-      }
-      if (args.weight !== undefined && args.weight !== null) {
-        this.weight = args.weight;
-      }
-      if (args.reason !== undefined && args.reason !== null) {
-        this.reason = args.reason;
-      }
-      if (args.context !== undefined && args.context !== null) {
-        this.context = new ttypes.CallContext(args.context);
-      }
-    }
-  }
-
-  [Symbol.for("read")] (input) {
-    input.readStructBegin();
-    while (true) {
-      const ret = input.readFieldBegin();
-      const ftype = ret.ftype;
-      const fid = ret.fid;
-      if (ftype == Thrift.Type.STOP) {
-        break;
-      }
-      switch (fid) {
-        case 1:
-        if (ftype == Thrift.Type.STRING) {
-          this.instanceId = input.readString();
-        } else {
-          input.skip(ftype);
-        }
-        break;
-        case 2:
-        if (ftype == Thrift.Type.I32) {
-          this.weight = input.readI32();
-        } else {
-          input.skip(ftype);
-        }
-        break;
-        case 3:
-        if (ftype == Thrift.Type.STRING) {
-          this.reason = input.readString();
-        } else {
-          input.skip(ftype);
-        }
-        break;
-        case 10:
-        if (ftype == Thrift.Type.STRUCT) {
-          this.context = new ttypes.CallContext();
-          this.context[Symbol.for("read")](input);
-        } else {
-          input.skip(ftype);
-        }
-        break;
-        default:
-          input.skip(ftype);
-      }
-      input.readFieldEnd();
-    }
-    input.readStructEnd();
-    return;
-  }
-
-  [Symbol.for("write")] (output) {
-    output.writeStructBegin('WeightQuery');
-    if (this.instanceId !== null && this.instanceId !== undefined) {
-      output.writeFieldBegin('instanceId', Thrift.Type.STRING, 1);
-      output.writeString(this.instanceId);
-      output.writeFieldEnd();
-    }
-    if (this.weight !== null && this.weight !== undefined) {
-      output.writeFieldBegin('weight', Thrift.Type.I32, 2);
-      output.writeI32(this.weight);
-      output.writeFieldEnd();
-    }
-    if (this.reason !== null && this.reason !== undefined) {
-      output.writeFieldBegin('reason', Thrift.Type.STRING, 3);
-      output.writeString(this.reason);
-      output.writeFieldEnd();
-    }
-    if (this.context !== null && this.context !== undefined) {
-      output.writeFieldBegin('context', Thrift.Type.STRUCT, 10);
-      this.context[Symbol.for("write")](output);
-      output.writeFieldEnd();
-    }
-    output.writeFieldStop();
-    output.writeStructEnd();
-    return;
-  }
-
-};
 const DiscoveryQuery = module.exports.DiscoveryQuery = class {
   constructor(args) {
     this.serviceName = null;
@@ -5332,105 +5232,6 @@ const OverrideInfo = module.exports.OverrideInfo = class {
   }
 
 };
-const WeightInfo = module.exports.WeightInfo = class {
-  constructor(args) {
-    this.ownWeight = null;
-    this.reason = null;
-    this.changedBy = null;
-    this.changedAtMillis = null;
-    if (args) {
-      if (args.ownWeight !== undefined && args.ownWeight !== null) {
-        this.ownWeight = args.ownWeight;
-      } else {
-        throw new Thrift.TProtocolException(Thrift.TProtocolExceptionType.UNKNOWN, 'Required field ownWeight is unset!');
-      }
-      if (args.reason !== undefined && args.reason !== null) {
-        this.reason = args.reason;
-      }
-      if (args.changedBy !== undefined && args.changedBy !== null) {
-        this.changedBy = args.changedBy;
-      }
-      if (args.changedAtMillis !== undefined && args.changedAtMillis !== null) {
-        this.changedAtMillis = args.changedAtMillis;
-      }
-    }
-  }
-
-  [Symbol.for("read")] (input) {
-    input.readStructBegin();
-    while (true) {
-      const ret = input.readFieldBegin();
-      const ftype = ret.ftype;
-      const fid = ret.fid;
-      if (ftype == Thrift.Type.STOP) {
-        break;
-      }
-      switch (fid) {
-        case 1:
-        if (ftype == Thrift.Type.I32) {
-          this.ownWeight = input.readI32();
-        } else {
-          input.skip(ftype);
-        }
-        break;
-        case 2:
-        if (ftype == Thrift.Type.STRING) {
-          this.reason = input.readString();
-        } else {
-          input.skip(ftype);
-        }
-        break;
-        case 3:
-        if (ftype == Thrift.Type.STRING) {
-          this.changedBy = input.readString();
-        } else {
-          input.skip(ftype);
-        }
-        break;
-        case 4:
-        if (ftype == Thrift.Type.I64) {
-          this.changedAtMillis = input.readI64();
-        } else {
-          input.skip(ftype);
-        }
-        break;
-        default:
-          input.skip(ftype);
-      }
-      input.readFieldEnd();
-    }
-    input.readStructEnd();
-    return;
-  }
-
-  [Symbol.for("write")] (output) {
-    output.writeStructBegin('WeightInfo');
-    if (this.ownWeight !== null && this.ownWeight !== undefined) {
-      output.writeFieldBegin('ownWeight', Thrift.Type.I32, 1);
-      output.writeI32(this.ownWeight);
-      output.writeFieldEnd();
-    }
-    if (this.reason !== null && this.reason !== undefined) {
-      output.writeFieldBegin('reason', Thrift.Type.STRING, 2);
-      output.writeString(this.reason);
-      output.writeFieldEnd();
-    }
-    if (this.changedBy !== null && this.changedBy !== undefined) {
-      output.writeFieldBegin('changedBy', Thrift.Type.STRING, 3);
-      output.writeString(this.changedBy);
-      output.writeFieldEnd();
-    }
-    if (this.changedAtMillis !== null && this.changedAtMillis !== undefined) {
-      output.writeFieldBegin('changedAtMillis', Thrift.Type.I64, 4);
-      output.writeI64(this.changedAtMillis);
-      output.writeFieldEnd();
-    }
-    output.writeFieldStop();
-    output.writeStructEnd();
-    return;
-  }
-
-};
 const InstanceInfo = module.exports.InstanceInfo = class {
   constructor(args) {
     this.instance = null;
@@ -5441,7 +5242,6 @@ const InstanceInfo = module.exports.InstanceInfo = class {
     this.statusOverride = null;
     this.failingSinceMillis = null;
     this.leaseMillis = null;
-    this.weightOverride = null;
     if (args) {
       if (args.instance !== undefined && args.instance !== null) {
         this.instance = new ttypes.Instance(args.instance);
@@ -5472,9 +5272,6 @@ const InstanceInfo = module.exports.InstanceInfo = class {
       }
       if (args.leaseMillis !== undefined && args.leaseMillis !== null) {
         this.leaseMillis = args.leaseMillis;
-      }
-      if (args.weightOverride !== undefined && args.weightOverride !== null) {
-        this.weightOverride = new ttypes.WeightInfo(args.weightOverride);
       }
     }
   }
@@ -5555,14 +5352,6 @@ const InstanceInfo = module.exports.InstanceInfo = class {
           input.skip(ftype);
         }
         break;
-        case 9:
-        if (ftype == Thrift.Type.STRUCT) {
-          this.weightOverride = new ttypes.WeightInfo();
-          this.weightOverride[Symbol.for("read")](input);
-        } else {
-          input.skip(ftype);
-        }
-        break;
         default:
           input.skip(ftype);
       }
@@ -5619,11 +5408,6 @@ const InstanceInfo = module.exports.InstanceInfo = class {
     if (this.leaseMillis !== null && this.leaseMillis !== undefined) {
       output.writeFieldBegin('leaseMillis', Thrift.Type.I64, 8);
       output.writeI64(this.leaseMillis);
-      output.writeFieldEnd();
-    }
-    if (this.weightOverride !== null && this.weightOverride !== undefined) {
-      output.writeFieldBegin('weightOverride', Thrift.Type.STRUCT, 9);
-      this.weightOverride[Symbol.for("write")](output);
       output.writeFieldEnd();
     }
     output.writeFieldStop();
@@ -10584,7 +10368,6 @@ const AdminState = module.exports.AdminState = class {
     this.tokens = null;
     this.overrides = null;
     this.nextCursor = null;
-    this.weights = null;
     if (args) {
       if (args.tokens !== undefined && args.tokens !== null) {
         this.tokens = Thrift.copyList(args.tokens, [null]);
@@ -10598,9 +10381,6 @@ const AdminState = module.exports.AdminState = class {
       }
       if (args.nextCursor !== undefined && args.nextCursor !== null) {
         this.nextCursor = args.nextCursor;
-      }
-      if (args.weights !== undefined && args.weights !== null) {
-        this.weights = Thrift.copyList(args.weights, [ttypes.WeightQuery]);
       }
     }
   }
@@ -10653,22 +10433,6 @@ const AdminState = module.exports.AdminState = class {
           input.skip(ftype);
         }
         break;
-        case 4:
-        if (ftype == Thrift.Type.LIST) {
-          this.weights = [];
-          const _rtmp3362 = input.readListBegin();
-          const _size361 = _rtmp3362.size || 0;
-          for (let _i363 = 0; _i363 < _size361; ++_i363) {
-            let elem364 = null;
-            elem364 = new ttypes.WeightQuery();
-            elem364[Symbol.for("read")](input);
-            this.weights.push(elem364);
-          }
-          input.readListEnd();
-        } else {
-          input.skip(ftype);
-        }
-        break;
         default:
           input.skip(ftype);
       }
@@ -10683,10 +10447,10 @@ const AdminState = module.exports.AdminState = class {
     if (this.tokens !== null && this.tokens !== undefined) {
       output.writeFieldBegin('tokens', Thrift.Type.LIST, 1);
       output.writeListBegin(Thrift.Type.STRING, this.tokens.length);
-      for (let iter365 in this.tokens) {
-        if (this.tokens.hasOwnProperty(iter365)) {
-          iter365 = this.tokens[iter365];
-          output.writeString(iter365);
+      for (let iter361 in this.tokens) {
+        if (this.tokens.hasOwnProperty(iter361)) {
+          iter361 = this.tokens[iter361];
+          output.writeString(iter361);
         }
       }
       output.writeListEnd();
@@ -10695,10 +10459,10 @@ const AdminState = module.exports.AdminState = class {
     if (this.overrides !== null && this.overrides !== undefined) {
       output.writeFieldBegin('overrides', Thrift.Type.LIST, 2);
       output.writeListBegin(Thrift.Type.STRUCT, this.overrides.length);
-      for (let iter366 in this.overrides) {
-        if (this.overrides.hasOwnProperty(iter366)) {
-          iter366 = this.overrides[iter366];
-          iter366[Symbol.for("write")](output);
+      for (let iter362 in this.overrides) {
+        if (this.overrides.hasOwnProperty(iter362)) {
+          iter362 = this.overrides[iter362];
+          iter362[Symbol.for("write")](output);
         }
       }
       output.writeListEnd();
@@ -10707,18 +10471,6 @@ const AdminState = module.exports.AdminState = class {
     if (this.nextCursor !== null && this.nextCursor !== undefined) {
       output.writeFieldBegin('nextCursor', Thrift.Type.STRING, 3);
       output.writeString(this.nextCursor);
-      output.writeFieldEnd();
-    }
-    if (this.weights !== null && this.weights !== undefined) {
-      output.writeFieldBegin('weights', Thrift.Type.LIST, 4);
-      output.writeListBegin(Thrift.Type.STRUCT, this.weights.length);
-      for (let iter367 in this.weights) {
-        if (this.weights.hasOwnProperty(iter367)) {
-          iter367 = this.weights[iter367];
-          iter367[Symbol.for("write")](output);
-        }
-      }
-      output.writeListEnd();
       output.writeFieldEnd();
     }
     output.writeFieldStop();
@@ -11055,12 +10807,12 @@ const NodeStatus = module.exports.NodeStatus = class {
         case 10:
         if (ftype == Thrift.Type.LIST) {
           this.voters = [];
-          const _rtmp3369 = input.readListBegin();
-          const _size368 = _rtmp3369.size || 0;
-          for (let _i370 = 0; _i370 < _size368; ++_i370) {
-            let elem371 = null;
-            elem371 = input.readString();
-            this.voters.push(elem371);
+          const _rtmp3364 = input.readListBegin();
+          const _size363 = _rtmp3364.size || 0;
+          for (let _i365 = 0; _i365 < _size363; ++_i365) {
+            let elem366 = null;
+            elem366 = input.readString();
+            this.voters.push(elem366);
           }
           input.readListEnd();
         } else {
@@ -11133,10 +10885,10 @@ const NodeStatus = module.exports.NodeStatus = class {
     if (this.voters !== null && this.voters !== undefined) {
       output.writeFieldBegin('voters', Thrift.Type.LIST, 10);
       output.writeListBegin(Thrift.Type.STRING, this.voters.length);
-      for (let iter372 in this.voters) {
-        if (this.voters.hasOwnProperty(iter372)) {
-          iter372 = this.voters[iter372];
-          output.writeString(iter372);
+      for (let iter367 in this.voters) {
+        if (this.voters.hasOwnProperty(iter367)) {
+          iter367 = this.voters[iter367];
+          output.writeString(iter367);
         }
       }
       output.writeListEnd();

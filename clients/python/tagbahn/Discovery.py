@@ -67,16 +67,6 @@ class Iface(object):
         """
         pass
 
-    def setWeight(self, query):
-        """
-        Sets or clears the override of an instance's weight. Throws NotReady while a member runs a release without this method.
-
-        Parameters:
-         - query
-
-        """
-        pass
-
     def discover(self, query):
         """
         (H) Returns the live instances of a service.
@@ -287,7 +277,7 @@ class Iface(object):
 
     def exportAdminState(self, query):
         """
-        Lists the tokens and overrides. Requires an unrestricted token with every scope.
+        Lists the tokens and status overrides. Requires an unrestricted token with every scope.
 
         Parameters:
          - query
@@ -297,7 +287,7 @@ class Iface(object):
 
     def importAdminState(self, state, context):
         """
-        Adds exported tokens and sets exported overrides. Requires an unrestricted token with every scope.
+        Adds exported tokens and sets exported status overrides. Requires an unrestricted token with every scope.
 
         Parameters:
          - state
@@ -576,48 +566,6 @@ class Client(Iface):
             iprot.readMessageEnd()
             raise x
         result = setStatus_result()
-        result.read(iprot)
-        iprot.readMessageEnd()
-        if result.notFound is not None:
-            raise result.notFound
-        if result.invalidArgument is not None:
-            raise result.invalidArgument
-        if result.notReady is not None:
-            raise result.notReady
-        if result.overloaded is not None:
-            raise result.overloaded
-        if result.unauthorized is not None:
-            raise result.unauthorized
-        return
-
-    def setWeight(self, query):
-        """
-        Sets or clears the override of an instance's weight. Throws NotReady while a member runs a release without this method.
-
-        Parameters:
-         - query
-
-        """
-        self.send_setWeight(query)
-        self.recv_setWeight()
-
-    def send_setWeight(self, query):
-        self._oprot.writeMessageBegin('setWeight', TMessageType.CALL, self._seqid)
-        args = setWeight_args()
-        args.query = query
-        args.write(self._oprot)
-        self._oprot.writeMessageEnd()
-        self._oprot.trans.flush()
-
-    def recv_setWeight(self):
-        iprot = self._iprot
-        (fname, mtype, rseqid) = iprot.readMessageBegin()
-        if mtype == TMessageType.EXCEPTION:
-            x = TApplicationException()
-            x.read(iprot)
-            iprot.readMessageEnd()
-            raise x
-        result = setWeight_result()
         result.read(iprot)
         iprot.readMessageEnd()
         if result.notFound is not None:
@@ -1541,7 +1489,7 @@ class Client(Iface):
 
     def exportAdminState(self, query):
         """
-        Lists the tokens and overrides. Requires an unrestricted token with every scope.
+        Lists the tokens and status overrides. Requires an unrestricted token with every scope.
 
         Parameters:
          - query
@@ -1583,7 +1531,7 @@ class Client(Iface):
 
     def importAdminState(self, state, context):
         """
-        Adds exported tokens and sets exported overrides. Requires an unrestricted token with every scope.
+        Adds exported tokens and sets exported status overrides. Requires an unrestricted token with every scope.
 
         Parameters:
          - state
@@ -2012,7 +1960,6 @@ class Processor(Iface, TProcessor):
         self._processMap["heartbeat"] = Processor.process_heartbeat
         self._processMap["deregister"] = Processor.process_deregister
         self._processMap["setStatus"] = Processor.process_setStatus
-        self._processMap["setWeight"] = Processor.process_setWeight
         self._processMap["discover"] = Processor.process_discover
         self._processMap["tagDiscover"] = Processor.process_tagDiscover
         self._processMap["serviceNames"] = Processor.process_serviceNames
@@ -2219,44 +2166,6 @@ class Processor(Iface, TProcessor):
             msg_type = TMessageType.EXCEPTION
             result = TApplicationException(TApplicationException.INTERNAL_ERROR, 'Internal error')
         oprot.writeMessageBegin("setStatus", msg_type, seqid)
-        result.write(oprot)
-        oprot.writeMessageEnd()
-        oprot.trans.flush()
-
-    def process_setWeight(self, seqid, iprot, oprot):
-        args = setWeight_args()
-        args.read(iprot)
-        iprot.readMessageEnd()
-        result = setWeight_result()
-        try:
-            self._handler.setWeight(args.query)
-            msg_type = TMessageType.REPLY
-        except TTransport.TTransportException:
-            raise
-        except NotFound as notFound:
-            msg_type = TMessageType.REPLY
-            result.notFound = notFound
-        except InvalidArgument as invalidArgument:
-            msg_type = TMessageType.REPLY
-            result.invalidArgument = invalidArgument
-        except NotReady as notReady:
-            msg_type = TMessageType.REPLY
-            result.notReady = notReady
-        except Overloaded as overloaded:
-            msg_type = TMessageType.REPLY
-            result.overloaded = overloaded
-        except Unauthorized as unauthorized:
-            msg_type = TMessageType.REPLY
-            result.unauthorized = unauthorized
-        except TApplicationException as ex:
-            logging.exception('TApplication exception in handler')
-            msg_type = TMessageType.EXCEPTION
-            result = ex
-        except Exception:
-            logging.exception('Unexpected exception in handler')
-            msg_type = TMessageType.EXCEPTION
-            result = TApplicationException(TApplicationException.INTERNAL_ERROR, 'Internal error')
-        oprot.writeMessageBegin("setWeight", msg_type, seqid)
         result.write(oprot)
         oprot.writeMessageEnd()
         oprot.trans.flush()
@@ -4167,185 +4076,6 @@ setStatus_result.thrift_spec = (
 )
 
 
-class setWeight_args(object):
-    """
-    Attributes:
-     - query
-
-    """
-    thrift_spec = None
-
-
-    def __init__(self, query = None,):
-        self.query = query
-
-    def read(self, iprot):
-        if iprot._fast_decode is not None and isinstance(iprot.trans, TTransport.CReadableTransport) and self.thrift_spec is not None:
-            iprot._fast_decode(self, iprot, [self.__class__, self.thrift_spec])
-            return
-        iprot.readStructBegin()
-        while True:
-            (fname, ftype, fid) = iprot.readFieldBegin()
-            if ftype == TType.STOP:
-                break
-            if fid == 1:
-                if ftype == TType.STRUCT:
-                    self.query = WeightQuery()
-                    self.query.read(iprot)
-                else:
-                    iprot.skip(ftype)
-            else:
-                iprot.skip(ftype)
-            iprot.readFieldEnd()
-        iprot.readStructEnd()
-
-    def write(self, oprot):
-        self.validate()
-        if oprot._fast_encode is not None and self.thrift_spec is not None:
-            oprot.trans.write(oprot._fast_encode(self, [self.__class__, self.thrift_spec]))
-            return
-        oprot.writeStructBegin('setWeight_args')
-        if self.query is not None:
-            oprot.writeFieldBegin('query', TType.STRUCT, 1)
-            self.query.write(oprot)
-            oprot.writeFieldEnd()
-        oprot.writeFieldStop()
-        oprot.writeStructEnd()
-
-    def validate(self):
-        if self.query is None:
-            raise TProtocolException(message='Required field query is unset!')
-        return
-
-    def __repr__(self):
-        L = ['%s=%r' % (key, value)
-             for key, value in self.__dict__.items()]
-        return '%s(%s)' % (self.__class__.__name__, ', '.join(L))
-
-    def __eq__(self, other):
-        return isinstance(other, self.__class__) and self.__dict__ == other.__dict__
-
-    def __ne__(self, other):
-        return not (self == other)
-all_structs.append(setWeight_args)
-setWeight_args.thrift_spec = (
-    None,  # 0
-    (1, TType.STRUCT, 'query', [WeightQuery, None], None, ),  # 1
-)
-
-
-class setWeight_result(object):
-    """
-    Attributes:
-     - notFound
-     - invalidArgument
-     - notReady
-     - overloaded
-     - unauthorized
-
-    """
-    thrift_spec = None
-
-
-    def __init__(self, notFound = None, invalidArgument = None, notReady = None, overloaded = None, unauthorized = None,):
-        self.notFound = notFound
-        self.invalidArgument = invalidArgument
-        self.notReady = notReady
-        self.overloaded = overloaded
-        self.unauthorized = unauthorized
-
-    def read(self, iprot):
-        if iprot._fast_decode is not None and isinstance(iprot.trans, TTransport.CReadableTransport) and self.thrift_spec is not None:
-            iprot._fast_decode(self, iprot, [self.__class__, self.thrift_spec])
-            return
-        iprot.readStructBegin()
-        while True:
-            (fname, ftype, fid) = iprot.readFieldBegin()
-            if ftype == TType.STOP:
-                break
-            if fid == 1:
-                if ftype == TType.STRUCT:
-                    self.notFound = NotFound.read(iprot)
-                else:
-                    iprot.skip(ftype)
-            elif fid == 2:
-                if ftype == TType.STRUCT:
-                    self.invalidArgument = InvalidArgument.read(iprot)
-                else:
-                    iprot.skip(ftype)
-            elif fid == 3:
-                if ftype == TType.STRUCT:
-                    self.notReady = NotReady.read(iprot)
-                else:
-                    iprot.skip(ftype)
-            elif fid == 4:
-                if ftype == TType.STRUCT:
-                    self.overloaded = Overloaded.read(iprot)
-                else:
-                    iprot.skip(ftype)
-            elif fid == 5:
-                if ftype == TType.STRUCT:
-                    self.unauthorized = Unauthorized.read(iprot)
-                else:
-                    iprot.skip(ftype)
-            else:
-                iprot.skip(ftype)
-            iprot.readFieldEnd()
-        iprot.readStructEnd()
-
-    def write(self, oprot):
-        self.validate()
-        if oprot._fast_encode is not None and self.thrift_spec is not None:
-            oprot.trans.write(oprot._fast_encode(self, [self.__class__, self.thrift_spec]))
-            return
-        oprot.writeStructBegin('setWeight_result')
-        if self.notFound is not None:
-            oprot.writeFieldBegin('notFound', TType.STRUCT, 1)
-            self.notFound.write(oprot)
-            oprot.writeFieldEnd()
-        if self.invalidArgument is not None:
-            oprot.writeFieldBegin('invalidArgument', TType.STRUCT, 2)
-            self.invalidArgument.write(oprot)
-            oprot.writeFieldEnd()
-        if self.notReady is not None:
-            oprot.writeFieldBegin('notReady', TType.STRUCT, 3)
-            self.notReady.write(oprot)
-            oprot.writeFieldEnd()
-        if self.overloaded is not None:
-            oprot.writeFieldBegin('overloaded', TType.STRUCT, 4)
-            self.overloaded.write(oprot)
-            oprot.writeFieldEnd()
-        if self.unauthorized is not None:
-            oprot.writeFieldBegin('unauthorized', TType.STRUCT, 5)
-            self.unauthorized.write(oprot)
-            oprot.writeFieldEnd()
-        oprot.writeFieldStop()
-        oprot.writeStructEnd()
-
-    def validate(self):
-        return
-
-    def __repr__(self):
-        L = ['%s=%r' % (key, value)
-             for key, value in self.__dict__.items()]
-        return '%s(%s)' % (self.__class__.__name__, ', '.join(L))
-
-    def __eq__(self, other):
-        return isinstance(other, self.__class__) and self.__dict__ == other.__dict__
-
-    def __ne__(self, other):
-        return not (self == other)
-all_structs.append(setWeight_result)
-setWeight_result.thrift_spec = (
-    None,  # 0
-    (1, TType.STRUCT, 'notFound', [NotFound, None], None, ),  # 1
-    (2, TType.STRUCT, 'invalidArgument', [InvalidArgument, None], None, ),  # 2
-    (3, TType.STRUCT, 'notReady', [NotReady, None], None, ),  # 3
-    (4, TType.STRUCT, 'overloaded', [Overloaded, None], None, ),  # 4
-    (5, TType.STRUCT, 'unauthorized', [Unauthorized, None], None, ),  # 5
-)
-
-
 class discover_args(object):
     """
     Attributes:
@@ -5378,10 +5108,10 @@ class findWithdrawn_result(object):
             if fid == 0:
                 if ftype == TType.LIST:
                     self.success = []
-                    (_etype522, _size519) = iprot.readListBegin()
-                    for _i523 in range(_size519):
-                        _elem524 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.success.append(_elem524)
+                    (_etype515, _size512) = iprot.readListBegin()
+                    for _i516 in range(_size512):
+                        _elem517 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.success.append(_elem517)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -5419,8 +5149,8 @@ class findWithdrawn_result(object):
         if self.success is not None:
             oprot.writeFieldBegin('success', TType.LIST, 0)
             oprot.writeListBegin(TType.STRING, len(self.success))
-            for iter525 in self.success:
-                oprot.writeString(iter525.encode('utf-8') if sys.version_info[0] == 2 else iter525)
+            for iter518 in self.success:
+                oprot.writeString(iter518.encode('utf-8') if sys.version_info[0] == 2 else iter518)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.invalidArgument is not None:
@@ -6105,10 +5835,10 @@ class explain_result(object):
             if fid == 0:
                 if ftype == TType.LIST:
                     self.success = []
-                    (_etype529, _size526) = iprot.readListBegin()
-                    for _i530 in range(_size526):
-                        _elem531 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.success.append(_elem531)
+                    (_etype522, _size519) = iprot.readListBegin()
+                    for _i523 in range(_size519):
+                        _elem524 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.success.append(_elem524)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -6146,8 +5876,8 @@ class explain_result(object):
         if self.success is not None:
             oprot.writeFieldBegin('success', TType.LIST, 0)
             oprot.writeListBegin(TType.STRING, len(self.success))
-            for iter532 in self.success:
-                oprot.writeString(iter532.encode('utf-8') if sys.version_info[0] == 2 else iter532)
+            for iter525 in self.success:
+                oprot.writeString(iter525.encode('utf-8') if sys.version_info[0] == 2 else iter525)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.invalidArgument is not None:
@@ -7008,11 +6738,11 @@ class listOntologies_result(object):
             if fid == 0:
                 if ftype == TType.LIST:
                     self.success = []
-                    (_etype536, _size533) = iprot.readListBegin()
-                    for _i537 in range(_size533):
-                        _elem538 = OntologyInfo()
-                        _elem538.read(iprot)
-                        self.success.append(_elem538)
+                    (_etype529, _size526) = iprot.readListBegin()
+                    for _i530 in range(_size526):
+                        _elem531 = OntologyInfo()
+                        _elem531.read(iprot)
+                        self.success.append(_elem531)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -7045,8 +6775,8 @@ class listOntologies_result(object):
         if self.success is not None:
             oprot.writeFieldBegin('success', TType.LIST, 0)
             oprot.writeListBegin(TType.STRUCT, len(self.success))
-            for iter539 in self.success:
-                iter539.write(oprot)
+            for iter532 in self.success:
+                iter532.write(oprot)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.notReady is not None:
@@ -7722,11 +7452,11 @@ class members_result(object):
             if fid == 0:
                 if ftype == TType.LIST:
                     self.success = []
-                    (_etype543, _size540) = iprot.readListBegin()
-                    for _i544 in range(_size540):
-                        _elem545 = MemberInfo()
-                        _elem545.read(iprot)
-                        self.success.append(_elem545)
+                    (_etype536, _size533) = iprot.readListBegin()
+                    for _i537 in range(_size533):
+                        _elem538 = MemberInfo()
+                        _elem538.read(iprot)
+                        self.success.append(_elem538)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -7759,8 +7489,8 @@ class members_result(object):
         if self.success is not None:
             oprot.writeFieldBegin('success', TType.LIST, 0)
             oprot.writeListBegin(TType.STRUCT, len(self.success))
-            for iter546 in self.success:
-                iter546.write(oprot)
+            for iter539 in self.success:
+                iter539.write(oprot)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.notReady is not None:
@@ -7913,10 +7643,10 @@ class owners_result(object):
             if fid == 0:
                 if ftype == TType.LIST:
                     self.success = []
-                    (_etype550, _size547) = iprot.readListBegin()
-                    for _i551 in range(_size547):
-                        _elem552 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.success.append(_elem552)
+                    (_etype543, _size540) = iprot.readListBegin()
+                    for _i544 in range(_size540):
+                        _elem545 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.success.append(_elem545)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -7954,8 +7684,8 @@ class owners_result(object):
         if self.success is not None:
             oprot.writeFieldBegin('success', TType.LIST, 0)
             oprot.writeListBegin(TType.STRING, len(self.success))
-            for iter553 in self.success:
-                oprot.writeString(iter553.encode('utf-8') if sys.version_info[0] == 2 else iter553)
+            for iter546 in self.success:
+                oprot.writeString(iter546.encode('utf-8') if sys.version_info[0] == 2 else iter546)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.invalidArgument is not None:
@@ -8948,10 +8678,10 @@ class importConceptHistory_result(object):
             if fid == 0:
                 if ftype == TType.LIST:
                     self.success = []
-                    (_etype557, _size554) = iprot.readListBegin()
-                    for _i558 in range(_size554):
-                        _elem559 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.success.append(_elem559)
+                    (_etype550, _size547) = iprot.readListBegin()
+                    for _i551 in range(_size547):
+                        _elem552 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.success.append(_elem552)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -8989,8 +8719,8 @@ class importConceptHistory_result(object):
         if self.success is not None:
             oprot.writeFieldBegin('success', TType.LIST, 0)
             oprot.writeListBegin(TType.STRING, len(self.success))
-            for iter560 in self.success:
-                oprot.writeString(iter560.encode('utf-8') if sys.version_info[0] == 2 else iter560)
+            for iter553 in self.success:
+                oprot.writeString(iter553.encode('utf-8') if sys.version_info[0] == 2 else iter553)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.invalidArgument is not None:
@@ -9135,11 +8865,11 @@ class listNamespaces_result(object):
             if fid == 0:
                 if ftype == TType.LIST:
                     self.success = []
-                    (_etype564, _size561) = iprot.readListBegin()
-                    for _i565 in range(_size561):
-                        _elem566 = NamespaceStatus()
-                        _elem566.read(iprot)
-                        self.success.append(_elem566)
+                    (_etype557, _size554) = iprot.readListBegin()
+                    for _i558 in range(_size554):
+                        _elem559 = NamespaceStatus()
+                        _elem559.read(iprot)
+                        self.success.append(_elem559)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -9177,8 +8907,8 @@ class listNamespaces_result(object):
         if self.success is not None:
             oprot.writeFieldBegin('success', TType.LIST, 0)
             oprot.writeListBegin(TType.STRUCT, len(self.success))
-            for iter567 in self.success:
-                iter567.write(oprot)
+            for iter560 in self.success:
+                iter560.write(oprot)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.invalidArgument is not None:
@@ -9431,11 +9161,11 @@ class putNamespaces_args(object):
             if fid == 1:
                 if ftype == TType.LIST:
                     self.definitions = []
-                    (_etype571, _size568) = iprot.readListBegin()
-                    for _i572 in range(_size568):
-                        _elem573 = NamespaceDefinition()
-                        _elem573.read(iprot)
-                        self.definitions.append(_elem573)
+                    (_etype564, _size561) = iprot.readListBegin()
+                    for _i565 in range(_size561):
+                        _elem566 = NamespaceDefinition()
+                        _elem566.read(iprot)
+                        self.definitions.append(_elem566)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -9459,8 +9189,8 @@ class putNamespaces_args(object):
         if self.definitions is not None:
             oprot.writeFieldBegin('definitions', TType.LIST, 1)
             oprot.writeListBegin(TType.STRUCT, len(self.definitions))
-            for iter574 in self.definitions:
-                iter574.write(oprot)
+            for iter567 in self.definitions:
+                iter567.write(oprot)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.context is not None:
@@ -10048,11 +9778,11 @@ class listTokens_result(object):
             if fid == 0:
                 if ftype == TType.LIST:
                     self.success = []
-                    (_etype578, _size575) = iprot.readListBegin()
-                    for _i579 in range(_size575):
-                        _elem580 = TokenInfo()
-                        _elem580.read(iprot)
-                        self.success.append(_elem580)
+                    (_etype571, _size568) = iprot.readListBegin()
+                    for _i572 in range(_size568):
+                        _elem573 = TokenInfo()
+                        _elem573.read(iprot)
+                        self.success.append(_elem573)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -10085,8 +9815,8 @@ class listTokens_result(object):
         if self.success is not None:
             oprot.writeFieldBegin('success', TType.LIST, 0)
             oprot.writeListBegin(TType.STRUCT, len(self.success))
-            for iter581 in self.success:
-                iter581.write(oprot)
+            for iter574 in self.success:
+                iter574.write(oprot)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.notReady is not None:
@@ -10229,10 +9959,10 @@ class revokeToken_result(object):
             if fid == 0:
                 if ftype == TType.LIST:
                     self.success = []
-                    (_etype585, _size582) = iprot.readListBegin()
-                    for _i586 in range(_size582):
-                        _elem587 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.success.append(_elem587)
+                    (_etype578, _size575) = iprot.readListBegin()
+                    for _i579 in range(_size575):
+                        _elem580 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.success.append(_elem580)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -10275,8 +10005,8 @@ class revokeToken_result(object):
         if self.success is not None:
             oprot.writeFieldBegin('success', TType.LIST, 0)
             oprot.writeListBegin(TType.STRING, len(self.success))
-            for iter588 in self.success:
-                oprot.writeString(iter588.encode('utf-8') if sys.version_info[0] == 2 else iter588)
+            for iter581 in self.success:
+                oprot.writeString(iter581.encode('utf-8') if sys.version_info[0] == 2 else iter581)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.notFound is not None:

@@ -2423,103 +2423,6 @@ class StatusQuery(object):
         return not (self == other)
 
 
-class WeightQuery(object):
-    """
-    A weight override. Lookups return it in place of the instance's own weight, and it survives re-registration.
-
-    Attributes:
-     - instanceId
-     - weight: 0 to 65535. If absent, the override is cleared.
-     - reason
-     - context
-
-    """
-    thrift_spec = None
-
-
-    def __init__(self, instanceId = None, weight = None, reason = None, context = None,):
-        self.instanceId = instanceId
-        self.weight = weight
-        self.reason = reason
-        self.context = context
-
-    def read(self, iprot):
-        if iprot._fast_decode is not None and isinstance(iprot.trans, TTransport.CReadableTransport) and self.thrift_spec is not None:
-            iprot._fast_decode(self, iprot, [self.__class__, self.thrift_spec])
-            return
-        iprot.readStructBegin()
-        while True:
-            (fname, ftype, fid) = iprot.readFieldBegin()
-            if ftype == TType.STOP:
-                break
-            if fid == 1:
-                if ftype == TType.STRING:
-                    self.instanceId = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                else:
-                    iprot.skip(ftype)
-            elif fid == 2:
-                if ftype == TType.I32:
-                    self.weight = iprot.readI32()
-                else:
-                    iprot.skip(ftype)
-            elif fid == 3:
-                if ftype == TType.STRING:
-                    self.reason = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                else:
-                    iprot.skip(ftype)
-            elif fid == 10:
-                if ftype == TType.STRUCT:
-                    self.context = CallContext()
-                    self.context.read(iprot)
-                else:
-                    iprot.skip(ftype)
-            else:
-                iprot.skip(ftype)
-            iprot.readFieldEnd()
-        iprot.readStructEnd()
-
-    def write(self, oprot):
-        self.validate()
-        if oprot._fast_encode is not None and self.thrift_spec is not None:
-            oprot.trans.write(oprot._fast_encode(self, [self.__class__, self.thrift_spec]))
-            return
-        oprot.writeStructBegin('WeightQuery')
-        if self.instanceId is not None:
-            oprot.writeFieldBegin('instanceId', TType.STRING, 1)
-            oprot.writeString(self.instanceId.encode('utf-8') if sys.version_info[0] == 2 else self.instanceId)
-            oprot.writeFieldEnd()
-        if self.weight is not None:
-            oprot.writeFieldBegin('weight', TType.I32, 2)
-            oprot.writeI32(self.weight)
-            oprot.writeFieldEnd()
-        if self.reason is not None:
-            oprot.writeFieldBegin('reason', TType.STRING, 3)
-            oprot.writeString(self.reason.encode('utf-8') if sys.version_info[0] == 2 else self.reason)
-            oprot.writeFieldEnd()
-        if self.context is not None:
-            oprot.writeFieldBegin('context', TType.STRUCT, 10)
-            self.context.write(oprot)
-            oprot.writeFieldEnd()
-        oprot.writeFieldStop()
-        oprot.writeStructEnd()
-
-    def validate(self):
-        if self.instanceId is None:
-            raise TProtocolException(message='Required field instanceId is unset!')
-        return
-
-    def __repr__(self):
-        L = ['%s=%r' % (key, value)
-             for key, value in self.__dict__.items()]
-        return '%s(%s)' % (self.__class__.__name__, ', '.join(L))
-
-    def __eq__(self, other):
-        return isinstance(other, self.__class__) and self.__dict__ == other.__dict__
-
-    def __ne__(self, other):
-        return not (self == other)
-
-
 class DiscoveryQuery(object):
     """
     (H)
@@ -5236,106 +5139,10 @@ class OverrideInfo(object):
         return not (self == other)
 
 
-class WeightInfo(object):
-    """
-    An operator's override of an instance's weight. The last three fields are as in OverrideInfo.
-
-    Attributes:
-     - ownWeight: The weight with which the instance registered. It applies again once the override is cleared.
-     - reason
-     - changedBy
-     - changedAtMillis
-
-    """
-    thrift_spec = None
-
-
-    def __init__(self, ownWeight = None, reason = None, changedBy = None, changedAtMillis = None,):
-        self.ownWeight = ownWeight
-        self.reason = reason
-        self.changedBy = changedBy
-        self.changedAtMillis = changedAtMillis
-
-    def read(self, iprot):
-        if iprot._fast_decode is not None and isinstance(iprot.trans, TTransport.CReadableTransport) and self.thrift_spec is not None:
-            iprot._fast_decode(self, iprot, [self.__class__, self.thrift_spec])
-            return
-        iprot.readStructBegin()
-        while True:
-            (fname, ftype, fid) = iprot.readFieldBegin()
-            if ftype == TType.STOP:
-                break
-            if fid == 1:
-                if ftype == TType.I32:
-                    self.ownWeight = iprot.readI32()
-                else:
-                    iprot.skip(ftype)
-            elif fid == 2:
-                if ftype == TType.STRING:
-                    self.reason = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                else:
-                    iprot.skip(ftype)
-            elif fid == 3:
-                if ftype == TType.STRING:
-                    self.changedBy = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                else:
-                    iprot.skip(ftype)
-            elif fid == 4:
-                if ftype == TType.I64:
-                    self.changedAtMillis = iprot.readI64()
-                else:
-                    iprot.skip(ftype)
-            else:
-                iprot.skip(ftype)
-            iprot.readFieldEnd()
-        iprot.readStructEnd()
-
-    def write(self, oprot):
-        self.validate()
-        if oprot._fast_encode is not None and self.thrift_spec is not None:
-            oprot.trans.write(oprot._fast_encode(self, [self.__class__, self.thrift_spec]))
-            return
-        oprot.writeStructBegin('WeightInfo')
-        if self.ownWeight is not None:
-            oprot.writeFieldBegin('ownWeight', TType.I32, 1)
-            oprot.writeI32(self.ownWeight)
-            oprot.writeFieldEnd()
-        if self.reason is not None:
-            oprot.writeFieldBegin('reason', TType.STRING, 2)
-            oprot.writeString(self.reason.encode('utf-8') if sys.version_info[0] == 2 else self.reason)
-            oprot.writeFieldEnd()
-        if self.changedBy is not None:
-            oprot.writeFieldBegin('changedBy', TType.STRING, 3)
-            oprot.writeString(self.changedBy.encode('utf-8') if sys.version_info[0] == 2 else self.changedBy)
-            oprot.writeFieldEnd()
-        if self.changedAtMillis is not None:
-            oprot.writeFieldBegin('changedAtMillis', TType.I64, 4)
-            oprot.writeI64(self.changedAtMillis)
-            oprot.writeFieldEnd()
-        oprot.writeFieldStop()
-        oprot.writeStructEnd()
-
-    def validate(self):
-        if self.ownWeight is None:
-            raise TProtocolException(message='Required field ownWeight is unset!')
-        return
-
-    def __repr__(self):
-        L = ['%s=%r' % (key, value)
-             for key, value in self.__dict__.items()]
-        return '%s(%s)' % (self.__class__.__name__, ', '.join(L))
-
-    def __eq__(self, other):
-        return isinstance(other, self.__class__) and self.__dict__ == other.__dict__
-
-    def __ne__(self, other):
-        return not (self == other)
-
-
 class InstanceInfo(object):
     """
     Attributes:
-     - instance: With its effective status and weight.
+     - instance: With its effective status.
      - tags
      - failing: Whether a failing health check keeps the instance out of lookups.
      - reason: Why the health check does not pass, or else why the status is overridden.
@@ -5343,13 +5150,12 @@ class InstanceInfo(object):
      - statusOverride: The status override, if there is one. A node of an earlier release sets neither this field nor the next two.
      - failingSinceMillis: Since when the health check has kept the instance out of lookups, in milliseconds since 1970.
      - leaseMillis: The length of the lease, or 0 for a persistent registration.
-     - weightOverride: Set if the weight of `instance` is an operator's.
 
     """
     thrift_spec = None
 
 
-    def __init__(self, instance = None, tags = None, failing = None, reason = None, generation = None, statusOverride = None, failingSinceMillis = None, leaseMillis = None, weightOverride = None,):
+    def __init__(self, instance = None, tags = None, failing = None, reason = None, generation = None, statusOverride = None, failingSinceMillis = None, leaseMillis = None,):
         self.instance = instance
         self.tags = tags
         self.failing = failing
@@ -5358,7 +5164,6 @@ class InstanceInfo(object):
         self.statusOverride = statusOverride
         self.failingSinceMillis = failingSinceMillis
         self.leaseMillis = leaseMillis
-        self.weightOverride = weightOverride
 
     def read(self, iprot):
         if iprot._fast_decode is not None and isinstance(iprot.trans, TTransport.CReadableTransport) and self.thrift_spec is not None:
@@ -5416,12 +5221,6 @@ class InstanceInfo(object):
                     self.leaseMillis = iprot.readI64()
                 else:
                     iprot.skip(ftype)
-            elif fid == 9:
-                if ftype == TType.STRUCT:
-                    self.weightOverride = WeightInfo()
-                    self.weightOverride.read(iprot)
-                else:
-                    iprot.skip(ftype)
             else:
                 iprot.skip(ftype)
             iprot.readFieldEnd()
@@ -5467,10 +5266,6 @@ class InstanceInfo(object):
         if self.leaseMillis is not None:
             oprot.writeFieldBegin('leaseMillis', TType.I64, 8)
             oprot.writeI64(self.leaseMillis)
-            oprot.writeFieldEnd()
-        if self.weightOverride is not None:
-            oprot.writeFieldBegin('weightOverride', TType.STRUCT, 9)
-            self.weightOverride.write(oprot)
             oprot.writeFieldEnd()
         oprot.writeFieldStop()
         oprot.writeStructEnd()
@@ -9840,23 +9635,21 @@ class PersistentListing(object):
 
 class AdminState(object):
     """
-    Up to 100 tokens and overrides.
+    Up to 100 tokens and status overrides.
 
     Attributes:
      - tokens: One opaque line for each token, with the hash of its secret.
      - overrides
      - nextCursor: From exportAdminState; absent on the last page.
-     - weights: A node of an earlier release neither exports nor imports these.
 
     """
     thrift_spec = None
 
 
-    def __init__(self, tokens = None, overrides = None, nextCursor = None, weights = None,):
+    def __init__(self, tokens = None, overrides = None, nextCursor = None,):
         self.tokens = tokens
         self.overrides = overrides
         self.nextCursor = nextCursor
-        self.weights = weights
 
     def read(self, iprot):
         if iprot._fast_decode is not None and isinstance(iprot.trans, TTransport.CReadableTransport) and self.thrift_spec is not None:
@@ -9893,17 +9686,6 @@ class AdminState(object):
                     self.nextCursor = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
                 else:
                     iprot.skip(ftype)
-            elif fid == 4:
-                if ftype == TType.LIST:
-                    self.weights = []
-                    (_etype506, _size503) = iprot.readListBegin()
-                    for _i507 in range(_size503):
-                        _elem508 = WeightQuery()
-                        _elem508.read(iprot)
-                        self.weights.append(_elem508)
-                    iprot.readListEnd()
-                else:
-                    iprot.skip(ftype)
             else:
                 iprot.skip(ftype)
             iprot.readFieldEnd()
@@ -9918,27 +9700,20 @@ class AdminState(object):
         if self.tokens is not None:
             oprot.writeFieldBegin('tokens', TType.LIST, 1)
             oprot.writeListBegin(TType.STRING, len(self.tokens))
-            for iter509 in self.tokens:
-                oprot.writeString(iter509.encode('utf-8') if sys.version_info[0] == 2 else iter509)
+            for iter503 in self.tokens:
+                oprot.writeString(iter503.encode('utf-8') if sys.version_info[0] == 2 else iter503)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.overrides is not None:
             oprot.writeFieldBegin('overrides', TType.LIST, 2)
             oprot.writeListBegin(TType.STRUCT, len(self.overrides))
-            for iter510 in self.overrides:
-                iter510.write(oprot)
+            for iter504 in self.overrides:
+                iter504.write(oprot)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.nextCursor is not None:
             oprot.writeFieldBegin('nextCursor', TType.STRING, 3)
             oprot.writeString(self.nextCursor.encode('utf-8') if sys.version_info[0] == 2 else self.nextCursor)
-            oprot.writeFieldEnd()
-        if self.weights is not None:
-            oprot.writeFieldBegin('weights', TType.LIST, 4)
-            oprot.writeListBegin(TType.STRUCT, len(self.weights))
-            for iter511 in self.weights:
-                iter511.write(oprot)
-            oprot.writeListEnd()
             oprot.writeFieldEnd()
         oprot.writeFieldStop()
         oprot.writeStructEnd()
@@ -10207,10 +9982,10 @@ class NodeStatus(object):
             elif fid == 10:
                 if ftype == TType.LIST:
                     self.voters = []
-                    (_etype515, _size512) = iprot.readListBegin()
-                    for _i516 in range(_size512):
-                        _elem517 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.voters.append(_elem517)
+                    (_etype508, _size505) = iprot.readListBegin()
+                    for _i509 in range(_size505):
+                        _elem510 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.voters.append(_elem510)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -10269,8 +10044,8 @@ class NodeStatus(object):
         if self.voters is not None:
             oprot.writeFieldBegin('voters', TType.LIST, 10)
             oprot.writeListBegin(TType.STRING, len(self.voters))
-            for iter518 in self.voters:
-                oprot.writeString(iter518.encode('utf-8') if sys.version_info[0] == 2 else iter518)
+            for iter511 in self.voters:
+                oprot.writeString(iter511.encode('utf-8') if sys.version_info[0] == 2 else iter511)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.pingMillis is not None:
@@ -10485,20 +10260,6 @@ StatusQuery.thrift_spec = (
     None,  # 0
     (1, TType.STRING, 'instanceId', 'UTF8', None, ),  # 1
     (2, TType.I32, 'status', None, None, ),  # 2
-    (3, TType.STRING, 'reason', 'UTF8', None, ),  # 3
-    None,  # 4
-    None,  # 5
-    None,  # 6
-    None,  # 7
-    None,  # 8
-    None,  # 9
-    (10, TType.STRUCT, 'context', [CallContext, None], None, ),  # 10
-)
-all_structs.append(WeightQuery)
-WeightQuery.thrift_spec = (
-    None,  # 0
-    (1, TType.STRING, 'instanceId', 'UTF8', None, ),  # 1
-    (2, TType.I32, 'weight', None, None, ),  # 2
     (3, TType.STRING, 'reason', 'UTF8', None, ),  # 3
     None,  # 4
     None,  # 5
@@ -10760,14 +10521,6 @@ OverrideInfo.thrift_spec = (
     (3, TType.STRING, 'changedBy', 'UTF8', None, ),  # 3
     (4, TType.I64, 'changedAtMillis', None, None, ),  # 4
 )
-all_structs.append(WeightInfo)
-WeightInfo.thrift_spec = (
-    None,  # 0
-    (1, TType.I32, 'ownWeight', None, None, ),  # 1
-    (2, TType.STRING, 'reason', 'UTF8', None, ),  # 2
-    (3, TType.STRING, 'changedBy', 'UTF8', None, ),  # 3
-    (4, TType.I64, 'changedAtMillis', None, None, ),  # 4
-)
 all_structs.append(InstanceInfo)
 InstanceInfo.thrift_spec = (
     None,  # 0
@@ -10779,7 +10532,6 @@ InstanceInfo.thrift_spec = (
     (6, TType.STRUCT, 'statusOverride', [OverrideInfo, None], None, ),  # 6
     (7, TType.I64, 'failingSinceMillis', None, None, ),  # 7
     (8, TType.I64, 'leaseMillis', None, None, ),  # 8
-    (9, TType.STRUCT, 'weightOverride', [WeightInfo, None], None, ),  # 9
 )
 all_structs.append(ListInstancesResult)
 ListInstancesResult.thrift_spec = (
@@ -11187,7 +10939,6 @@ AdminState.thrift_spec = (
     (1, TType.LIST, 'tokens', (TType.STRING, 'UTF8', False), None, ),  # 1
     (2, TType.LIST, 'overrides', (TType.STRUCT, [StatusQuery, None], False), None, ),  # 2
     (3, TType.STRING, 'nextCursor', 'UTF8', None, ),  # 3
-    (4, TType.LIST, 'weights', (TType.STRUCT, [WeightQuery, None], False), None, ),  # 4
 )
 all_structs.append(MemberInfo)
 MemberInfo.thrift_spec = (

@@ -772,6 +772,14 @@ service Gossip {
 
 // ---------------------------------------------------------------- the record of lookups, which is also stored in this form
 
+struct LookupConsulFilter {
+  /** HEALTH, CATALOG or CHECK. */
+  1: required string document
+  2: required string expression
+  3: required list<string> nodeMeta
+  4: required bool passing
+}
+
 struct LookupQuestion {
   /** everything, concepts, entries, service, folded-service, semantic, query, dns-label, consul-name or eureka-vip. */
   1: required string kind
@@ -780,6 +788,11 @@ struct LookupQuestion {
   4: required list<string> tags
   5: optional tagbahn.SemanticQuery semantic
   6: optional tagbahn.InstanceQuery query
+  7: optional LookupConsulFilter consulFilter
+  /** PLAIN or SECURE. */
+  8: optional string vipKind
+  /** The named port of a DNS question. */
+  9: optional string port
 }
 
 struct LookupRow {
@@ -803,6 +816,8 @@ struct LookupRow {
   14: required list<string> lastFound
   /** A watch keeps the meanings that its terms have lost after this version of the ontologies. */
   15: optional i64 meaningSince
+  /** NOTHING, FOUND or LOST, if it is known what this caller has got. */
+  16: optional string outcome
 }
 
 /** What has become of the rows of one run of a node. */
@@ -834,6 +849,10 @@ struct LookupFilter {
   2: optional i64 sinceMillis
   /** The `next` of the previous page. */
   3: optional i64 after
+  /** If present, only the questions whose terms have one of these hashes. */
+  4: optional list<i32> digests
+  /** Asks for one row of each question. The digests then leave out only the questions for a single name. */
+  5: optional bool samples
 }
 
 /** The record of lookups and watches, on the same port as `Peer`. */

@@ -70,6 +70,8 @@ struct CallContext {
   9: optional bool stale
   /** Default CONFIGURED. */
   10: optional CallerKind callerKind
+  /** True for a read by which a library only keeps its copy current. The record of callers leaves it out. */
+  11: optional bool background
 }
 
 // ---------------------------------------------------------------- errors
@@ -683,10 +685,12 @@ struct CallerInfo {
   7: required i32 servicesOmitted
   8: required i64 lastSeenMillis
   9: required bool watching
-  /** The query has found instances before, and finds none now. */
+  /** The caller has found instances before, and has asked since they went or holds a watch. */
   10: required bool unmet
   /** A person asked. */
   11: required bool interactive
+  /** The caller only observes instances, so it blocks no change and is never unmet. */
+  12: optional bool monitor
 }
 
 struct CallersResult {

@@ -3,6 +3,7 @@ package io.tagbahn.cli;
 
 import static io.tagbahn.cli.TestingShop.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.google.gson.JsonElement;
@@ -174,6 +175,10 @@ final class CallersCommandTest {
 
         assertThat(shop.succeed("set-status cards-2 draining -n last").err())
                 .containsSubsequence("will be left with no instance", "checkout", "refunds", "cards-2 is draining");
+        await().until(() -> {
+            lookUp("refunds", "last", client -> assertThatThrownBy(() -> client.discover("cards")));
+            return !callers("--unmet -n last").isEmpty();
+        });
         assertThat(shop.succeed("callers --unmet -n last").out())
                 .containsPattern("refunds .* unmet \\(missing: cards\\)");
         assertThat(shop.succeed("set-status cards-2 up --if-safe -n last").err())

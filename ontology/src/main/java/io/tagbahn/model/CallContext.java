@@ -17,6 +17,7 @@ import java.util.Optional;
  * @param fallback whether a lookup that finds nothing may be answered from the namespace's fallback list
  * @param stale whether a lookup or query may return a cached result that was current within the last second
  * @param origin set by the receiving node; empty for its own lookups, which it does not record
+ * @param background whether a library reads only to keep its copy current, so that the read is not recorded
  * @hidden
  */
 @Internal
@@ -33,7 +34,8 @@ public record CallContext(
         boolean fallback,
         boolean stale,
         CallerKind callerKind,
-        Optional<Origin> origin) {
+        Optional<Origin> origin,
+        boolean background) {
 
     /** Maximum length of a caller name, in UTF-8 bytes. */
     public static final int CALLER_BYTES_MAX = 255;
@@ -59,6 +61,36 @@ public record CallContext(
         caller.ifPresent(text -> Text.checked("caller", text, CALLER_BYTES_MAX));
         traceParent.ifPresent(text -> Text.checked("traceParent", text, TRACE_PARENT_BYTES_MAX));
         token.ifPresent(text -> Text.checked("token", text, TOKEN_BYTES_MAX));
+    }
+
+    /** Creates a context that is not in the background. */
+    public CallContext(
+            Optional<Duration> deadline,
+            Criticality criticality,
+            Optional<String> caller,
+            Optional<String> traceParent,
+            Optional<String> token,
+            int attempt,
+            Optional<String> from,
+            Optional<Namespace> namespace,
+            boolean fallback,
+            boolean stale,
+            CallerKind callerKind,
+            Optional<Origin> origin) {
+        this(
+                deadline,
+                criticality,
+                caller,
+                traceParent,
+                token,
+                attempt,
+                from,
+                namespace,
+                fallback,
+                stale,
+                callerKind,
+                origin,
+                false);
     }
 
     /** Creates a context whose caller, if it has one, was configured. */
@@ -125,7 +157,8 @@ public record CallContext(
                 fallback,
                 stale,
                 callerKind,
-                origin);
+                origin,
+                background);
     }
 
     /** Returns a copy whose deadline is the given time from now. */
@@ -142,7 +175,8 @@ public record CallContext(
                 fallback,
                 stale,
                 callerKind,
-                origin);
+                origin,
+                background);
     }
 
     public CallContext withAttempt(int newAttempt) {
@@ -158,7 +192,8 @@ public record CallContext(
                 fallback,
                 stale,
                 callerKind,
-                origin);
+                origin,
+                background);
     }
 
     public CallContext withToken(Optional<String> newToken) {
@@ -174,7 +209,8 @@ public record CallContext(
                 fallback,
                 stale,
                 callerKind,
-                origin);
+                origin,
+                background);
     }
 
     public CallContext withNamespace(Namespace newNamespace) {
@@ -190,7 +226,8 @@ public record CallContext(
                 fallback,
                 stale,
                 callerKind,
-                origin);
+                origin,
+                background);
     }
 
     public CallContext withFallback(boolean newFallback) {
@@ -206,7 +243,8 @@ public record CallContext(
                 newFallback,
                 stale,
                 callerKind,
-                origin);
+                origin,
+                background);
     }
 
     public CallContext withStale(boolean newStale) {
@@ -222,7 +260,8 @@ public record CallContext(
                 fallback,
                 newStale,
                 callerKind,
-                origin);
+                origin,
+                background);
     }
 
     public CallContext withCaller(Optional<String> name, CallerKind kind) {
@@ -238,7 +277,8 @@ public record CallContext(
                 fallback,
                 stale,
                 kind,
-                origin);
+                origin,
+                background);
     }
 
     public CallContext withOrigin(Origin newOrigin) {
@@ -254,7 +294,25 @@ public record CallContext(
                 fallback,
                 stale,
                 callerKind,
-                Optional.of(newOrigin));
+                Optional.of(newOrigin),
+                background);
+    }
+
+    public CallContext inBackground() {
+        return new CallContext(
+                deadline,
+                criticality,
+                caller,
+                traceParent,
+                token,
+                attempt,
+                from,
+                namespace,
+                fallback,
+                stale,
+                callerKind,
+                origin,
+                true);
     }
 
     /** Omits the token, because the result may be logged. */

@@ -14,8 +14,9 @@ import java.util.List;
  * @param services those that the query finds now
  * @param unavailableServices those that it matches but that have no available instance, and those that an unmet query found last
  * @param servicesOmitted the number of names that the two lists lack, because each has at most {@link #SERVICES_MAX}
- * @param unmet whether the query has found instances before, and finds none now
+ * @param unmet whether the caller has found instances before, and has asked since they went or holds a watch
  * @param interactive whether a person asked, with the command line or the console
+ * @param monitor whether the caller only observes instances, so that it blocks no change and is never unmet
  * @hidden
  */
 @Internal
@@ -31,15 +32,47 @@ public record CallerRow(
         long lastSeenMillis,
         boolean watching,
         boolean unmet,
-        boolean interactive) {
+        boolean interactive,
+        boolean monitor) {
 
     /** The query of a whole listing. */
     public static final String EVERYTHING = "*";
+
+    /** The name under which Prometheus is recorded. It is always a monitor. */
+    public static final String PROMETHEUS = "prometheus";
 
     public static final int SERVICES_MAX = 100;
 
     public CallerRow {
         services = List.copyOf(services);
         unavailableServices = List.copyOf(unavailableServices);
+    }
+
+    /** Creates a row whose caller is no monitor. */
+    public CallerRow(
+            String caller,
+            Namespace namespace,
+            String api,
+            String query,
+            List<String> services,
+            List<String> unavailableServices,
+            int servicesOmitted,
+            long lastSeenMillis,
+            boolean watching,
+            boolean unmet,
+            boolean interactive) {
+        this(
+                caller,
+                namespace,
+                api,
+                query,
+                services,
+                unavailableServices,
+                servicesOmitted,
+                lastSeenMillis,
+                watching,
+                unmet,
+                interactive,
+                false);
     }
 }

@@ -13,11 +13,12 @@ import java.util.concurrent.CompletionStage;
  * Where a node received a request from. It is never sent over the wire.
  *
  * @param stream if the request opens an event stream, completes when the stream ends
+ * @param port the named port that a DNS question asks for, or else empty
  * @hidden
  */
 @Internal
 @SuppressWarnings("InvalidBlockTag") // Error Prone does not know the tag @hidden
-public record Origin(Api api, Optional<InetAddress> address, Optional<CompletionStage<?>> stream) {
+public record Origin(Api api, Optional<InetAddress> address, Optional<CompletionStage<?>> stream, String port) {
 
     /** The interfaces of a node. The constants are stored by name. */
     public enum Api {
@@ -37,11 +38,16 @@ public record Origin(Api api, Optional<InetAddress> address, Optional<Completion
         return new Origin(
                 api,
                 peer instanceof InetSocketAddress socket ? Optional.ofNullable(socket.getAddress()) : Optional.empty(),
-                Optional.empty());
+                Optional.empty(),
+                "");
     }
 
     /** Returns a copy for a request that opens an event stream. */
     public Origin until(CompletionStage<?> streamEnded) {
-        return new Origin(api, address, Optional.of(streamEnded));
+        return new Origin(api, address, Optional.of(streamEnded), port);
+    }
+
+    public Origin atPort(String name) {
+        return name.equals(port) ? this : new Origin(api, address, stream, name);
     }
 }

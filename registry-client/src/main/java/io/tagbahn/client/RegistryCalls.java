@@ -301,7 +301,8 @@ final class RegistryCalls {
                     usual.fallback(),
                     usual.stale(),
                     usual.callerKind(),
-                    Optional.empty());
+                    Optional.empty(),
+                    usual.background());
             this.timeout = timeout;
             deadlineNanos = nanos.getAsLong() + timeout.toNanos();
             counters.calls.increment();

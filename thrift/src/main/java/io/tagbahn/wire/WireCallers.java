@@ -61,17 +61,18 @@ public final class WireCallers {
 
     private static CallerInfo toWire(CallerRow row) {
         return new CallerInfo(
-                row.caller(),
-                row.namespace().name(),
-                row.api(),
-                row.query(),
-                row.services(),
-                row.unavailableServices(),
-                row.servicesOmitted(),
-                row.lastSeenMillis(),
-                row.watching(),
-                row.unmet(),
-                row.interactive());
+                        row.caller(),
+                        row.namespace().name(),
+                        row.api(),
+                        row.query(),
+                        row.services(),
+                        row.unavailableServices(),
+                        row.servicesOmitted(),
+                        row.lastSeenMillis(),
+                        row.watching(),
+                        row.unmet(),
+                        row.interactive())
+                .setMonitor(row.monitor());
     }
 
     private static CallerRow fromWire(CallerInfo wire) {
@@ -86,6 +87,7 @@ public final class WireCallers {
                 wire.getLastSeenMillis(),
                 wire.isWatching(),
                 wire.isUnmet(),
-                wire.isInteractive());
+                wire.isInteractive(),
+                wire.isMonitor());
     }
 }

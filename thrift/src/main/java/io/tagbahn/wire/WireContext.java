@@ -41,7 +41,8 @@ public final class WireContext {
                     !wire.isSetFallback() || wire.isFallback(),
                     wire.isStale(),
                     fromWire(wire.getCallerKind()),
-                    Optional.empty());
+                    Optional.empty(),
+                    wire.isBackground());
         } catch (InvalidArgument e) {
             throw e.within("context");
         }
@@ -88,6 +89,9 @@ public final class WireContext {
         context.namespace().ifPresent(namespace -> wire.setNs(namespace.name()));
         if (!context.fallback()) {
             wire.setFallback(false);
+        }
+        if (context.background()) {
+            wire.setBackground(true);
         }
         if (context.stale()) {
             wire.setStale(true);

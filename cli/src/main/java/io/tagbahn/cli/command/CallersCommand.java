@@ -79,7 +79,9 @@ public final class CallersCommand implements Callable<Integer> {
     @Option(names = "--since", paramLabel = "DURATION", description = "List only callers seen within this time.")
     private @Nullable Duration since;
 
-    @Option(names = "--unmet", description = "List only queries that have found instances before, and find none now.")
+    @Option(
+            names = "--unmet",
+            description = "List only callers that have found instances before, and now ask or watch in vain.")
     private boolean unmet;
 
     public CallersCommand(Environment environment) {
@@ -161,7 +163,7 @@ public final class CallersCommand implements Callable<Integer> {
         rows.add(List.of("CALLER", "NAMESPACE", "INTERFACE", "QUERY", "LAST-SEEN", "FINDS"));
         for (CallerRow row : found.callers()) {
             rows.add(List.of(
-                    row.caller() + (row.interactive() ? " (person)" : ""),
+                    row.caller() + (row.interactive() ? " (person)" : "") + (row.monitor() ? " (monitor)" : ""),
                     row.namespace().name(),
                     row.api(),
                     row.query(),
@@ -231,6 +233,7 @@ public final class CallersCommand implements Callable<Integer> {
             object.addProperty("watching", row.watching());
             object.addProperty("unmet", row.unmet());
             object.addProperty("interactive", row.interactive());
+            object.addProperty("monitor", row.monitor());
             array.add(object);
         }
         return array;

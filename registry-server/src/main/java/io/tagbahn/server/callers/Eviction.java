@@ -13,8 +13,9 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Chooses the rows that stay when the record is full. A flood consists of new rows that are seen once and come from few addresses, so those go
- * first, and each namespace is sure of an equal share. Questions that have never found an instance only get what is left.
+ * Chooses the rows that stay when the record is full. Callers without a name go first, because most are pods that have gone. A flood
+ * consists of new rows that are seen once and come from few addresses, so those go next, and each namespace is sure of an equal share.
+ * Questions that have never found an instance only get what is left.
  */
 final class Eviction {
 
@@ -25,7 +26,20 @@ final class Eviction {
     private static final int ROWS_PER_NETWORK = 1_000;
 
     /** A row's state when the sweep began, which sorting needs to be fixed. */
-    private record Candidate(Row row, boolean isOnce, long lastSeenMillis) {}
+    private record Candidate(Row row, boolean isOnce, long lastSeenMillis) {
+        boolean isUnnamed() {
+            return row.asker.name().isEmpty();
+        }
+
+        boolean mayBeFlood() {
+            return isOnce && !isUnnamed();
+        }
+
+        /** The recently seen rows stay, except that a flood must not displace those that came before it. */
+        long rank() {
+            return mayBeFlood() ? row.firstSeenMillis : -lastSeenMillis;
+        }
+    }
 
     private record Network(Namespace namespace, int hash) {}
 
@@ -74,8 +88,9 @@ final class Eviction {
     }
 
     private static Eviction fairly(List<Candidate> candidates, long target) {
-        candidates.sort(Comparator.comparing(Candidate::isOnce)
-                .thenComparingLong(candidate -> candidate.row().firstSeenMillis));
+        candidates.sort(Comparator.comparing(Candidate::isUnnamed)
+                .thenComparing(Candidate::mayBeFlood)
+                .thenComparingLong(Candidate::rank));
         long share = target
                 / Math.max(
                         1,

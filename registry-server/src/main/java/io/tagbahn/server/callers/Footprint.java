@@ -13,7 +13,8 @@ public final class Footprint {
 
     private static final int ENTRY = 44;
 
-    static final int ROW = ENTRY + 48;
+    static final int ROW = ENTRY + 48 + 4;
+    private static final int INDEX_ENTRY = ENTRY + 96;
     static final int ADDRESS = 56;
 
     private Footprint() {}
@@ -31,16 +32,22 @@ public final class Footprint {
                 + (asker.address() == null ? 0 : ADDRESS);
     }
 
-    /** Includes the {@link Topic}. */
+    /** Includes the {@link Topic} and its entry in the {@link RowIndex}. */
     static long of(Question question) {
-        long bytes = ENTRY + 40 + 24 + texts(question.terms());
+        if (question instanceof Question.AtPort named) {
+            return 24 + of(named.port()) + of(named.base());
+        }
+        long bytes = INDEX_ENTRY + ENTRY + 40 + 24 + texts(question.terms());
         Selector selector = question.selector();
         if (question instanceof Question.Query) {
             bytes += 320;
         } else if (question instanceof Question.Semantic semantic) {
             bytes += semantic.query().pattern() instanceof TagPattern.Name ? 24 : 240;
         } else if (question instanceof Question.ConsulName consul) {
-            bytes += texts(consul.tags());
+            bytes += texts(consul.tags())
+                    + consul.filter()
+                            .map(filter -> 48 + of(filter.expression()) + texts(filter.nodeMeta()))
+                            .orElse(0L);
         }
         if (!selector.isNone()) {
             Map<String, String> conditions = selector.where().conditions();

@@ -63,6 +63,7 @@ public final class LookupLog {
     private final long fullBytes;
 
     private final Map<Row, Row> rows = new ConcurrentHashMap<>();
+    private final RowIndex index = new RowIndex();
     /** One copy of each caller, topic and list of services. */
     private final Map<Object, Object> parts = new ConcurrentHashMap<>();
 
@@ -110,37 +111,77 @@ public final class LookupLog {
         if (row == null) {
             key.topic.found(services(question, result));
             key.topic.foundMillis = nowMillis;
+            key.answered(!key.topic.found().isEmpty());
             add(key, nowMillis, key.isMiss(nowMillis));
         } else {
             seen(row, nowMillis);
-            found(row.topic, result, nowMillis);
+            // Within the interval, a caller that has found instances is taken to have found them again.
+            if (row.outcome() != LookupOutcome.FOUND || isDue(row.topic, nowMillis)) {
+                row.answered(examine(row.topic, result, nowMillis));
+            }
         }
     }
 
-    /** Records a question whose result is reported later, to {@link #found}. */
-    public void asked(Asker asker, Question question, int network) {
-        row(asker, question, network);
+    /**
+     * Records a question whose result is shared, and is reported to {@link #found} when it changes.
+     *
+     * @return to be run once the caller has got the result
+     */
+    public Runnable asked(Asker asker, Question question, int network) {
+        Row row = row(asker, question, network, LookupOutcome.NOTHING);
+        return () -> row.answered(row.topic.hasSharedInstances);
     }
 
-    /** Records a long poll or a stream, which is open until the returned task has run. */
-    public Runnable watching(Asker asker, Question question, int network) {
-        Row row = row(asker, question, network);
+    /**
+     * Records a long poll or a stream.
+     *
+     * @param isFirst whether the request begins a watch, rather than continues one
+     */
+    public OpenPoll watching(Asker asker, Question question, int network, boolean isFirst) {
+        Row row = row(asker, question, network, isFirst ? LookupOutcome.NOTHING : LookupOutcome.UNKNOWN);
         row.pollStarted();
-        return () -> row.pollEnded(nowMillis());
+        return new OpenPoll(row, isFirst);
+    }
+
+    /** A recorded long poll or stream. */
+    public final class OpenPoll {
+        private final Row row;
+        private final boolean isFirst;
+
+        private OpenPoll(Row row, boolean isFirst) {
+            this.row = row;
+            this.isFirst = isFirst;
+        }
+
+        /** Notes a response. Only the first one answers a question, so a later one without instances shows no demand. */
+        public void answered(Supplier<Stream<Instance>> result) {
+            long nowMillis = nowMillis();
+            if (isFirst || row.outcome() != LookupOutcome.FOUND || isDue(row.topic, nowMillis)) {
+                boolean hasInstances = examine(row.topic, result, nowMillis);
+                if (hasInstances || isFirst) {
+                    row.answered(hasInstances);
+                }
+            }
+        }
+
+        public void end() {
+            row.pollEnded(nowMillis());
+        }
     }
 
     /** Notes the result of a recorded question, which any number of callers may share. */
     public void found(Namespace namespace, boolean fallback, Question question, Supplier<Stream<Instance>> result) {
         if (parts.get(new Topic(namespace, fallback, question)) instanceof Topic topic) {
-            found(topic, result, nowMillis());
+            topic.hasSharedInstances = examine(topic, result, nowMillis());
         }
     }
 
-    private Row row(Asker asker, Question question, int network) {
+    private Row row(Asker asker, Question question, int network, LookupOutcome ifNew) {
         long nowMillis = nowMillis();
         Row key = key(asker, question, network, nowMillis);
         Row row = rows.get(key);
         if (row == null) {
+            key.outcome(ifNew);
             return add(key, nowMillis, false);
         }
         seen(row, nowMillis);
@@ -174,10 +215,23 @@ public final class LookupLog {
         }
     }
 
-    private void found(Topic topic, Supplier<Stream<Instance>> result, long nowMillis) {
-        if (topic.found().isEmpty() || Math.abs(nowMillis - topic.foundMillis) >= FOUND_INTERVAL_MILLIS) {
-            found(topic, services(topic.question, result), nowMillis);
+    private static boolean isDue(Topic topic, long nowMillis) {
+        return topic.found().isEmpty() || Math.abs(nowMillis - topic.foundMillis) >= FOUND_INTERVAL_MILLIS;
+    }
+
+    /** Returns true if a result has an instance to call, and notes its services if that is due. */
+    private boolean examine(Topic topic, Supplier<Stream<Instance>> result, long nowMillis) {
+        if (!isDue(topic, nowMillis)) {
+            return callable(topic.question, result).findAny().isPresent();
         }
+        List<String> services = services(topic.question, result);
+        found(topic, services, nowMillis);
+        return !services.isEmpty();
+    }
+
+    private static Stream<Instance> callable(Question question, Supplier<Stream<Instance>> result) {
+        Where where = question.selector().where();
+        return result.get().filter(instance -> where.accepts(instance) && question.canCall(instance));
     }
 
     private void found(Topic topic, List<String> services, long atMillis) {
@@ -195,12 +249,9 @@ public final class LookupLog {
         if (question instanceof Question.Everything) {
             return List.of();
         }
-        Where where = question.selector().where();
         TreeSet<String> services = new TreeSet<>();
-        result.get().forEach(instance -> {
-            if (where.accepts(instance)
-                    && services.add(instance.serviceName().value())
-                    && services.size() > FOUND_MAX) {
+        callable(question, result).forEach(instance -> {
+            if (services.add(instance.serviceName().value()) && services.size() > FOUND_MAX) {
                 services.pollLast();
             }
         });
@@ -230,12 +281,18 @@ public final class LookupLog {
         Row added = new Row(
                 shared(key.asker, namespace, () -> Footprint.of(key.asker)), topic, key.network, key.firstSeenMillis);
         added.seen(lastSeenMillis);
+        added.outcome(key.outcome());
         Row earlier = rows.putIfAbsent(added, added);
         hasNewRows.set(true);
         if (earlier != null) {
+            earlier.outcome(
+                    lastSeenMillis >= earlier.lastSeenMillis(nowMillis())
+                            ? earlier.outcome().then(key.outcome())
+                            : key.outcome().then(earlier.outcome()));
             earlier.seen(lastSeenMillis);
             return earlier;
         }
+        index.add(added);
         charge(namespace, Footprint.ROW);
         return added;
     }
@@ -284,6 +341,7 @@ public final class LookupLog {
             topic.found(lookup.lastFound());
             topic.foundMillis = lookup.lastSeenMillis();
             Row key = new Row(asker, topic, lookup.network(), lookup.firstSeenMillis());
+            key.outcome(lookup.outcome());
             add(key, lookup.lastSeenMillis(), key.isMiss(nowMillis()));
         }
     }
@@ -307,6 +365,7 @@ public final class LookupLog {
             rows.remove(row);
         }
         eviction.misses.forEach(rows::remove);
+        index.retain(this::contains);
         parts.keySet().removeIf(part -> !eviction.parts.contains(part));
         // A row that was added meanwhile may have lost its parts, without which it would not learn of shared results.
         rows.keySet().forEach(row -> parts.putIfAbsent(row.topic, row.topic));
@@ -316,6 +375,11 @@ public final class LookupLog {
         if (hasExpired || !eviction.lost.isEmpty() || !eviction.misses.isEmpty()) {
             hasNewRows.set(true);
         }
+    }
+
+    @SuppressWarnings("ReferenceEquality") // an equal row may have replaced one that was removed
+    private boolean contains(Row row) {
+        return rows.get(row) == row;
     }
 
     private static long bytesOf(Names known) {
@@ -351,6 +415,7 @@ public final class LookupLog {
                 }
             }
         }
+        index.retain(this::contains);
         Names after = new Names(byAddress, nowMillis + validity.toMillis());
         long others = names.values().stream().mapToLong(LookupLog::bytesOf).sum() - bytesOf(before);
         if (others + bytesOf(after) > bytesMax / 4) {
@@ -410,10 +475,11 @@ public final class LookupLog {
         long nowMillis = nowMillis();
         long from = after.orElse(Long.MIN_VALUE);
         List<Hashed> selected = new ArrayList<>();
-        for (Row row : rows.keySet()) {
-            if (selection.accepts(row.topic.namespace, row.lastSeenMillis(nowMillis), nowMillis)
-                    && row.hashCode() > from) {
-                selected.add(new Hashed(row.hashCode(), row));
+        for (Row row : index.select(selection, nowMillis)) {
+            // Another row may stand for the question on the next page.
+            int hash = selection.samples() ? row.topic.hashCode() : row.hashCode();
+            if (hash > from) {
+                selected.add(new Hashed(hash, row));
             }
         }
         selected.sort(Comparator.comparingInt(Hashed::hash));

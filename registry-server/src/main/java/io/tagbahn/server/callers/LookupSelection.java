@@ -2,19 +2,47 @@
 package io.tagbahn.server.callers;
 
 import io.tagbahn.model.Namespace;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.Locale;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 
 /**
- * Selects rows of the record.
+ * Selects rows of the record. A node of an earlier release applies only the namespaces and the time.
  *
  * @param namespaces empty for all
  * @param sinceMillis if present, only the rows that were seen since then
+ * @param digests if present, only the questions whose {@link #digest} is among these
+ * @param samples whether one row stands for all rows of its question. The digests then leave out only the questions for a single
+ *     name, because only a replay tells what the others find
  */
-public record LookupSelection(Set<Namespace> namespaces, OptionalLong sinceMillis) {
+public record LookupSelection(
+        Set<Namespace> namespaces, OptionalLong sinceMillis, Optional<Set<Integer>> digests, boolean samples) {
+
+    /** Beyond this number of digests, all questions are selected. */
+    static final int DIGESTS_MAX = 50_000;
 
     public LookupSelection {
         namespaces = Set.copyOf(namespaces);
+        // Not Set.copyOf, whose linear probing is slow for the close hash codes of numbered names.
+        digests = digests.filter(all -> all.size() <= DIGESTS_MAX)
+                .map(all -> Collections.unmodifiableSet(new HashSet<>(all)));
+    }
+
+    public LookupSelection(Set<Namespace> namespaces, OptionalLong sinceMillis) {
+        this(namespaces, sinceMillis, Optional.empty(), false);
+    }
+
+    /** Returns a hash of a question's terms that is the same on every node. A collision only selects more rows. */
+    public static int digest(Question question) {
+        return digest(String.join(" ", question.terms()));
+    }
+
+    /** Returns the digest of the questions for one name, in any case. */
+    public static int digest(String name) {
+        return name.toLowerCase(Locale.ROOT).hashCode();
     }
 
     boolean covers(Namespace namespace) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.callers;
 
+import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceQuery;
 import io.tagbahn.model.Iri;
 import io.tagbahn.model.Selector;
@@ -11,8 +12,10 @@ import io.tagbahn.semantics.MatchQuery;
 import io.tagbahn.server.access.Permission;
 import io.tagbahn.server.access.Permissions;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -22,6 +25,11 @@ public sealed interface Question {
     /** Returns the names, tags, concepts and statements that select instances. Filters are not among them. */
     List<String> terms();
 
+    /** Returns the question that selects the instances, whichever port the caller wants. */
+    default Question base() {
+        return this;
+    }
+
     /** Returns the filters that every instance of the result has passed. */
     default Selector selector() {
         return Selector.NONE;
@@ -30,6 +38,13 @@ public sealed interface Question {
     /** Returns true if the caller may get only some of the instances that this question finds. */
     default boolean hasUnrecordedFilter() {
         return false;
+    }
+
+    /** Returns true if the caller can call an instance that the question has found. */
+    default boolean canCall(Instance instance) {
+        return instance.weight() > 0
+                && (!(this instanceof AtPort named)
+                        || AtPort.numberOf(instance, named.port()).isPresent());
     }
 
     /** Returns what a token needs in order to ask. */
@@ -155,11 +170,16 @@ public sealed interface Question {
      * The instances of the service with this name, in lower case, or else those of the concept.
      *
      * @param tags Consul's tags, which are any text and match in any case
-     * @param hasUnrecordedFilter whether the request has a {@code filter} or {@code node-meta}
+     * @param filter empty if the request had a filter that an earlier release did not record
      */
-    record ConsulName(String name, List<String> tags, boolean hasUnrecordedFilter) implements Question {
+    record ConsulName(String name, List<String> tags, Optional<ConsulFilter> filter) implements Question {
         public ConsulName {
             tags = List.copyOf(tags);
+        }
+
+        @Override
+        public boolean hasUnrecordedFilter() {
+            return filter.isEmpty();
         }
 
         @Override
@@ -169,10 +189,41 @@ public sealed interface Question {
     }
 
     /** The instances behind a virtual address, in lower case: those of the service or else the concept, and those with the tag. */
-    record EurekaVip(String name) implements Question {
+    record EurekaVip(String name, Kind kind) implements Question {
+
+        /** The constants are stored by name. */
+        public enum Kind {
+            PLAIN,
+            SECURE,
+            /** An earlier release did not record the kind. */
+            EITHER
+        }
+
         @Override
         public List<String> terms() {
             return List.of(name);
+        }
+    }
+
+    /** A DNS question for a named port, in lower case. */
+    record AtPort(Question base, String port) implements Question {
+
+        /** Returns the port that a name in lower case stands for. */
+        public static OptionalInt numberOf(Instance instance, String port) {
+            return instance.namedPorts().entrySet().stream()
+                    .filter(named -> named.getKey().equalsIgnoreCase(port))
+                    .mapToInt(Map.Entry::getValue)
+                    .min();
+        }
+
+        @Override
+        public List<String> terms() {
+            return base.terms();
+        }
+
+        @Override
+        public Permission permission() {
+            return base.permission();
         }
     }
 }

@@ -27,6 +27,9 @@ public record QuestionText(Concepts concepts, Predicate<String> isShown) {
     }
 
     public String of(Question question) {
+        if (question instanceof Question.AtPort named) {
+            return of(named.base());
+        }
         if (question instanceof Question.Everything) {
             return CallerRow.EVERYTHING;
         }

@@ -16,7 +16,8 @@ public record RecordedLookup(
         long firstSeenMillis,
         long lastSeenMillis,
         boolean watching,
-        List<String> lastFound) {
+        List<String> lastFound,
+        LookupOutcome outcome) {
 
     public RecordedLookup {
         lastFound = List.copyOf(lastFound);
@@ -32,6 +33,12 @@ public record RecordedLookup(
                 Math.min(firstSeenMillis, other.firstSeenMillis),
                 Math.max(lastSeenMillis, other.lastSeenMillis),
                 watching || other.watching,
-                other.lastFound.isEmpty() || (isLater && !lastFound.isEmpty()) ? lastFound : other.lastFound);
+                other.lastFound.isEmpty() || (isLater && !lastFound.isEmpty()) ? lastFound : other.lastFound,
+                isLater ? other.outcome.then(outcome) : outcome.then(other.outcome));
+    }
+
+    /** Returns true if the caller misses the instances of a question that has had some, and has none now. */
+    public boolean showsDemand() {
+        return outcome != LookupOutcome.NOTHING && (watching || outcome != LookupOutcome.FOUND);
     }
 }

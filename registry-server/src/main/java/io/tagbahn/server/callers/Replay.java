@@ -17,8 +17,6 @@ import io.tagbahn.server.access.Principal;
 import io.tagbahn.server.inference.MeaningSince;
 import io.tagbahn.server.inference.QueryForecast;
 import io.tagbahn.server.store.InstanceView;
-import java.net.URLEncoder;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collection;
@@ -53,18 +51,36 @@ public final class Replay {
     /** A fallback list passes over unconfirmed copies, so they form groups of their own. */
     private record Key(Group group, boolean isUnconfirmed) {}
 
+    /** One instance as the APIs of other registries see it. Their own code applies their filters. */
+    public interface ForeignView {
+        /** Accepts every question, for a replay that may find too much. */
+        ForeignView ANY = (question, closure, caller) -> true;
+
+        /** @throws io.tagbahn.model.InvalidArgument if the API rejects the question */
+        boolean answers(Question question, Closure closure, Principal caller);
+
+        /** Returns the virtual addresses that the instance has registered. */
+        default List<String> vips() {
+            return List.of();
+        }
+    }
+
+    private record Member(Instance instance, ForeignView foreign) {}
+
     /** The instances of a group. */
     private static final class Members {
         /** Stands for the group in a lookup. Its id is the group's number. */
         final InstanceView proxy;
 
         /** Empty if no question has a filter. */
-        final List<Instance> instances = new ArrayList<>(0);
+        final List<Member> instances = new ArrayList<>(0);
 
+        final int number;
         int count;
         boolean hasWeight;
 
         Members(int number, Instance first) {
+            this.number = number;
             this.proxy = new InstanceView(first.withId(new InstanceId(Integer.toString(number))));
         }
     }
@@ -72,12 +88,15 @@ public final class Replay {
     private record View(Namespace namespace, Closure closure) {}
 
     private final boolean hasFilters;
+    private final boolean hasVips;
+    private final boolean hasForeignFilters;
     private final List<Group> groups = new ArrayList<>();
     private final List<Members> members = new ArrayList<>();
     private final Map<Key, Members> byKey = new HashMap<>();
 
     private final Map<Namespace, Map<String, List<Integer>>> byEntry = new HashMap<>();
     private final Map<Namespace, Map<String, List<Integer>>> byFoldedService = new HashMap<>();
+    private final Map<Namespace, Map<String, List<Integer>>> byFoldedVip = new HashMap<>();
     private final Map<View, Map<String, List<Integer>>> byFoldedConcept = new HashMap<>();
     private final Map<View, TagIndex> indexes = new HashMap<>();
     private final Map<Set<Standing>, BitSet> byStandings = new HashMap<>();
@@ -85,17 +104,33 @@ public final class Replay {
     /** @param questions all that will be asked */
     public Replay(Collection<Question> questions) {
         this.hasFilters =
-                questions.stream().anyMatch(question -> !question.selector().isNone());
+                questions.stream().anyMatch(question -> isFiltered(question) || question instanceof Question.AtPort);
+        this.hasForeignFilters = questions.stream().anyMatch(Replay::hasForeignFilter);
+        this.hasVips = questions.stream().anyMatch(Question.EurekaVip.class::isInstance);
     }
 
-    public void add(Instance instance, List<String> tags, Standing standing) {
+    private static boolean isFiltered(Question question) {
+        return !question.selector().isNone() || hasForeignFilter(question);
+    }
+
+    private static boolean hasForeignFilter(Question question) {
+        return question instanceof Question.EurekaVip
+                || (question.base() instanceof Question.ConsulName consul
+                        && !(consul.tags().isEmpty()
+                                && consul.filter().orElse(ConsulFilter.NONE).equals(ConsulFilter.NONE)));
+    }
+
+    public void add(Instance instance, List<String> tags, Standing standing, ForeignView foreign) {
         Group group = new Group(instance.namespace(), instance.serviceName().value(), tags, standing);
         Members known = byKey.computeIfAbsent(
                 new Key(group, ImportMetadata.isUnconfirmed(instance)), first -> newGroup(group, instance));
         known.count++;
         known.hasWeight |= instance.weight() > 0;
         if (hasFilters) {
-            known.instances.add(instance);
+            known.instances.add(new Member(instance, hasForeignFilters ? foreign : ForeignView.ANY));
+        }
+        if (hasVips) {
+            foreign.vips().forEach(vip -> put(byFoldedVip, group.namespace(), folded(vip), known.number));
         }
     }
 
@@ -139,7 +174,10 @@ public final class Replay {
         Members all = members.get(group);
         return where.conditions().isEmpty()
                 ? all.count
-                : all.instances.stream().filter(where::accepts).count();
+                : all.instances.stream()
+                        .map(Member::instance)
+                        .filter(where::accepts)
+                        .count();
     }
 
     /** Returns true if an instance of a group meets the conditions and has a weight above 0, so that it gets calls. */
@@ -147,7 +185,24 @@ public final class Replay {
         Members all = members.get(group);
         return where.conditions().isEmpty()
                 ? all.hasWeight
-                : all.instances.stream().anyMatch(instance -> instance.weight() > 0 && where.accepts(instance));
+                : all.instances.stream()
+                        .map(Member::instance)
+                        .anyMatch(instance -> instance.weight() > 0 && where.accepts(instance));
+    }
+
+    /** Returns true if the caller can call an instance of a group that its question has matched. */
+    public boolean getsCalls(int group, Question question, Closure closure, Principal caller) {
+        Members all = members.get(group);
+        return hasFilters
+                ? all.instances.stream()
+                        .anyMatch(member ->
+                                question.canCall(member.instance()) && passes(member, question, closure, caller))
+                : all.hasWeight;
+    }
+
+    private static boolean passes(Member member, Question question, Closure closure, Principal caller) {
+        return question.selector().where().accepts(member.instance())
+                && (!hasForeignFilter(question) || member.foreign().answers(question.base(), closure, caller));
     }
 
     /** Returns the service names and tags of a namespace. */
@@ -176,13 +231,19 @@ public final class Replay {
             Closure closure,
             Principal caller,
             Set<Standing> standings) {
+        if (question instanceof Question.AtPort named) {
+            return matches(named.base(), since, namespace, closure, caller, standings);
+        }
         View view = new View(namespace, closure);
         BitSet counted = byStandings.computeIfAbsent(
                 standings,
                 first -> setOf(IntStream.range(0, groups.size())
                         .filter(group -> standings.contains(group(group).standing()))));
-        Where where = question.selector().where();
-        IntPredicate isCandidate = group -> counted.get(group) && meets(group, where);
+        boolean isFiltered = isFiltered(question);
+        IntPredicate isCandidate = group -> counted.get(group)
+                && (!isFiltered
+                        || members.get(group).instances.stream()
+                                .anyMatch(member -> passes(member, question, closure, caller)));
         if (question instanceof Question.Query query) {
             return setOf(
                     numbers(forecast(view, caller, isCandidate).query(withOnlyTagCondition(query.query()), since)));
@@ -242,10 +303,11 @@ public final class Replay {
                     .filter(group -> service.anyCase() || group(group).service().equals(service.name()))
                     .filter(isVisible);
         } else if (question instanceof Question.ConsulName consul) {
-            return serviceOrConcept(consul.name(), view, caller)
-                    .filter(group -> consul.tags().stream().allMatch(tag -> hasConsulTag(group(group), tag)));
+            return serviceOrConcept(consul.name(), view, caller);
         } else if (question instanceof Question.EurekaVip vip) {
-            return IntStream.concat(serviceOrConcept(vip.name(), view, caller), under(view, caller, vip.name()));
+            return IntStream.concat(
+                            serviceOrConcept(vip.name(), view, caller), get(byFoldedVip, view.namespace(), vip.name()))
+                    .distinct();
         }
         return IntStream.range(0, groups.size())
                 .filter(group -> group(group).namespace().equals(view.namespace()))
@@ -276,13 +338,6 @@ public final class Replay {
                                     .stream()
                                     .anyMatch(name::equalsIgnoreCase));
         });
-    }
-
-    /** A Consul tag that is not valid here is stored in percent-encoding. */
-    private static boolean hasConsulTag(Group group, String tag) {
-        String encoded = URLEncoder.encode(tag, StandardCharsets.UTF_8).replace("+", "%20");
-        return tag.equalsIgnoreCase(group.service())
-                || group.tags().stream().anyMatch(own -> own.equalsIgnoreCase(tag) || own.equalsIgnoreCase(encoded));
     }
 
     /** Returns true if a caller may see a group's instances, by their service name or by a tag. */
@@ -321,11 +376,6 @@ public final class Replay {
                         .filter(isCandidate)
                         .mapToObj(this::proxy)
                         .toList());
-    }
-
-    private boolean meets(int group, Where where) {
-        return where.conditions().isEmpty()
-                || members.get(group).instances.stream().anyMatch(where::accepts);
     }
 
     private static boolean has(Group group, String entry) {

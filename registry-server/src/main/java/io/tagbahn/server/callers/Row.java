@@ -13,6 +13,8 @@ final class Row implements Comparable<Row> {
     private static final AtomicIntegerFieldUpdater<Row> POLLS =
             AtomicIntegerFieldUpdater.newUpdater(Row.class, "polls");
 
+    private static final LookupOutcome[] OUTCOMES = LookupOutcome.values();
+
     final Asker asker;
     final Topic topic;
     final int network;
@@ -21,6 +23,8 @@ final class Row implements Comparable<Row> {
     private volatile long lastSeenMillis;
     private volatile boolean isWatch;
     private volatile int polls;
+    /** An ordinal, because a reference would make the row larger. */
+    private volatile byte outcome;
 
     Row(Asker asker, Topic topic, int network, long firstSeenMillis) {
         this.asker = asker;
@@ -37,6 +41,19 @@ final class Row implements Comparable<Row> {
                 isWatch = false;
             }
         }
+    }
+
+    LookupOutcome outcome() {
+        return OUTCOMES[outcome];
+    }
+
+    @SuppressWarnings("EnumOrdinal") // it never leaves this object
+    void outcome(LookupOutcome value) {
+        outcome = (byte) value.ordinal();
+    }
+
+    void answered(boolean hasInstances) {
+        outcome(outcome().then(hasInstances ? LookupOutcome.FOUND : LookupOutcome.NOTHING));
     }
 
     void pollStarted() {
@@ -63,6 +80,9 @@ final class Row implements Comparable<Row> {
     }
 
     RecordedLookup snapshot(long nowMillis) {
+        // Event streams share their polls, whose results reach only the topic.
+        boolean hasSharedResult =
+                polls > 0 && outcome() == LookupOutcome.NOTHING && topic.foundMillis > firstSeenMillis;
         return new RecordedLookup(
                 asker,
                 topic.question,
@@ -70,7 +90,8 @@ final class Row implements Comparable<Row> {
                 firstSeenMillis,
                 lastSeenMillis(nowMillis),
                 isWatching(nowMillis),
-                topic.found());
+                topic.found(),
+                hasSharedResult ? LookupOutcome.FOUND : outcome());
     }
 
     /** Keeps a hash table fast if names have been chosen to have one hash code. */

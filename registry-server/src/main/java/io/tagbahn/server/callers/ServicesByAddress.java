@@ -37,7 +37,8 @@ public final class ServicesByAddress {
                         lookup.firstSeenMillis(),
                         lookup.lastSeenMillis(),
                         lookup.watching(),
-                        lookup.lastFound()))
+                        lookup.lastFound(),
+                        lookup.outcome()))
                 .orElse(lookup);
     }
 }

@@ -18,6 +18,9 @@ final class Topic implements Comparable<Topic> {
 
     volatile long foundMillis;
 
+    /** Whether the last result that callers have shared had instances. */
+    volatile boolean hasSharedInstances;
+
     Topic(Namespace namespace, boolean fallback, Question question) {
         this.namespace = namespace;
         this.fallback = fallback;

@@ -199,10 +199,10 @@ final class Comparison {
 
     /** Most questions find nothing for an unknown name, but these two fail. */
     private static boolean resolves(Question question, Concepts concepts) {
-        if (question instanceof Question.Semantic semantic) {
+        if (question.base() instanceof Question.Semantic semantic) {
             return !concepts.resolveOrNothing(semantic.query().pattern()).isEmpty();
         }
-        return !(question instanceof Question.DnsLabel label)
+        return !(question.base() instanceof Question.DnsLabel label)
                 || label.resolve(concepts).isPresent();
     }
 

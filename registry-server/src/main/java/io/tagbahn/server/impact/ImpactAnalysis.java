@@ -55,9 +55,12 @@ public final class ImpactAnalysis {
      * @param tags in canonical spelling, without the service name
      * @param status the effective status
      */
-    public void add(Instance instance, List<String> tags, InstanceStatus status) {
+    public void add(Instance instance, List<String> tags, InstanceStatus status, Replay.ForeignView foreign) {
         replay.add(
-                instance, tags, status == InstanceStatus.UP ? Replay.Standing.AVAILABLE : Replay.Standing.UNAVAILABLE);
+                instance,
+                tags,
+                status == InstanceStatus.UP ? Replay.Standing.AVAILABLE : Replay.Standing.UNAVAILABLE,
+                foreign);
     }
 
     /** Notes, as a sentence, something that could not be checked. */

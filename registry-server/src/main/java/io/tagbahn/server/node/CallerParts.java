@@ -7,11 +7,14 @@ import io.tagbahn.server.callers.cluster.ClusterRecord;
 import io.tagbahn.server.callers.cluster.LookupKeeper;
 import io.tagbahn.server.cluster.ownership.ClusterContext;
 import io.tagbahn.server.cluster.replica.PeerConnections;
+import io.tagbahn.server.edge.consul.ConsulRules;
+import io.tagbahn.server.edge.eureka.EurekaRules;
 import io.tagbahn.server.edge.peer.LookupsEdge;
 import io.tagbahn.server.edge.peer.PeerClient;
 import io.tagbahn.server.namespace.Namespaces;
 import io.tagbahn.server.node.disk.LookupFile;
 import io.tagbahn.server.service.gateway.CallerRecord;
+import io.tagbahn.server.service.gateway.ForeignApis;
 import io.tagbahn.server.service.gateway.RequestGuard;
 import java.util.Optional;
 
@@ -27,6 +30,10 @@ final class CallerParts implements AutoCloseable {
     CallerParts(NodeResources resources, RequestGuard guard) {
         this.resources = resources;
         this.record = guard.callers();
+        // Rows come from other nodes too, so this node replays those of an API that it does not serve.
+        record.configure(
+                new ForeignApis(new ConsulRules(resources.config().compat().consulDatacenter()), new EurekaRules()),
+                resources.config().monitors());
         this.keeper = new LookupKeeper(
                 resources.id(),
                 record.local(),

@@ -9,6 +9,7 @@ import io.tagbahn.server.cluster.ClusterConfig;
 import io.tagbahn.server.edge.dns.DnsTerms;
 import io.tagbahn.server.edge.sparql.SparqlTerms;
 import io.tagbahn.server.node.config.AdmissionSettings;
+import io.tagbahn.server.node.config.CallerSettings;
 import io.tagbahn.server.node.config.ClusterSettings;
 import io.tagbahn.server.node.config.DnsSettings;
 import io.tagbahn.server.node.config.LeaseSettings;
@@ -28,6 +29,7 @@ import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -57,6 +59,7 @@ import java.util.Optional;
  * @param tracing the export of traces; empty if tracing is off
  * @param health active health checks
  * @param compat the APIs of other registries
+ * @param monitors the callers that block no change and raise no alert
  */
 public record NodeConfig(
         Optional<String> id,
@@ -80,11 +83,63 @@ public record NodeConfig(
         Optional<SparqlTerms> sparql,
         Optional<TraceTerms> tracing,
         HealthConfig health,
-        CompatConfig compat) {
+        CompatConfig compat,
+        List<String> monitors) {
 
     /** @throws InvalidConfig if the id is not a valid node id */
     public NodeConfig {
         id.ifPresent(NodeSettings::checkId);
+        monitors = List.copyOf(monitors);
+    }
+
+    /** Creates settings that name no monitor. */
+    public NodeConfig(
+            Optional<String> id,
+            ListenAddress listen,
+            Optional<HostPort> advertise,
+            Path dataDirectory,
+            Locality locality,
+            Duration drain,
+            ClusterConfig cluster,
+            JoinConfig joining,
+            LeaseTerms lease,
+            OntologyTerms ontologies,
+            WatchTerms watches,
+            LimitsConfig limits,
+            RpcConfig rpc,
+            AdmissionTerms admission,
+            QuotaTerms quotas,
+            AccessConfig access,
+            Optional<DnsTerms> dns,
+            HttpConfig http,
+            Optional<SparqlTerms> sparql,
+            Optional<TraceTerms> tracing,
+            HealthConfig health,
+            CompatConfig compat) {
+        this(
+                id,
+                listen,
+                advertise,
+                dataDirectory,
+                locality,
+                drain,
+                cluster,
+                joining,
+                lease,
+                ontologies,
+                watches,
+                limits,
+                rpc,
+                admission,
+                quotas,
+                access,
+                dns,
+                http,
+                sparql,
+                tracing,
+                health,
+                compat,
+                List.of());
     }
 
     /** Creates settings in which the APIs of other registries are off. */
@@ -171,7 +226,8 @@ public record NodeConfig(
                 SparqlSettings.read(settings),
                 TracingSettings.read(settings),
                 HealthConfig.of(settings),
-                CompatConfig.of(settings));
+                CompatConfig.of(settings),
+                settings.get(CallerSettings.MONITORS));
     }
 
     /**
@@ -215,6 +271,7 @@ public record NodeConfig(
                 sparql,
                 tracing,
                 health,
-                compat);
+                compat,
+                monitors);
     }
 }

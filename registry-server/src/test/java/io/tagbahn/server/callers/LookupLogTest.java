@@ -3,6 +3,7 @@ package io.tagbahn.server.callers;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tagbahn.model.Host;
 import io.tagbahn.model.HostPort;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceQuery;
@@ -16,8 +17,10 @@ import io.tagbahn.server.inference.MeaningSince;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -119,16 +122,67 @@ final class LookupLogTest {
     }
 
     @Test
+    void aFullRecordEvictsTheUnnamedAndLeastRecentlySeenFirst() {
+        for (int i = 0; i < 10_000; i++) {
+            Asker pod = new Asker(
+                    "",
+                    false,
+                    Host.parse("127.1." + i / 250 + "." + i % 250).address().orElseThrow(),
+                    "open",
+                    Origin.Api.DNS,
+                    PROD,
+                    true,
+                    false,
+                    MeaningSince.EVER);
+            find(pod, "cards", i);
+            nowMillis += 2_000;
+            find(pod, "cards", i);
+            if (i == 6_000) {
+                find(asker("nightly", PROD), "cards", -1);
+            }
+        }
+
+        assertThat(callers()).contains("nightly", "127.1.38.0").doesNotContain("127.1.0.0");
+    }
+
+    @Test
+    void aReadGetsOneRowOfEachQuestionOrTheRowsOfSomeQuestions() {
+        realCallers(PROD, 100);
+        find(asker("gifts", PROD), "wallet", 1);
+        log.asked(asker("proxy", PROD), new Question.DnsLabel("payment"), 1);
+        Optional<Set<Integer>> wallet = Optional.of(Set.of(LookupSelection.digest("WALLET")));
+        Optional<Set<Integer>> tooMany = Optional.of(
+                IntStream.rangeClosed(0, LookupSelection.DIGESTS_MAX).boxed().collect(Collectors.toSet()));
+
+        assertThat(terms(Optional.empty(), true)).containsExactlyInAnyOrder("cards", "wallet", "payment");
+        assertThat(terms(wallet, true)).containsExactlyInAnyOrder("wallet", "payment");
+        assertThat(terms(wallet, false)).containsExactly("wallet");
+        assertThat(terms(tooMany, false)).hasSize(102);
+    }
+
+    private List<String> terms(Optional<Set<Integer>> digests, boolean samples) {
+        return log
+                .page(
+                        new LookupSelection(Set.of(), OptionalLong.empty(), digests, samples),
+                        OptionalLong.empty(),
+                        Ledger.EMPTY)
+                .lookups()
+                .stream()
+                .map(row -> row.question().terms().get(0))
+                .toList();
+    }
+
+    @Test
     void rowsLastFor35DaysUnlessTheyAreWatching() {
         find(asker("monthly", PROD), "cards", 1);
-        Runnable end = log.watching(asker("stream", PROD), Question.Everything.INSTANCES, 1);
+        LookupLog.OpenPoll poll = log.watching(asker("stream", PROD), Question.Everything.INSTANCES, 1, true);
         nowMillis += Duration.ofDays(35).toMillis();
         log.sweep(namespace -> true);
         assertThat(callers()).containsExactlyInAnyOrder("monthly", "stream");
 
         nowMillis++;
         log.sweep(namespace -> true);
-        end.run();
+        poll.end();
         assertThat(log.batches().next()).singleElement().matches(RecordedLookup::watching);
         nowMillis += 60_000;
         assertThat(rows()).singleElement().matches(row -> !row.watching());

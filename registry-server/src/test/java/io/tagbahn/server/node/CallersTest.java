@@ -65,6 +65,8 @@ final class CallersTest {
                         "1h",
                         "compat.consul",
                         "true",
+                        "callers.monitors",
+                        "dashboard",
                         "compat.eureka",
                         "true"));
         nodes.awaitAgreement();
@@ -126,6 +128,17 @@ final class CallersTest {
                 .toList();
     }
 
+    /** Repeats a lookup until its caller is unmet, because a node examines a question's results only once a second. */
+    private static void askInVain(TestingWeb web, String caller, String path) {
+        String namespace = path.contains("ns=staging") ? "staging" : "default";
+        await().atMost(Duration.ofMinutes(1)).until(() -> {
+            ask(web, caller, path);
+            return callers(web, "unmet=true&ns=" + namespace)
+                    .findValuesAsText("caller")
+                    .contains(caller);
+        });
+    }
+
     @Test
     void aServiceIsCalledByThoseWhoNameItAndByThoseWhoFindIt() {
         TestingWeb web = shop();
@@ -161,7 +174,8 @@ final class CallersTest {
     void aQueryIsUnmetHoweverItsInstancesWentAndAfterARestart() {
         TestingWeb web = shop();
         ask(web, "checkout", "matches?concept=payment");
-        ask(web, "legacy", "health/service/CARDS");
+        ask(web, "legacy", "health/service/CARDS?consistent");
+        ask(web, "gone", "services/cards/instances");
         await().until(() -> web.send(web.request("/eureka/vips/cards").header("tagbahn-caller", "spring"))
                 .response()
                 .body()
@@ -174,11 +188,21 @@ final class CallersTest {
         assertThat(rows(web, "service=wallet")).containsExactly("checkout: payment");
 
         ok(web.delete("/v1/instances/cards-1"));
-        ask(web, "newcomer", "health/service/cards");
+        ask(web, "newcomer", "health/service/cards?consistent");
+        assertThat(unmetSeries(web)).isEmpty();
+        askInVain(web, "checkout", "matches?concept=payment");
+        askInVain(web, "legacy", "health/service/CARDS");
+        await().until(() -> {
+            web.send(web.request("/eureka/vips/cards").header("tagbahn-caller", "spring"));
+            web.send(web.request("/v1/services/cards/instances")
+                    .header("tagbahn-caller", "alice")
+                    .header("tagbahn-caller-kind", "person"));
+            return rows(web, "unmet=true").size() == 4;
+        });
         List<String> series = List.of(
-                "tagbahn_service_unmet_callers{namespace=\"default\",service=\"cards\"} 4",
+                "tagbahn_service_unmet_callers{namespace=\"default\",service=\"cards\"} 3",
                 "tagbahn_service_unmet_callers{namespace=\"default\",service=\"wallet\"} 1",
-                "tagbahn_unmet_callers{namespace=\"default\",query=\"cards\"} 3",
+                "tagbahn_unmet_callers{namespace=\"default\",query=\"cards\"} 2",
                 "tagbahn_unmet_callers{namespace=\"default\",query=\"payment\"} 1");
         assertThat(unmetSeries(web)).isEqualTo(series);
         ok(web.delete("/v1/instances/wallet-1"));
@@ -186,7 +210,7 @@ final class CallersTest {
         TestingWeb restarted = start("a");
 
         assertThat(unmetSeries(restarted)).isEqualTo(series);
-        assertThat(rows(restarted, "unmet=true&service=cards")).hasSize(5).contains("alice: cards");
+        assertThat(rows(restarted, "unmet=true&service=cards")).hasSize(4).contains("alice: cards");
         assertThat(incomplete(restarted, "")).isEqualTo("[]");
         register(restarted, "cards");
         assertThat(unmetSeries(restarted)).isEmpty();
@@ -203,6 +227,7 @@ final class CallersTest {
 
         ok(web.put("/v1/instances/cards-1/status", "{'status':'draining'}"));
 
+        askInVain(web, "router", "matches?concept=payment");
         assertThat(rows(web, "unmet=true")).containsExactly("router: payment");
         assertThat(unmetSeries(web)).contains("tagbahn_unmet_callers{namespace=\"default\",query=\"payment\"} 1");
     }
@@ -218,6 +243,7 @@ final class CallersTest {
         assertThat(rows(web, "ns=staging&without=busy")).containsExactly("checkout: cards");
         assertThat(rows(web, "ns=staging&without=busy&without=idle")).isEmpty();
         ok(web.delete("/v1/instances/busy?ns=staging"));
+        askInVain(web, "checkout", "services/cards/instances?ns=staging");
         assertThat(rows(web, "ns=staging&unmet=true")).containsExactly("checkout: cards");
     }
 
@@ -238,9 +264,9 @@ final class CallersTest {
                 "{'service':'wallet','host':'127.0.0.1','port':" + closedPort
                         + ",'check':{'kind':'TCP','intervalMillis':500,'down':2}}"));
 
-        await().atMost(Duration.ofMinutes(1))
-                .untilAsserted(
-                        () -> assertThat(rows(web, "unmet=true")).containsExactly("gifts: wallet", "refunds: cards"));
+        askInVain(web, "refunds", "services/cards/instances");
+        askInVain(web, "gifts", "services/wallet/instances");
+        assertThat(rows(web, "unmet=true")).containsExactly("gifts: wallet", "refunds: cards");
     }
 
     @Test
@@ -262,8 +288,11 @@ final class CallersTest {
     }
 
     @Test
-    void aChangeIsNotKnownToBeHarmlessToACallerWithAConsulFilter() {
+    void consulsFiltersAreReplayed() {
         TestingWeb web = shop();
+        ok(web.put(
+                "/v1/instances/wallet-1",
+                "{'service':'wallet','host':'127.0.0.9','port':80,'locality':{'zone':'eu-1'}}"));
         ok(web.put("/v1/namespaces/staging", "{'fallback':['default']}"));
         ok(web.put("/v1/instances/cards-2?ns=staging", "{'service':'cards','host':'127.0.0.9','port':81}"));
         ok(ask(web, "plain", "health/service/payment?consistent&filter="));
@@ -277,12 +306,57 @@ final class CallersTest {
                         .findValuesAsText("ID"))
                 .containsExactly("cards-1");
 
-        assertThat(rows(web, "service=cards")).containsExactly("picky: cards", "plain: payment", "zonal: payment");
-        assertThat(incomplete(web, "service=cards")).isEqualTo("[]");
-        assertThat(rows(web, "without=cards-1")).isEmpty();
-        assertThat(incomplete(web, "without=cards-1")).contains("may be left with none: picky, zonal.");
-        assertThat(incomplete(web, "without=wallet-1")).contains("may be left with none: zonal.");
-        assertThat(rows(web, "without=cards-1&without=wallet-1")).containsExactly("plain: payment", "zonal: payment");
+        assertThat(ask(web, "wrong", "health/service/payment?filter=nonsense").status())
+                .isEqualTo(400);
+        assertThat(rows(web, "service=cards")).containsExactly("picky: cards", "plain: payment");
+        assertThat(rows(web, "without=cards-1")).containsExactly("picky: cards");
+        assertThat(rows(web, "without=wallet-1")).containsExactly("zonal: payment");
+        assertThat(rows(web, "ns=staging&without=cards-2")).isEmpty();
+        assertThat(incomplete(web, "without=cards-1")).isEqualTo("[]");
+    }
+
+    @Test
+    void aTagIsNoVirtualAddressAndAServiceNameIsNoConsulTag() {
+        TestingWeb web = shop();
+        ok(web.put("/v1/instances/wallet-1", "{'service':'wallet','host':'127.0.0.9','port':80,'tags':['cards']}"));
+        ok(web.send(web.request("/eureka/vips/cards").header("tagbahn-caller", "spring")));
+        ok(ask(web, "tagged", "health/service/payment?consistent&tag=cards"));
+
+        assertThat(rows(web, "without=cards-1")).containsExactly("spring: cards");
+        assertThat(rows(web, "without=wallet-1")).containsExactly("tagged: payment --where tag=cards");
+    }
+
+    @Test
+    void monitorsAreListedAndNeverUnmet() {
+        TestingWeb web = shop();
+        String path = "services/cards/instances";
+        Runnable observe = () -> {
+            ask(web, "dashboard", path);
+            web.send(web.request("/v1/" + path).header("user-agent", "Prometheus/3.5.0"));
+        };
+        observe.run();
+        ask(web, "checkout", path);
+        ok(web.delete("/v1/instances/cards-1"));
+        askInVain(web, "checkout", path);
+        observe.run();
+
+        assertThat(rows(web, "service=cards"))
+                .containsExactly("checkout: cards", "dashboard: cards", "prometheus: cards");
+        assertThat(callers(web, "service=cards").findValuesAsText("monitor")).containsExactly("false", "true", "true");
+        assertThat(rows(web, "unmet=true")).containsExactly("checkout: cards");
+    }
+
+    @Test
+    void aCallerThatFoundInstancesThroughOneNodeIsUnmetThroughAnother() {
+        TestingWeb first = shop();
+        ok(ask(first, "checkout", "services/cards/instances"));
+        ok(first.put("/v1/instances/cards-1/status", "{'status':'draining'}"));
+        TestingWeb second = start("b", "a");
+        long sinceMillis = System.currentTimeMillis();
+
+        askInVain(second, "checkout", "services/cards/instances");
+
+        assertThat(rows(first, "unmet=true&sinceMillis=" + sinceMillis)).containsExactly("checkout: cards");
     }
 
     @Test
@@ -329,6 +403,7 @@ final class CallersTest {
         TestingWeb web = shop();
         ok(ask(web, "polling", "matches?concept=payment"));
         ok(ask(web, "polling", "query?all=payment"));
+        ok(ask(web, "restarted", "query?all=payment"));
         try (Socket stream = open("watching", "watch?concept=payment", "text/event-stream")) {
             readUntil(stream, "cards-1");
             String impact = ok(web.send(
@@ -344,6 +419,7 @@ final class CallersTest {
 
             try (Socket later = open("restarted", "watch?all=payment", "text/event-stream")) {
                 readUntil(later, "data:");
+                askInVain(web, "polling", "matches?concept=payment");
                 assertThat(rows(web, "unmet=true")).containsExactly("polling: payment", "restarted: payment");
             }
         }

@@ -18,6 +18,7 @@ import io.tagbahn.server.edge.http.Route;
 import io.tagbahn.server.limits.CacheBudget;
 import io.tagbahn.server.limits.SharedLimit;
 import io.tagbahn.server.protocol.MirrorLag;
+import io.tagbahn.server.service.gateway.Finding;
 import io.tagbahn.server.service.gateway.Mirrored;
 import io.tagbahn.server.service.gateway.RegistryMirror;
 import java.time.Duration;
@@ -170,12 +171,20 @@ final class BlockingQueries implements AutoCloseable {
                 return reply.get();
             }
             ConsulCatalog current = catalog.seenBy(viewer);
-            Function<HttpReply, Stream<Instance>> found = sent -> ConsulView.available(
-                    current.views(viewer, query.namespaces().apply(viewer)), question.get());
+            Function<HttpReply, Stream<Instance>> found = sent -> selectsNothing(request)
+                    ? Stream.empty()
+                    : ConsulView.available(
+                            current.views(viewer, query.namespaces().apply(viewer)), question.get());
             return options.mayBlock()
                     ? viewer.watch(question.get(), reply, found)
                     : viewer.lookUp(question.get(), reply, found);
         });
+    }
+
+    /** Tells from the cached result, because a filter is too costly to apply again on the caller's thread. */
+    private boolean selectsNothing(Request request) {
+        Cached cached = cache.getIfPresent(request.key());
+        return cached != null && cached.result().finding() != Finding.INSTANCES;
     }
 
     private static Request request(HttpCall call, Query query, RegistryMirror.Viewer viewer, ReadOptions options) {

@@ -4,6 +4,7 @@ package io.tagbahn.server.edge.consul;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Namespace;
+import io.tagbahn.server.callers.ConsulFilter;
 import io.tagbahn.server.callers.Question;
 import io.tagbahn.server.edge.Operation;
 import io.tagbahn.server.edge.http.HttpCall;
@@ -55,14 +56,22 @@ record CatalogRoutes(RegistryMirror mirror, BlockingQueries queries, Documents d
                         "catalog/nodes",
                         (selection, topics) -> selection.documents(selection.nodes(topics), documents::node)),
                 listing("health/state/{state}", this::checksInState),
-                serviceLookup("catalog/service/{name*}", Selection::instances, documents::catalogEntry),
+                serviceLookup(
+                        "catalog/service/{name*}",
+                        ConsulFilter.Document.CATALOG,
+                        Selection::instances,
+                        documents::catalogEntry),
                 nodeLookup("catalog/node/{name*}", services -> Selection.keyed(services, "ID")),
                 nodeLookup("catalog/node-services/{name*}", services -> services),
-                serviceLookup("health/service/{name*}", CatalogRoutes::healthy, documents::healthEntry),
+                serviceLookup(
+                        "health/service/{name*}",
+                        ConsulFilter.Document.HEALTH,
+                        CatalogRoutes::healthy,
+                        documents::healthEntry),
                 queries.lookup(
                         "health/checks/{name*}",
                         Operation.DISCOVER,
-                        CatalogRoutes::question,
+                        call -> question(call, ConsulFilter.Document.CHECK),
                         call -> jsonQuery(
                                 call,
                                 Topic.named(name(call)),
@@ -80,10 +89,13 @@ record CatalogRoutes(RegistryMirror mirror, BlockingQueries queries, Documents d
         return call.pathVariable();
     }
 
-    private static Question question(HttpCall call) {
-        boolean isFiltered = !ConsulDialect.parameter(call, "filter").isEmpty()
-                || !call.parameters("node-meta").isEmpty();
-        return Topic.question(name(call), call.parameters("tag"), isFiltered);
+    private static Question question(HttpCall call, ConsulFilter.Document document) {
+        ConsulFilter filter = new ConsulFilter(
+                document,
+                ConsulDialect.parameter(call, "filter"),
+                call.parameters("node-meta"),
+                document == ConsulFilter.Document.HEALTH && ConsulDialect.flag(call, "passing"));
+        return Topic.question(name(call), call.parameters("tag"), filter);
     }
 
     private Route listing(String path, Read read) {
@@ -101,9 +113,10 @@ record CatalogRoutes(RegistryMirror mirror, BlockingQueries queries, Documents d
     /** Creates a route that lists a service's instances. It falls back if none that the request selects is available. */
     private Route serviceLookup(
             String path,
+            ConsulFilter.Document kind,
             BiFunction<Selection, List<Topic>, Stream<ConsulInstance>> instances,
             Function<ConsulInstance, Map<String, Object>> document) {
-        return queries.lookup(path, Operation.DISCOVER, CatalogRoutes::question, call -> {
+        return queries.lookup(path, Operation.DISCOVER, call -> question(call, kind), call -> {
             List<Topic> topics = Topic.named(name(call));
             Function<Selection, Stream<Instance>> available = selection -> {
                 Predicate<Object> filter = selection.filter(document::apply);

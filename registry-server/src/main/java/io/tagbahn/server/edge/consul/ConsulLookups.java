@@ -9,6 +9,7 @@ import io.tagbahn.model.Instance;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.NotFound;
 import io.tagbahn.model.ServiceName;
+import io.tagbahn.server.callers.ConsulFilter;
 import io.tagbahn.server.callers.Question;
 import io.tagbahn.server.edge.ConsulDirectory;
 import io.tagbahn.server.edge.ConsulDirectory.Family;
@@ -17,6 +18,7 @@ import io.tagbahn.server.service.gateway.RegistryMirror.Viewer;
 import java.net.Inet4Address;
 import java.util.Collection;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -47,7 +49,9 @@ record ConsulLookups(
 
     @Override
     public CompletionStage<Found> service(String name, Optional<String> tag, Optional<String> port, Family family) {
-        Question question = Topic.question(name, tag.stream().toList(), false);
+        Question named = Topic.question(name, tag.stream().toList(), ConsulFilter.NONE);
+        Question question =
+                port.isEmpty() ? named : new Question.AtPort(named, port.get().toLowerCase(Locale.ROOT));
         return views.apply(context)
                 .thenCompose(lookupOrder -> lookupOrder
                         .get(0)

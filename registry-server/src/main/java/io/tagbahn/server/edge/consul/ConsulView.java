@@ -29,12 +29,12 @@ final class ConsulView {
 
     /** Returns the available instances that a lookup of a name finds in the first of the views that has any. */
     static Stream<Instance> available(List<ConsulView> views, Question question) {
-        if (!(question instanceof Question.ConsulName named)) {
+        if (!(question.base() instanceof Question.ConsulName named)) {
             return Stream.empty();
         }
         Function<ConsulView, Stream<Instance>> available = view -> view.first(Topic.named(named.name())).stream()
-                .filter(each -> each.isAvailable() && named.tags().stream().allMatch(each::hasTag))
-                .map(ConsulInstance::instance);
+                .filter(each -> each.isAvailable() && ConsulRules.selects(named, each))
+                .map(each -> each.registration().effective());
         return available.apply(RegistryMirror.Viewer.answering(views, available));
     }
 

@@ -58,7 +58,7 @@ record Selection(ConsulView view, HttpCall call, Optional<String> near) {
         return call.parameters("node-meta").stream().allMatch(pair -> hasNodeMeta(instance, pair));
     }
 
-    private static boolean hasNodeMeta(ConsulInstance instance, String pair) {
+    static boolean hasNodeMeta(ConsulInstance instance, String pair) {
         String[] parts = pair.split(":", 2);
         return (parts.length == 2 ? parts[1] : "").equals(instance.nodeMeta().get(parts[0]));
     }

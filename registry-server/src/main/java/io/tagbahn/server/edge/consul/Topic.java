@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.edge.consul;
 
+import io.tagbahn.server.callers.ConsulFilter;
 import io.tagbahn.server.callers.Question;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 
 /** A set of instances that a query reads. The index groups instances by topic, and a change wakes only its topics. */
 record Topic(Kind kind, String name) {
@@ -37,11 +39,11 @@ record Topic(Kind kind, String name) {
     }
 
     /** Returns what a lookup of a service name asks. */
-    static Question question(String name, List<String> tags, boolean isFiltered) {
+    static Question question(String name, List<String> tags, ConsulFilter filter) {
         return new Question.ConsulName(
                 name.toLowerCase(Locale.ROOT),
                 tags.stream().filter(tag -> !tag.isEmpty()).toList(),
-                isFiltered);
+                Optional.of(filter));
     }
 
     /** Returns the topics that a service name can stand for, in order of precedence. */

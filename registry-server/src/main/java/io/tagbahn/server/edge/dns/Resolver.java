@@ -18,6 +18,7 @@ import io.tagbahn.model.Selector;
 import io.tagbahn.model.Tag;
 import io.tagbahn.model.Unauthorized;
 import io.tagbahn.semantics.MatchQuery;
+import io.tagbahn.server.callers.Question.AtPort;
 import io.tagbahn.server.edge.ConsulDirectory.Found;
 import io.tagbahn.server.service.lookup.DiscoverResult;
 import io.tagbahn.server.service.lookup.DiscoveryService;
@@ -175,7 +176,7 @@ final class Resolver {
 
     private CompletionStage<Found> of(Target.Instances target, DnsRecordType type, Origin origin) {
         Target.Source source = target.source();
-        CallContext context = defaults.withNamespace(target.namespace()).withOrigin(origin);
+        CallContext context = defaults.withNamespace(target.namespace()).withOrigin(origin.atPort(target.port()));
         if (source instanceof Target.Listed listed) {
             return listed.lookup().apply(type, context);
         }
@@ -326,10 +327,7 @@ final class Resolver {
         if (target.form() != Target.Form.NAMED_PORT) {
             return OptionalInt.of(instance.port());
         }
-        return instance.namedPorts().entrySet().stream()
-                .filter(named -> DomainName.folded(named.getKey()).equals(target.port()))
-                .mapToInt(Map.Entry::getValue)
-                .min();
+        return AtPort.numberOf(instance, target.port());
     }
 
     private record Service(Host host, int port, int weight) {}

@@ -89,24 +89,25 @@ record ReadRoutes(Function<CallContext, CompletionStage<List<EurekaView>>> reads
                 view -> view.instances().filter(selected);
         Function<EurekaView, Stream<Instance>> available = view -> matches.apply(view)
                 .filter(each -> each.status() == EurekaStatus.UP)
-                .map(EurekaInstance::instance);
+                .map(each -> each.registration().effective());
         Viewer viewer = sources.get(0).viewer();
-        question.ifPresent(viewer::asked);
+        Optional<Runnable> answered = question.map(viewer::asked);
         // Only in doubt, because this scan is not cached.
         if (question.isPresent() && viewer.mayBeIncomplete()) {
             viewer.checkMayAnswer(finding(question.get(), matches.apply(Viewer.answering(sources, available))));
         }
         return cache.get(
-                EurekaView.key(sources, Representation.of(call), resource),
-                () -> sources.stream().mapToLong(EurekaView::version).sum(),
-                representation -> {
-                    EurekaView source = Viewer.answering(sources, available);
-                    question.ifPresent(asked -> viewer.found(asked, () -> available.apply(source)));
-                    return representation.render(document.apply(matches.apply(source)
-                            .sorted(BY_ID)
-                            .map(Listed::added)
-                            .toList()));
-                });
+                        EurekaView.key(sources, Representation.of(call), resource),
+                        () -> sources.stream().mapToLong(EurekaView::version).sum(),
+                        representation -> {
+                            EurekaView source = Viewer.answering(sources, available);
+                            question.ifPresent(asked -> viewer.found(asked, () -> available.apply(source)));
+                            return representation.render(document.apply(matches.apply(source)
+                                    .sorted(BY_ID)
+                                    .map(Listed::added)
+                                    .toList()));
+                        })
+                .whenComplete((response, error) -> answered.ifPresent(Runnable::run));
     }
 
     private static Finding finding(Question question, Stream<EurekaInstance> found) {
@@ -136,12 +137,10 @@ record ReadRoutes(Function<CallContext, CompletionStage<List<EurekaView>>> reads
 
     private CompletionStage<WebResponse> vip(HttpCall call, List<EurekaView> views, String key) {
         String vip = call.pathVariable();
-        return listing(
-                call,
-                new Question.EurekaVip(vip.toLowerCase(Locale.ROOT)),
-                views,
-                List.of(key, vip),
-                instance -> instance.vips(key).stream().anyMatch(vip::equalsIgnoreCase));
+        Question.EurekaVip question = new Question.EurekaVip(
+                vip.toLowerCase(Locale.ROOT),
+                key.equals(EurekaKeys.VIP) ? Question.EurekaVip.Kind.PLAIN : Question.EurekaVip.Kind.SECURE);
+        return listing(call, question, views, List.of(key, vip), instance -> EurekaRules.selects(question, instance));
     }
 
     private CompletionStage<WebResponse> delta(HttpCall call, List<EurekaView> views) {

@@ -4,6 +4,7 @@ package io.tagbahn.server.edge.http;
 import io.netty.handler.codec.http.HttpHeaders;
 import io.tagbahn.model.CallContext;
 import io.tagbahn.model.CallerKind;
+import io.tagbahn.model.CallerRow;
 import io.tagbahn.model.Criticality;
 import io.tagbahn.model.InvalidArgument;
 import java.time.Duration;
@@ -67,6 +68,10 @@ final class Headers {
         }
         Criticality criticality = criticality(headers);
         CallerKind kind = callerKind(headers);
+        if (caller.isEmpty() && headers.getOrDefault("user-agent", "").startsWith("Prometheus/")) {
+            caller = Optional.of(CallerRow.PROMETHEUS);
+            kind = CallerKind.AUTOMATIC;
+        }
         try {
             return new CallContext(
                     deadline,

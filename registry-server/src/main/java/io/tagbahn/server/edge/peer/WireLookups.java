@@ -8,12 +8,15 @@ import io.tagbahn.model.Selector;
 import io.tagbahn.model.Tag;
 import io.tagbahn.model.Where;
 import io.tagbahn.server.callers.Asker;
+import io.tagbahn.server.callers.ConsulFilter;
 import io.tagbahn.server.callers.Ledger;
+import io.tagbahn.server.callers.LookupOutcome;
 import io.tagbahn.server.callers.LookupPage;
 import io.tagbahn.server.callers.LookupSelection;
 import io.tagbahn.server.callers.Question;
 import io.tagbahn.server.callers.RecordedLookup;
 import io.tagbahn.server.inference.MeaningSince;
+import io.tagbahn.thrift.peer.LookupConsulFilter;
 import io.tagbahn.thrift.peer.LookupFilter;
 import io.tagbahn.thrift.peer.LookupLedger;
 import io.tagbahn.thrift.peer.LookupPart;
@@ -26,8 +29,10 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -80,13 +85,19 @@ public final class WireLookups {
                 selection.namespaces().stream().map(Namespace::name).toList());
         selection.sinceMillis().ifPresent(wire::setSinceMillis);
         after.ifPresent(wire::setAfter);
+        selection.digests().map(List::copyOf).ifPresent(wire::setDigests);
+        if (selection.samples()) {
+            wire.setSamples(true);
+        }
         return wire;
     }
 
     static LookupSelection fromWire(LookupFilter wire) {
         return new LookupSelection(
                 wire.getNamespaces().stream().map(Namespace::new).collect(Collectors.toSet()),
-                wire.isSetSinceMillis() ? OptionalLong.of(wire.getSinceMillis()) : OptionalLong.empty());
+                wire.isSetSinceMillis() ? OptionalLong.of(wire.getSinceMillis()) : OptionalLong.empty(),
+                Optional.ofNullable(wire.getDigests()).map(HashSet::new),
+                wire.isSamples());
     }
 
     static LookupRows toWire(LookupPage page) {
@@ -152,7 +163,11 @@ public final class WireLookups {
                 .setFirstSeenMillis(lookup.firstSeenMillis())
                 .setLastSeenMillis(lookup.lastSeenMillis())
                 .setWatching(lookup.watching())
-                .setLastFound(lookup.lastFound());
+                .setLastFound(lookup.lastFound())
+                .setOutcome(
+                        lookup.outcome() == LookupOutcome.UNKNOWN
+                                ? null
+                                : lookup.outcome().name());
     }
 
     private static RecordedLookup fromWire(LookupRow wire, Namespace namespace) {
@@ -173,7 +188,10 @@ public final class WireLookups {
                 wire.getFirstSeenMillis(),
                 wire.getLastSeenMillis(),
                 wire.isWatching(),
-                wire.getLastFound());
+                wire.getLastFound(),
+                wire.isSetOutcome()
+                        ? constant(LookupOutcome.class, "outcome", wire.getOutcome())
+                        : LookupOutcome.UNKNOWN);
     }
 
     private static @Nullable InetAddress address(byte[] bytes) {
@@ -193,6 +211,9 @@ public final class WireLookups {
     }
 
     private static LookupQuestion toWire(Question question) {
+        if (question instanceof Question.AtPort named) {
+            return toWire(named.base()).setPort(named.port());
+        }
         if (question instanceof Question.Query query) {
             return new LookupQuestion(QUERY, List.of(), Map.of(), List.of()).setQuery(WireQuery.toWire(query.query()));
         }
@@ -208,15 +229,32 @@ public final class WireLookups {
         } else if (question instanceof Question.Semantic semantic) {
             return wire.setKind(SEMANTIC).setNames(List.of()).setSemantic(WireSemantics.toWire(semantic.query()));
         } else if (question instanceof Question.ConsulName consul) {
-            return wire.setKind(consul.hasUnrecordedFilter() ? FILTERED_CONSUL_NAME : CONSUL_NAME)
+            consul.filter()
+                    .filter(filter -> !filter.equals(ConsulFilter.NONE))
+                    .ifPresent(filter -> wire.setConsulFilter(new LookupConsulFilter(
+                            filter.document().name(), filter.expression(), filter.nodeMeta(), filter.passing())));
+            return wire.setKind(
+                            consul.filter().map(ConsulFilter::isSelective).orElse(true)
+                                    ? FILTERED_CONSUL_NAME
+                                    : CONSUL_NAME)
                     .setTags(consul.tags());
         } else if (question instanceof Question.DnsLabel) {
             return wire.setKind(DNS_LABEL);
+        } else if (question instanceof Question.EurekaVip vip) {
+            return wire.setKind(EUREKA_VIP)
+                    .setVipKind(
+                            vip.kind() == Question.EurekaVip.Kind.EITHER
+                                    ? null
+                                    : vip.kind().name());
         }
-        return wire.setKind(question instanceof Question.EurekaVip ? EUREKA_VIP : ENTRIES);
+        return wire.setKind(ENTRIES);
     }
 
     private static Question fromWire(LookupQuestion wire) {
+        return wire.isSetPort() ? new Question.AtPort(base(wire), wire.getPort()) : base(wire);
+    }
+
+    private static Question base(LookupQuestion wire) {
         String kind = wire.getKind();
         if (kind.equals(QUERY) && wire.isSetQuery()) {
             return new Question.Query(WireQuery.fromWire(wire.getQuery()));
@@ -232,10 +270,27 @@ public final class WireLookups {
                 new Question.Service(name(wire), kind.equals(FOLDED_SERVICE), selector(wire));
             case DNS_LABEL -> new Question.DnsLabel(name(wire));
             case CONSUL_NAME, FILTERED_CONSUL_NAME ->
-                new Question.ConsulName(name(wire), wire.getTags(), kind.equals(FILTERED_CONSUL_NAME));
-            case EUREKA_VIP -> new Question.EurekaVip(name(wire));
+                new Question.ConsulName(name(wire), wire.getTags(), consulFilter(wire));
+            case EUREKA_VIP ->
+                new Question.EurekaVip(
+                        name(wire),
+                        wire.isSetVipKind()
+                                ? constant(Question.EurekaVip.Kind.class, "vipKind", wire.getVipKind())
+                                : Question.EurekaVip.Kind.EITHER);
             default -> throw new InvalidArgument("kind", "is unknown, or lacks its query: " + kind);
         };
+    }
+
+    private static Optional<ConsulFilter> consulFilter(LookupQuestion wire) {
+        if (!wire.isSetConsulFilter()) {
+            return wire.getKind().equals(CONSUL_NAME) ? Optional.of(ConsulFilter.NONE) : Optional.empty();
+        }
+        LookupConsulFilter filter = wire.getConsulFilter();
+        return Optional.of(new ConsulFilter(
+                constant(ConsulFilter.Document.class, "document", filter.getDocument()),
+                filter.getExpression(),
+                filter.getNodeMeta(),
+                filter.isPassing()));
     }
 
     private static Selector selector(LookupQuestion wire) {

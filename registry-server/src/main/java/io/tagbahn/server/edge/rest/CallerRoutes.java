@@ -77,6 +77,7 @@ final class CallerRoutes {
         json.writeBooleanField("watching", row.watching());
         json.writeBooleanField("unmet", row.unmet());
         json.writeBooleanField("interactive", row.interactive());
+        json.writeBooleanField("monitor", row.monitor());
         json.writeEndObject();
     }
 }

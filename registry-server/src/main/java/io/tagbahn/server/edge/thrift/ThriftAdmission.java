@@ -33,9 +33,8 @@ public final class ThriftAdmission implements AdmissionHook {
      * @throws Overloaded see {@link AdmissionController#admitted}
      */
     CallContext admitted(io.tagbahn.thrift.@Nullable CallContext wire, RpcCall call) {
-        return controller
-                .admitted(WireContext.fromWire(wire), call.arrivedNanos(), call.peer())
-                .withOrigin(Origin.of(Origin.Api.THRIFT, call.peer()));
+        CallContext context = controller.admitted(WireContext.fromWire(wire), call.arrivedNanos(), call.peer());
+        return context.background() ? context : context.withOrigin(Origin.of(Origin.Api.THRIFT, call.peer()));
     }
 
     /** Like {@link #admitted}, and adds the caller's address for the audit log. */

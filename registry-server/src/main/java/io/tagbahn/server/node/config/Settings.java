@@ -25,6 +25,7 @@ public final class Settings {
                     HealthSettings.ALL,
                     OntologySettings.ALL,
                     WatchSettings.ALL,
+                    CallerSettings.ALL,
                     LimitSettings.ALL,
                     AdmissionSettings.ALL,
                     RpcSettings.ALL,

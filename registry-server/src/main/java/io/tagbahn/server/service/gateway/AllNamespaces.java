@@ -143,7 +143,11 @@ public final class AllNamespaces {
         return reader.forEach(
                         registration -> {
                             guard.checkDeadline(deadlineNanos);
-                            analysis.add(registration.effective(), registration.tags(), registration.status());
+                            analysis.add(
+                                    registration.effective(),
+                                    registration.tags(),
+                                    registration.status(),
+                                    guard.callers().foreignView(registration));
                         },
                         executor,
                         deadlineNanos)

@@ -4,6 +4,7 @@ package io.tagbahn.server.service.gateway;
 import io.tagbahn.concurrent.Scheduler;
 import io.tagbahn.model.CallContext;
 import io.tagbahn.model.CallerKind;
+import io.tagbahn.model.CallerRow;
 import io.tagbahn.model.DegradedReason;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceSelector;
@@ -12,12 +13,15 @@ import io.tagbahn.model.Origin;
 import io.tagbahn.model.Overloaded;
 import io.tagbahn.model.RegistryException;
 import io.tagbahn.model.Signal;
+import io.tagbahn.semantics.Closure;
 import io.tagbahn.server.access.Principal;
 import io.tagbahn.server.callers.Asker;
 import io.tagbahn.server.callers.ClusterLookups;
 import io.tagbahn.server.callers.LookupLog;
 import io.tagbahn.server.callers.LookupSelection;
 import io.tagbahn.server.callers.Question;
+import io.tagbahn.server.callers.RecordedLookup;
+import io.tagbahn.server.callers.Replay;
 import io.tagbahn.server.callers.ServicesByAddress;
 import io.tagbahn.server.callers.cluster.ClusterRecord;
 import io.tagbahn.server.inference.MeaningSince;
@@ -29,10 +33,12 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.Semaphore;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -60,6 +66,8 @@ public final class CallerRecord {
     private final LongSupplier ticker;
     private final Semaphore listings = new Semaphore(LISTINGS_MAX);
     private volatile @Nullable ClusterRecord cluster;
+    private volatile Optional<ForeignApis> foreignApis = Optional.empty();
+    private volatile Set<String> monitors = Set.of();
 
     CallerRecord(LongSupplier clock, LongSupplier ticker, NodeData data) {
         this.ticker = ticker;
@@ -70,6 +78,21 @@ public final class CallerRecord {
     /** Returns this node's part, for the composition root. */
     public LookupLog local() {
         return lookups;
+    }
+
+    /** Sets how rows are interpreted. Call it before the node serves requests. */
+    public void configure(ForeignApis apis, List<String> monitorNames) {
+        foreignApis = Optional.of(apis);
+        monitors = Set.copyOf(monitorNames);
+    }
+
+    /** Returns true if a caller only observes instances, so that it blocks no change and raises no alert. */
+    boolean isMonitor(Asker asker) {
+        return asker.name().equals(CallerRow.PROMETHEUS) || (!monitors.isEmpty() && monitors.contains(asker.label()));
+    }
+
+    Replay.ForeignView foreignView(RegistrationView registration) {
+        return foreignApis.map(apis -> apis.view(registration)).orElse(Replay.ForeignView.ANY);
     }
 
     /**
@@ -88,13 +111,14 @@ public final class CallerRecord {
     <T> CompletionStage<T> lookUp(
             Principal caller,
             CallContext context,
-            Question question,
+            Question base,
             Supplier<CompletionStage<T>> lookup,
             Function<T, Stream<Instance>> found) {
         if (context.origin().isEmpty()) {
             return lookup.get();
         }
         Origin origin = context.origin().get();
+        Question question = origin.port().isEmpty() ? base : new Question.AtPort(base, origin.port());
         Asker asker = asker(caller, context, origin, MeaningSince.EVER);
         CompletionStage<T> result;
         try {
@@ -118,11 +142,13 @@ public final class CallerRecord {
             CallContext context,
             Question question,
             MeaningSince since,
+            boolean isFirst,
             Supplier<CompletionStage<T>> poll,
             Function<T, Stream<Instance>> found) {
-        Runnable end = context.origin()
-                .map(origin -> lookups.watching(asker(caller, context, origin, since), question, network(origin)))
-                .orElse(() -> {});
+        Optional<LookupLog.OpenPoll> open = context.origin()
+                .map(origin ->
+                        lookups.watching(asker(caller, context, origin, since), question, network(origin), isFirst));
+        Runnable end = () -> open.ifPresent(LookupLog.OpenPoll::end);
         CompletionStage<T> result;
         try {
             result = poll.get();
@@ -137,17 +163,20 @@ public final class CallerRecord {
             } else {
                 end.run();
             }
-            if (error == null) {
+            if (error == null && open.isPresent()) {
+                open.get().answered(() -> found.apply(value));
+            } else if (error == null) {
                 found(caller, context, question, () -> found.apply(value));
             }
         });
     }
 
-    /** Records a question whose result is either irrelevant or passed to {@link #found}. */
-    void asked(Principal caller, CallContext context, Question question) {
-        context.origin()
-                .ifPresent(origin ->
-                        lookups.asked(asker(caller, context, origin, MeaningSince.EVER), question, network(origin)));
+    /** Records a question whose result is either irrelevant or passed to {@link #found}. See {@link LookupLog#asked}. */
+    Runnable asked(Principal caller, CallContext context, Question question) {
+        return context.origin()
+                .map(origin ->
+                        lookups.asked(asker(caller, context, origin, MeaningSince.EVER), question, network(origin)))
+                .orElse(() -> {});
     }
 
     void found(Principal caller, CallContext context, Question question, Supplier<Stream<Instance>> found) {
@@ -210,11 +239,62 @@ public final class CallerRecord {
      * @param namespaces empty for all
      */
     CompletionStage<ClusterLookups> collect(Set<Namespace> namespaces, OptionalLong sinceMillis, long deadlineNanos) {
+        return collect(new LookupSelection(namespaces, sinceMillis), deadlineNanos);
+    }
+
+    /** Returns at least the rows that may find one of the instances, and those of whole listings. Never fails. */
+    CompletionStage<ClusterLookups> concerning(
+            Set<Namespace> namespaces,
+            OptionalLong sinceMillis,
+            List<RegistrationView> instances,
+            Closure closure,
+            long deadlineNanos) {
+        return concerning(
+                namespaces, sinceMillis, new ConcernedQuestions(instances, List.of(), closure), deadlineNanos);
+    }
+
+    /** Reads one row of each question, and then all rows of the questions that matter. */
+    CompletionStage<ClusterLookups> concerning(
+            Set<Namespace> namespaces, OptionalLong sinceMillis, ConcernedQuestions concerned, long deadlineNanos) {
+        // A node that hangs must leave time for the second round.
+        long halfwayNanos = deadlineNanos - (deadlineNanos - ticker.getAsLong()) / 2;
+        return collect(
+                        new LookupSelection(namespaces, sinceMillis, Optional.of(concerned.nameDigests()), true),
+                        halfwayNanos)
+                .thenComposeAsync(
+                        samples -> rowsLike(
+                                        concerned.among(samples.lookups(), this::foreignView),
+                                        namespaces,
+                                        sinceMillis,
+                                        deadlineNanos)
+                                .thenApply(rows -> withGapsOf(samples, rows)),
+                        ForkJoinPool.commonPool());
+    }
+
+    private static ClusterLookups withGapsOf(ClusterLookups samples, ClusterLookups rows) {
+        return new ClusterLookups(
+                rows.lookups(),
+                Math.max(samples.knownSinceMillis(), rows.knownSinceMillis()),
+                Stream.concat(samples.incomplete().stream(), rows.incomplete().stream())
+                        .distinct()
+                        .toList());
+    }
+
+    /** Returns at least the rows that have the question of one of the samples. */
+    CompletionStage<ClusterLookups> rowsLike(
+            List<RecordedLookup> samples, Set<Namespace> namespaces, OptionalLong sinceMillis, long deadlineNanos) {
+        Set<Integer> digests = samples.stream()
+                .map(row -> LookupSelection.digest(row.question()))
+                .collect(Collectors.toSet());
+        return collect(new LookupSelection(namespaces, sinceMillis, Optional.of(digests), false), deadlineNanos);
+    }
+
+    CompletionStage<ClusterLookups> collect(LookupSelection selection, long deadlineNanos) {
         ClusterRecord record = cluster;
         // A node starts the record before it serves its first request, so until then nobody has asked.
         return record == null
                 ? CompletableFuture.completedFuture(new ClusterLookups(List.of(), lookups.nowMillis(), List.of()))
-                : record.collect(new LookupSelection(namespaces, sinceMillis), deadlineNanos);
+                : record.collect(selection, deadlineNanos);
     }
 
     /** @throws Overloaded if too many listings are in progress */

@@ -12,14 +12,11 @@ import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.InvalidServiceName;
 import io.tagbahn.model.Iri;
 import io.tagbahn.model.Namespace;
-import io.tagbahn.model.NotReady;
 import io.tagbahn.model.Origin;
 import io.tagbahn.model.Scope;
 import io.tagbahn.model.Tag;
-import io.tagbahn.model.Where;
 import io.tagbahn.semantics.Closure;
 import io.tagbahn.semantics.Concepts;
-import io.tagbahn.server.access.Access;
 import io.tagbahn.server.access.Permissions;
 import io.tagbahn.server.access.Principal;
 import io.tagbahn.server.callers.Asker;
@@ -30,11 +27,11 @@ import io.tagbahn.server.callers.RecordedLookup;
 import io.tagbahn.server.callers.Replay;
 import io.tagbahn.server.callers.Replay.Group;
 import io.tagbahn.server.callers.Replay.Standing;
-import io.tagbahn.server.callers.ServicesByAddress;
 import io.tagbahn.server.inference.MeaningSince;
+import io.tagbahn.server.service.gateway.CallerReplay.Asked;
+import io.tagbahn.server.service.gateway.CallerReplay.Topic;
 import io.tagbahn.server.store.Utf8;
 import java.util.ArrayList;
-import java.util.BitSet;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -57,10 +54,8 @@ final class CallerReport {
     /** Stands for a caller whose name would tell the reader of a service or a namespace that it may not read. */
     private static final String HIDDEN = "(hidden)";
 
-    private static final Principal UNLIMITED = Access.open().caller(Optional.empty());
     private static final Set<Standing> AVAILABLE = Set.of(Standing.AVAILABLE, Standing.LEAVING);
     private static final Set<Standing> STAYING = Set.of(Standing.AVAILABLE);
-    private static final Set<Standing> ALL = Set.of(Standing.values());
 
     /** The encoded size of a row or a name, without its text. */
     private static final int ROW_BYTES = 256;
@@ -69,22 +64,23 @@ final class CallerReport {
 
     private static final int UNCERTAIN_SHOWN_MAX = 5;
 
-    /** A question with the namespaces that may answer it, in order. */
-    private record Topic(Question question, List<Namespace> namespaces) {}
-
-    private record Asked(Topic topic, String tokenId, MeaningSince since) {}
-
     /**
      * What the reader is shown of a question's result.
      *
+     * @param unmet whether the question has had instances and has none now, whether or not a caller misses them
      * @param isUncertain whether the question's filter decides if its caller keeps an instance after the planned change
      */
     private record Answer(
             String query, Set<String> services, Set<String> unavailable, boolean unmet, boolean isUncertain) {}
 
-    private record RowKey(String caller, String query, Origin.Api api, Namespace namespace, boolean interactive) {}
+    private record RowKey(
+            String caller, String query, Origin.Api api, Namespace namespace, boolean interactive, boolean monitor) {}
 
     private record Line(RowKey key, Answer answer, RecordedLookup lookup) {
+
+        boolean isUnmet() {
+            return answer.unmet() && !key.monitor() && lookup.showsDemand();
+        }
 
         Line merge(Line other) {
             Answer both = answer.equals(other.answer)
@@ -106,13 +102,13 @@ final class CallerReport {
     private final Closure closure;
     private final Optional<Iri> concept;
     private final Set<InstanceId> without;
-    private final Map<Namespace, ServicesByAddress> addresses = new HashMap<>();
+
     private final Map<Topic, Set<String>> lastFound = new HashMap<>();
     private final IdentityHashMap<Group, Boolean> visible = new IdentityHashMap<>();
     private final IdentityHashMap<Group, Boolean> offering = new IdentityHashMap<>();
 
     private ClusterLookups recorded = new ClusterLookups(List.of(), 0, List.of());
-    private Replay replay = new Replay(List.of());
+    private CallerReplay replay;
 
     /** @throws InvalidArgument if the query's concept is ambiguous, or is neither known nor removed */
     CallerReport(RequestGuard guard, Principal reader, CallersQuery query, long bytesMax) {
@@ -121,6 +117,7 @@ final class CallerReport {
         this.query = query;
         this.bytesMax = bytesMax;
         this.closure = guard.closure();
+        this.replay = new CallerReplay(guard, List.of());
         this.without = Set.copyOf(query.without());
         try {
             this.concept = query.concept()
@@ -133,30 +130,46 @@ final class CallerReport {
 
     /** Takes the rows, and returns the namespaces whose registrations it needs. */
     Set<Namespace> begin(ClusterLookups lookups) {
-        recorded = lookups;
-        for (RecordedLookup lookup : lookups.lookups()) {
-            lastFound.merge(topic(lookup), Set.copyOf(lookup.lastFound()), CallerReport::union);
-        }
-        replay = new Replay(lastFound.keySet().stream().map(Topic::question).toList());
-        return lastFound.keySet().stream()
-                .flatMap(topic -> topic.namespaces().stream())
-                .collect(Collectors.toSet());
+        replay = new CallerReplay(guard, lookups.lookups());
+        take(lookups);
+        return replay.namespaces();
     }
 
-    private Topic topic(RecordedLookup lookup) {
-        Asker asker = lookup.asker();
-        List<Namespace> namespaces = new ArrayList<>(List.of(asker.namespace()));
-        if (asker.fallback() && !(lookup.question() instanceof Question.Everything)) {
-            namespaces.addAll(guard.namespaces().fallback(asker.namespace()));
+    private void take(ClusterLookups lookups) {
+        recorded = lookups;
+        for (RecordedLookup lookup : lookups.lookups()) {
+            lastFound.merge(replay.topic(lookup), Set.copyOf(lookup.lastFound()), CallerReport::union);
         }
-        return new Topic(lookup.question(), namespaces);
+    }
+
+    /** Returns the rows whose question may find nothing for some caller. */
+    List<RecordedLookup> unanswered(Runnable checkDeadline) {
+        List<RecordedLookup> unanswered = new ArrayList<>();
+        for (RecordedLookup row : recorded.lookups()) {
+            checkDeadline.run();
+            if (!(row.question() instanceof Question.Everything)
+                    && Stream.of(MeaningSince.NOW, row.asker().since())
+                            .anyMatch(since -> replay.called(
+                                            new Asked(replay.topic(row), Optional.empty(), since, false), AVAILABLE)
+                                    .isEmpty())) {
+                unanswered.add(row);
+            }
+        }
+        return unanswered;
+    }
+
+    /** Replaces the samples with which the report began by further rows of their questions. */
+    void expand(List<RecordedLookup> rows) {
+        take(new ClusterLookups(
+                rows.stream()
+                        .filter(row -> lastFound.containsKey(replay.topic(row)))
+                        .toList(),
+                recorded.knownSinceMillis(),
+                recorded.incomplete()));
     }
 
     void add(RegistrationView registration) {
-        Instance instance = registration.effective();
-        addresses
-                .computeIfAbsent(instance.namespace(), first -> new ServicesByAddress())
-                .add(instance);
+        Instance instance = registration.instance();
         Standing standing = Standing.UNAVAILABLE;
         if (registration.status() == InstanceStatus.UP) {
             boolean isLeaving = without.contains(instance.id())
@@ -164,33 +177,30 @@ final class CallerReport {
                     && guard.visibility(reader).visible(registration).isPresent();
             standing = isLeaving ? Standing.LEAVING : Standing.AVAILABLE;
         }
-        replay.add(instance, registration.tags(), standing);
+        replay.add(registration, standing);
     }
 
     /** @param scanned the worst reason of the scans */
     CallerList finish(DegradedReason scanned, Runnable checkDeadline) {
-        long nowMillis = guard.epochMillis();
+
         Map<Asked, Optional<Answer>> answers = new HashMap<>();
         Map<RowKey, Line> lines = new HashMap<>();
         Set<String> uncertain = new TreeSet<>();
-        ServicesByAddress none = new ServicesByAddress();
+
         for (RecordedLookup lookup : recorded.lookups()) {
             checkDeadline.run();
-            MeaningSince since = lookup.watching() ? lookup.asker().since() : MeaningSince.NOW;
-            answers.computeIfAbsent(new Asked(topic(lookup), lookup.asker().tokenId(), since), this::answer)
-                    .ifPresent(answer -> {
-                        Asker asker = addresses
-                                .getOrDefault(lookup.asker().namespace(), none)
-                                .named(lookup, nowMillis)
-                                .asker();
-                        RowKey key = key(asker, answer.query());
-                        if (!answer.isUncertain()) {
-                            lines.merge(key, new Line(key, answer, lookup), Line::merge);
-                        } else if (!key.interactive()) {
-                            uncertain.add(key.caller());
-                        }
-                    });
+            answers.computeIfAbsent(replay.asked(lookup), this::answer).ifPresent(answer -> {
+                RowKey key = key(replay.asker(lookup), answer.query());
+                if (!answer.isUncertain()) {
+                    lines.merge(key, new Line(key, answer, lookup), Line::merge);
+                } else if (!key.interactive() && !key.monitor()) {
+                    uncertain.add(key.caller());
+                }
+            });
         }
+        lines.values()
+                .removeIf(line -> (query.unmet() && !line.isUnmet())
+                        || line.lookup().lastSeenMillis() < query.sinceMillis().orElse(0));
         List<CallerRow> rows = firstRows(lines.values());
         List<String> incomplete = new ArrayList<>(recorded.incomplete());
         if (scanned == DegradedReason.INCOMPLETE) {
@@ -216,10 +226,22 @@ final class CallerReport {
     private RowKey key(Asker asker, String text) {
         Principal there = reader.in(asker.namespace());
         if (!there.has(Scope.READ)) {
-            return new RowKey(HIDDEN, text, asker.api(), reader.namespace(), asker.interactive());
+            return new RowKey(
+                    HIDDEN,
+                    text,
+                    asker.api(),
+                    reader.namespace(),
+                    asker.interactive(),
+                    guard.callers().isMonitor(asker));
         }
         String name = asker.isInferred() && !showsService(there, asker.name()) ? HIDDEN : asker.label();
-        return new RowKey(name, text, asker.api(), asker.namespace(), asker.interactive());
+        return new RowKey(
+                name,
+                text,
+                asker.api(),
+                asker.namespace(),
+                asker.interactive(),
+                guard.callers().isMonitor(asker));
     }
 
     /** The oldest rows that concern a service go first, so that a flood does not push them beyond the limit. */
@@ -265,8 +287,9 @@ final class CallerReport {
                 answer.services().size() + answer.unavailable().size() - services.size() - unavailable.size(),
                 line.lookup().lastSeenMillis(),
                 line.lookup().watching(),
-                answer.unmet(),
-                line.key().interactive());
+                line.isUnmet(),
+                line.key().interactive(),
+                line.key().monitor());
     }
 
     /** Shortens a sorted set, but keeps the service that the reader has asked about. */
@@ -285,25 +308,23 @@ final class CallerReport {
     private Optional<Answer> answer(Asked asked) {
         Topic topic = asked.topic();
         Question question = topic.question();
-        // The rows of a token that has ended still say what its holder depends on.
-        Principal holder = guard.access().byId(asked.tokenId()).orElse(UNLIMITED);
-        BitSet result = find(asked, holder, AVAILABLE);
-        List<Group> returned = groups(result);
+        List<Group> returned = replay.returned(asked, AVAILABLE);
+        List<Group> found = replay.called(asked, AVAILABLE);
         boolean keepsInstance = false;
         if (!without.isEmpty()) {
             if (question instanceof Question.Everything
-                    || returned.stream().noneMatch(group -> group.standing() == Standing.LEAVING)) {
+                    || found.stream().noneMatch(group -> group.standing() == Standing.LEAVING)) {
                 return Optional.empty();
             }
-            keepsInstance = !called(question, find(asked, holder, STAYING)).isEmpty();
+            keepsInstance = !replay.called(asked, STAYING).isEmpty();
         }
         if (keepsInstance && !question.hasUnrecordedFilter()) {
             return Optional.empty();
         }
-        List<Group> found = called(question, result);
+
         List<Group> matched = new ArrayList<>(returned);
         for (Namespace namespace : topic.namespaces()) {
-            matched.addAll(groups(matches(asked, namespace, holder, ALL)));
+            matched.addAll(replay.matched(asked, namespace));
             if (!returned.isEmpty() && returned.get(0).namespace().equals(namespace)) {
                 break;
             }
@@ -313,49 +334,11 @@ final class CallerReport {
         boolean unmet = found.isEmpty()
                 && !(question instanceof Question.Everything)
                 && !(before.isEmpty() && matched.isEmpty())
-                && called(question, find(asked, UNLIMITED, AVAILABLE)).isEmpty();
+                && replay.called(asked.unlimited(), AVAILABLE).isEmpty();
         if (query.unmet() && !unmet) {
             return Optional.empty();
         }
         return shown(topic, found, matched, unmet, keepsInstance);
-    }
-
-    private List<Group> groups(BitSet result) {
-        return result.stream().mapToObj(replay::group).toList();
-    }
-
-    /** Returns the groups of a result that get calls. */
-    private List<Group> called(Question question, BitSet result) {
-        Where where = question.selector().where();
-        return result.stream()
-                .filter(group -> replay.getsCalls(group, where))
-                .mapToObj(replay::group)
-                .toList();
-    }
-
-    /**
-     * Returns what a lookup returns. An instance of weight 0 is part of that, so it keeps the lookup from its fallback. A filter that is not
-     * recorded may pass over any namespace, so all of them count.
-     */
-    private BitSet find(Asked asked, Principal holder, Set<Standing> standings) {
-        BitSet found = new BitSet();
-        for (Namespace namespace : asked.topic().namespaces()) {
-            found.or(matches(asked, namespace, holder, standings));
-            if (!found.isEmpty() && !asked.topic().question().hasUnrecordedFilter()) {
-                break;
-            }
-        }
-        return found;
-    }
-
-    private BitSet matches(Asked asked, Namespace namespace, Principal holder, Set<Standing> standings) {
-        Topic topic = asked.topic();
-        Principal asking = holder.in(topic.namespaces().get(0)).inFallback(namespace);
-        try {
-            return replay.matches(topic.question(), asked.since(), namespace, closure, asking, standings);
-        } catch (InvalidArgument | InvalidServiceName | NotReady e) {
-            return new BitSet(); // the lookup fails too
-        }
     }
 
     // ------------------------------------------------------------ what the reader sees
@@ -392,7 +375,7 @@ final class CallerReport {
                 .map(service -> concerned.contains(service)
                         || (isOwn
                                 && (question instanceof Question.Everything
-                                        || (showsTerm.test(service) && namesService(question, service)))))
+                                        || (showsTerm.test(service) && namesService(question.base(), service)))))
                 .orElse(true);
         return isVisible
                         && isOfService

@@ -5,12 +5,20 @@ import io.tagbahn.model.CallerList;
 import io.tagbahn.model.CallerRow;
 import io.tagbahn.model.CallersQuery;
 import io.tagbahn.model.DegradedReason;
+import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InstanceSelector;
+import io.tagbahn.model.InvalidArgument;
+import io.tagbahn.model.InvalidServiceName;
 import io.tagbahn.model.Namespace;
 import io.tagbahn.model.NamespaceInfo;
+import io.tagbahn.model.ServiceName;
 import io.tagbahn.server.access.Access;
 import io.tagbahn.server.access.Principal;
+import io.tagbahn.server.callers.ClusterLookups;
+import io.tagbahn.server.callers.LookupSelection;
+import io.tagbahn.server.callers.RecordedLookup;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -20,6 +28,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ForkJoinPool;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 
 /** The part of a {@link Gateway} that reads the record of lookups and watches. */
@@ -86,26 +96,96 @@ public final class Callers {
             return CompletableFuture.completedFuture(new CallerList(
                     List.of(), 0, guard.epochMillis(), List.of("Callers are listed only to requests with a token.")));
         }
-        long nowNanos = guard.nanoTime();
-        return guard.callers()
-                .collect(
-                        asking,
-                        query.sinceMillis(),
-                        nowNanos + Math.min(patience.toNanos(), (deadlineNanos - nowNanos) / 2))
+        Runnable checkDeadline = () -> guard.checkDeadline(deadlineNanos);
+        LongSupplier rowsDeadline = () -> {
+            long nowNanos = guard.nanoTime();
+            return nowNanos + Math.min(patience.toNanos(), (deadlineNanos - nowNanos) / 2);
+        };
+        Scans scans = new Scans(executor, deadlineNanos);
+        return firstRows(asking, query, scans, rowsDeadline)
                 .thenComposeAsync(
-                        recorded -> {
-                            CompletionStage<DegradedReason> scans =
-                                    CompletableFuture.completedFuture(DegradedReason.NONE);
-                            for (Namespace namespace : report.begin(recorded)) {
-                                scans = scans.thenCompose(before -> RegistrationReader.of(
-                                                guard.data()::cluster, namespace, InstanceSelector.ALL)
-                                        .forEach(report::add, executor, deadlineNanos)
-                                        .thenApply(before::worst));
-                            }
-                            return scans.thenApplyAsync(
-                                    reason -> report.finish(reason, () -> guard.checkDeadline(deadlineNanos)),
-                                    executor);
-                        },
-                        executor);
+                        recorded -> scans.read(report.begin(recorded), InstanceSelector.ALL, report::add), executor)
+                .thenComposeAsync(
+                        scanned -> query.unmet()
+                                ? allRowsLike(report.unanswered(checkDeadline), asking, rowsDeadline)
+                                        .thenAcceptAsync(report::expand, executor)
+                                : CompletableFuture.<Void>completedFuture(null),
+                        executor)
+                .thenApplyAsync(done -> report.finish(scans.reason, checkDeadline), executor);
+    }
+
+    /** Reads the rows that a query may select. For unmet callers, one row of each question tells which others are needed. */
+    private CompletionStage<ClusterLookups> firstRows(
+            Set<Namespace> asking, CallersQuery query, Scans scans, LongSupplier deadlineNanos) {
+        CallerRecord record = guard.callers();
+        if (query.unmet() || (query.service().isEmpty() && query.without().isEmpty())) {
+            return record.collect(
+                    new LookupSelection(asking, query.sinceMillis(), Optional.empty(), query.unmet()),
+                    deadlineNanos.getAsLong());
+        }
+        Set<Namespace> answering = new HashSet<>(guard.namespaces().fallback(caller.namespace()));
+        answering.add(caller.namespace());
+        Set<InstanceId> without = new HashSet<>(query.without());
+        List<RegistrationView> instances = new ArrayList<>();
+        Consumer<RegistrationView> select = each -> {
+            if (query.service()
+                    .map(each.instance().serviceName().value()::equals)
+                    .orElseGet(() -> without.contains(each.instance().id()))) {
+                instances.add(each);
+            }
+        };
+        return scans.read(answering, selector(query), select)
+                .thenComposeAsync(
+                        done -> record.concerning(
+                                asking,
+                                query.sinceMillis(),
+                                new ConcernedQuestions(
+                                        instances, query.service().stream().toList(), guard.closure()),
+                                deadlineNanos.getAsLong()),
+                        scans.executor);
+    }
+
+    private static InstanceSelector selector(CallersQuery query) {
+        try {
+            return query.service()
+                    .map(ServiceName::new)
+                    .map(InstanceSelector::of)
+                    .orElse(InstanceSelector.ALL);
+        } catch (InvalidArgument | InvalidServiceName e) {
+            return InstanceSelector.ALL; // no service has that name, but callers may ask for it
+        }
+    }
+
+    /** Includes old rows, because a caller may have found its instances long ago through another node. */
+    private CompletionStage<List<RecordedLookup>> allRowsLike(
+            List<RecordedLookup> samples, Set<Namespace> asking, LongSupplier deadlineNanos) {
+        return samples.isEmpty()
+                ? CompletableFuture.completedFuture(List.of())
+                : guard.callers()
+                        .rowsLike(samples, asking, OptionalLong.empty(), deadlineNanos.getAsLong())
+                        .thenApply(ClusterLookups::lookups);
+    }
+
+    /** The reads of registrations for one listing, which run one at a time. */
+    private final class Scans {
+        final Executor executor;
+        final long deadlineNanos;
+        DegradedReason reason = DegradedReason.NONE;
+
+        Scans(Executor executor, long deadlineNanos) {
+            this.executor = executor;
+            this.deadlineNanos = deadlineNanos;
+        }
+
+        CompletionStage<Void> read(
+                Set<Namespace> namespaces, InstanceSelector selector, Consumer<RegistrationView> visitor) {
+            CompletionStage<Void> all = CompletableFuture.completedFuture(null);
+            for (Namespace namespace : namespaces) {
+                all = all.thenCompose(before -> RegistrationReader.of(guard.data()::cluster, namespace, selector)
+                                .forEach(visitor, executor, deadlineNanos))
+                        .thenAccept(scanned -> reason = reason.worst(scanned));
+            }
+            return all;
+        }
     }
 }

@@ -145,7 +145,7 @@ public final class RegistryMirror implements AutoCloseable {
                 });
     }
 
-    private static MirroredInstance withConcepts(RegistrationView view, Closure closure) {
+    static MirroredInstance withConcepts(RegistrationView view, Closure closure) {
         return new MirroredInstance(
                 view,
                 closure.concepts()
@@ -275,12 +275,12 @@ public final class RegistryMirror implements AutoCloseable {
         /** Like {@link #lookUp}, for a long poll. */
         public <T> CompletionStage<T> watch(
                 Question question, Supplier<CompletionStage<T>> poll, Function<T, Stream<Instance>> found) {
-            return guard.callers().watch(caller, context, question, MeaningSince.EVER, poll, found);
+            return guard.callers().watch(caller, context, question, MeaningSince.EVER, false, poll, found);
         }
 
-        /** Records a lookup whose response may come from a cache. Whoever fills the cache passes the result to {@link #found}. */
-        public void asked(Question question) {
-            guard.callers().asked(caller, context, question);
+        /** Records a lookup whose response may come from a cache. Whoever fills the cache passes the result to {@link #found}. Run the returned task after that. */
+        public Runnable asked(Question question) {
+            return guard.callers().asked(caller, context, question);
         }
 
         public void found(Question question, Supplier<Stream<Instance>> available) {

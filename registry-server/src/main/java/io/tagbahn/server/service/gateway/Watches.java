@@ -121,6 +121,7 @@ public final class Watches {
                         context,
                         question(target),
                         target.terms().isEmpty() ? MeaningSince.EVER : target.since(),
+                        poll.token().isEmpty(),
                         () -> poll(target, poll),
                         update -> update.answer().stream().flatMap(WatchAnswer::instances));
     }
@@ -172,6 +173,7 @@ public final class Watches {
                         context,
                         Question.Everything.WITH_CONCEPTS,
                         MeaningSince.EVER,
+                        poll.token().isEmpty(),
                         () -> catalog(Optional.of(caller.namespace()), limit, limits, poll),
                         page -> Stream.empty());
     }

@@ -12,7 +12,9 @@ import io.tagbahn.model.Tag;
 import io.tagbahn.model.Where;
 import io.tagbahn.semantics.MatchQuery;
 import io.tagbahn.server.callers.Asker;
+import io.tagbahn.server.callers.ConsulFilter;
 import io.tagbahn.server.callers.Ledger;
+import io.tagbahn.server.callers.LookupOutcome;
 import io.tagbahn.server.callers.LookupPage;
 import io.tagbahn.server.callers.Question;
 import io.tagbahn.server.callers.RecordedLookup;
@@ -21,6 +23,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Random;
 import java.util.stream.Stream;
@@ -63,11 +66,29 @@ final class WireLookupsTest {
                                 .substitutes(true)
                                 .build()),
                         new Question.DnsLabel("payment"),
-                        new Question.ConsulName("cards", List.of("any <text"), false),
-                        new Question.ConsulName("cards", List.of(), true),
-                        new Question.EurekaVip("cards"))
+                        new Question.ConsulName("cards", List.of("any <text"), Optional.of(ConsulFilter.NONE)),
+                        new Question.ConsulName("cards", List.of(), Optional.empty()),
+                        new Question.ConsulName(
+                                "cards",
+                                List.of(),
+                                Optional.of(new ConsulFilter(
+                                        ConsulFilter.Document.CATALOG,
+                                        "ServicePort == 80",
+                                        List.of("zone:eu-1"),
+                                        true))),
+                        new Question.AtPort(new Question.DnsLabel("payment"), "grpc"),
+                        new Question.EurekaVip("cards", Question.EurekaVip.Kind.SECURE),
+                        new Question.EurekaVip("cards", Question.EurekaVip.Kind.EITHER))
                 .flatMap(question -> Stream.of(named, nameless)
-                        .map(asker -> new RecordedLookup(asker, question, 7, 1, 2, true, List.of("cards"))))
+                        .map(asker -> new RecordedLookup(
+                                asker,
+                                question,
+                                7,
+                                1,
+                                2,
+                                true,
+                                List.of("cards"),
+                                asker.isInferred() ? LookupOutcome.LOST : LookupOutcome.UNKNOWN)))
                 .toList();
         Ledger ledger =
                 new Ledger(1, List.of(new Ledger.Part("a", 1, Ledger.State.CRASHED, 2)), Map.of(Namespace.DEFAULT, 3L));

@@ -1,0 +1,190 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.server.service.gateway;
+
+import io.tagbahn.model.ImportMetadata;
+import io.tagbahn.model.Instance;
+import io.tagbahn.model.InvalidArgument;
+import io.tagbahn.model.InvalidServiceName;
+import io.tagbahn.model.Namespace;
+import io.tagbahn.model.NotReady;
+import io.tagbahn.model.Origin;
+import io.tagbahn.semantics.Closure;
+import io.tagbahn.server.access.Access;
+import io.tagbahn.server.access.Principal;
+import io.tagbahn.server.callers.Asker;
+import io.tagbahn.server.callers.Question;
+import io.tagbahn.server.callers.RecordedLookup;
+import io.tagbahn.server.callers.Replay;
+import io.tagbahn.server.callers.Replay.Group;
+import io.tagbahn.server.callers.Replay.Standing;
+import io.tagbahn.server.callers.ServicesByAddress;
+import io.tagbahn.server.inference.MeaningSince;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.IntStream;
+
+/**
+ * Asks recorded questions again as their callers would: with their tokens, filters and fallback lists. Add the registrations of all
+ * {@link #namespaces} first. Not thread-safe.
+ */
+final class CallerReplay {
+
+    static final Principal UNLIMITED = Access.open().caller(Optional.empty());
+    static final Set<Standing> ALL = Set.of(Standing.values());
+
+    /** A question with the namespaces that may answer it, in order. */
+    record Topic(Question question, List<Namespace> namespaces) {}
+
+    /**
+     * All that a row's result depends on.
+     *
+     * @param tokenId empty for no limits
+     * @param hidesUncalled whether the API treats an instance that cannot be called as unavailable, so that the lookup falls back
+     */
+    record Asked(Topic topic, Optional<String> tokenId, MeaningSince since, boolean hidesUncalled) {
+        Asked unlimited() {
+            return new Asked(topic, Optional.empty(), since, hidesUncalled);
+        }
+    }
+
+    private record Request(Asked asked, Set<Standing> standings) {}
+
+    private record Result(List<Group> returned, List<Group> called) {}
+
+    private final RequestGuard guard;
+    private final Closure closure;
+    private final Replay replay;
+    private final Set<Namespace> namespaces = new HashSet<>();
+    private final Map<Namespace, ServicesByAddress> addresses = new HashMap<>();
+    private final Map<Request, Result> results = new HashMap<>();
+
+    /** @param rows at least one for each question that will be asked */
+    CallerReplay(RequestGuard guard, List<RecordedLookup> rows) {
+        this.guard = guard;
+        this.closure = guard.closure();
+        this.replay = new Replay(rows.stream().map(RecordedLookup::question).toList());
+        rows.forEach(row -> namespaces.addAll(topic(row).namespaces()));
+    }
+
+    Set<Namespace> namespaces() {
+        return Set.copyOf(namespaces);
+    }
+
+    void add(RegistrationView registration, Standing standing) {
+        Instance instance = registration.effective();
+        addresses
+                .computeIfAbsent(instance.namespace(), first -> new ServicesByAddress())
+                .add(instance);
+        replay.add(instance, registration.tags(), standing, guard.callers().foreignView(registration));
+    }
+
+    /** Returns a row's caller. One without a name gets that of the service at its address. */
+    Asker asker(RecordedLookup row) {
+        ServicesByAddress services = addresses.get(row.asker().namespace());
+        return (services == null ? row : services.named(row, guard.epochMillis())).asker();
+    }
+
+    Topic topic(RecordedLookup row) {
+        Asker asker = row.asker();
+        List<Namespace> order = new ArrayList<>(List.of(asker.namespace()));
+        if (asker.fallback() && !(row.question() instanceof Question.Everything)) {
+            order.addAll(guard.namespaces().fallback(asker.namespace()));
+        }
+        return new Topic(row.question(), order);
+    }
+
+    Asked asked(RecordedLookup row) {
+        return new Asked(
+                topic(row),
+                Optional.of(row.asker().tokenId()),
+                row.watching() ? row.asker().since() : MeaningSince.NOW,
+                row.asker().api() == Origin.Api.EUREKA || row.question().base() instanceof Question.ConsulName);
+    }
+
+    /** Returns the groups that would get a row's calls if only the instances of these standings were available. */
+    List<Group> called(RecordedLookup row, Set<Standing> standings) {
+        return called(asked(row), standings);
+    }
+
+    List<Group> called(Asked asked, Set<Standing> standings) {
+        return results.computeIfAbsent(new Request(asked, standings), this::lookUp)
+                .called();
+    }
+
+    /** Like {@link #called}, and includes the instances that have weight 0 or lack the wanted port. */
+    List<Group> returned(RecordedLookup row, Set<Standing> standings) {
+        return returned(asked(row), standings);
+    }
+
+    List<Group> returned(Asked asked, Set<Standing> standings) {
+        return results.computeIfAbsent(new Request(asked, standings), this::lookUp)
+                .returned();
+    }
+
+    /** Returns the groups of any standing that a question matches in one namespace. */
+    List<Group> matched(Asked asked, Namespace namespace) {
+        return groups(matches(asked, namespace, ALL).stream());
+    }
+
+    /** Follows the fallback list. A filter that is not recorded may pass over any namespace, so all of them count. */
+    private Result lookUp(Request request) {
+        Asked asked = request.asked();
+        Question question = asked.topic().question();
+        BitSet found = new BitSet();
+        boolean hasAnswer = false;
+        for (Namespace namespace : asked.topic().namespaces()) {
+            BitSet here = matches(asked, namespace, request.standings());
+            int[] available = here.stream()
+                    .filter(group -> !asked.hidesUncalled() || getsCalls(asked, group))
+                    .toArray();
+            if (question.hasUnrecordedFilter()) {
+                found.or(here);
+            } else if (IntStream.of(available)
+                    .anyMatch(group ->
+                            !ImportMetadata.isUnconfirmed(replay.proxy(group).instance()))) {
+                found = here;
+                break;
+            } else if (found.isEmpty() || (!hasAnswer && available.length > 0)) {
+                found = here;
+                hasAnswer = available.length > 0;
+            }
+        }
+        return new Result(groups(found.stream()), groups(found.stream().filter(group -> getsCalls(asked, group))));
+    }
+
+    private boolean getsCalls(Asked asked, int group) {
+        return replay.getsCalls(
+                group,
+                asked.topic().question(),
+                closure,
+                holder(asked, replay.group(group).namespace()));
+    }
+
+    private List<Group> groups(IntStream numbers) {
+        return numbers.mapToObj(replay::group).toList();
+    }
+
+    private BitSet matches(Asked asked, Namespace namespace, Set<Standing> standings) {
+        try {
+            return replay.matches(
+                    asked.topic().question(), asked.since(), namespace, closure, holder(asked, namespace), standings);
+        } catch (InvalidArgument | InvalidServiceName | NotReady e) {
+            return new BitSet(); // the lookup fails too
+        }
+    }
+
+    /** The rows of a token that has ended still say what its holder depends on. */
+    private Principal holder(Asked asked, Namespace namespace) {
+        return asked.tokenId()
+                .flatMap(guard.access()::byId)
+                .orElse(UNLIMITED)
+                .in(asked.topic().namespaces().get(0))
+                .inFallback(namespace);
+    }
+}

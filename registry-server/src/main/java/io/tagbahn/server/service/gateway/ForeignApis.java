@@ -1,0 +1,66 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.server.service.gateway;
+
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
+import io.tagbahn.semantics.Closure;
+import io.tagbahn.server.access.Principal;
+import io.tagbahn.server.callers.Question;
+import io.tagbahn.server.callers.Replay;
+import java.util.List;
+import java.util.function.Predicate;
+
+/** Replays recorded questions with the code that answers them in the APIs of other registries. Thread-safe. */
+public final class ForeignApis {
+
+    private static final int PARSED_MAX = 64;
+
+    /** Tells which instances the questions of one API select. */
+    public interface Rules {
+        /** Returns the start of the API's own metadata keys. */
+        String metadataPrefix();
+
+        /**
+         * Returns a test of the instances that have the question's name. It accepts those that are unavailable too.
+         *
+         * @throws io.tagbahn.model.InvalidArgument if the API rejects the question
+         */
+        Predicate<MirroredInstance> selection(Question question);
+
+        /** Returns the names that an instance has given itself in this API. */
+        default List<String> aliases(RegistrationView registration) {
+            return List.of();
+        }
+    }
+
+    private final Rules consul;
+    private final Rules eureka;
+    private final Cache<Question, Predicate<MirroredInstance>> parsed = Caffeine.newBuilder()
+            .maximumSize(PARSED_MAX)
+            .executor(Runnable::run)
+            .build();
+
+    public ForeignApis(Rules consul, Rules eureka) {
+        this.consul = consul;
+        this.eureka = eureka;
+    }
+
+    Replay.ForeignView view(RegistrationView registration) {
+        return new Replay.ForeignView() {
+            @Override
+            public boolean answers(Question question, Closure closure, Principal caller) {
+                Rules rules = question instanceof Question.EurekaVip ? eureka : consul;
+                return new TokenVisibility(caller, () -> closure)
+                        .visible(registration, key -> key.startsWith(rules.metadataPrefix()))
+                        .map(visible -> RegistryMirror.withConcepts(visible, closure))
+                        .filter(parsed.get(question, rules::selection))
+                        .isPresent();
+            }
+
+            @Override
+            public List<String> vips() {
+                return eureka.aliases(registration);
+            }
+        };
+    }
+}
