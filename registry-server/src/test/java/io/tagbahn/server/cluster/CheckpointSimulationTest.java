@@ -351,12 +351,13 @@ class CheckpointSimulationTest {
         cluster.run(SAVED);
         killAll();
         cluster.startAll(5);
-        register("first-client", HOUR);
+        LeaseRef other = register("first-client", HOUR, "other");
         cluster.run(RECOVERY);
         cluster.start(5);
         awaitReady(6);
 
         Stream.of(tags).forEach(tag -> assertEverywhere(tag, DegradedReason.EXPIRY_PAUSED, lease));
+        assertEverywhere("other", DegradedReason.NONE, List.of(other));
 
         deregister(lease.get(0));
         cluster.run(SAVED);

@@ -144,7 +144,7 @@ class FailingDiskTest {
     }
 
     @Test
-    void nodeThatCannotActivateAChangeRefusesConceptsAndIsNotReady() {
+    void nodeThatCannotActivateItsFirstOntologyRefusesConceptsAndStaysReady() {
         try (TestingCluster cluster = new TestingCluster(folder, 2, Map.of())) {
             cluster.start("a");
             cluster.begin("b", Map.of("ontology.document-bytes", "1024"));
@@ -157,7 +157,8 @@ class FailingDiskTest {
             TestingWeb web = new TestingWeb(cluster.node("b").httpAddress().orElseThrow());
             String query = "/v1/matches?concept=urn:Product";
             assertThat(web.get(query).problem()).isEqualTo("not-ready");
-            assertThat(web.get("/health/ready").status()).isEqualTo(503);
+            assertThat(web.get("/health/ready").status()).isEqualTo(200);
+            assertThat(web.get("/metrics").response().body()).contains("tagbahn_degraded{cause=\"late_ontology\"} 1");
             assertThat(web.get("/v1/services/books/instances").status()).isEqualTo(200);
 
             cluster.at("a").putOntology(SHOP, BOOK_IS_A_PRODUCT);

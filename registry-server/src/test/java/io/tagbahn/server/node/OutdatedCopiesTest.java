@@ -32,6 +32,7 @@ final class OutdatedCopiesTest {
 
     private final GossipingNodes nodes;
     private final String operator;
+    private String accessMode = "tokens";
 
     OutdatedCopiesTest(@TempDir Path folder) throws IOException {
         Token.Created first = Token.bootstrap(Optional.empty(), Instant.now(), new SecureRandom());
@@ -48,7 +49,7 @@ final class OutdatedCopiesTest {
     private TestingWeb start(String id, String... seeds) {
         Map<String, String> settings = new HashMap<>(TestingConsul.SETTINGS);
         settings.putAll(
-                Map.of("access.mode", "tokens", "cluster.plain", "true", "cluster.seeds", String.join(",", seeds)));
+                Map.of("access.mode", accessMode, "cluster.plain", "true", "cluster.seeds", String.join(",", seeds)));
         return new TestingWeb(
                 nodes.start(id, "127.0.0.1:0", settings).httpAddress().orElseThrow());
     }
@@ -58,7 +59,7 @@ final class OutdatedCopiesTest {
         TestingWeb first = start("a");
         TestingWeb second = start("b", nodes.address("a"));
         for (TestingWeb web : List.of(first, second)) {
-            awaitStatus(web, "/v1/tokens", 200);
+            awaitStatus(web, "/v1/instances", 200);
         }
         await().atMost(PATIENCE)
                 .until(() -> Stream.of("a", "b")
@@ -128,6 +129,31 @@ final class OutdatedCopiesTest {
         start("b", nodes.address("a"));
         awaitStatus(alone, "/health/ready", 200);
         awaitStatus(alone, "/v1/tokens", 200);
+    }
+
+    @Test
+    @Tag("slow")
+    void restartedNodeWithoutAMajorityServesConsulTheInstancesThatItKnows() {
+        accessMode = "open";
+        TestingWeb web = startPair();
+        await().atMost(PATIENCE)
+                .until(() -> web.put(
+                                        "/v1/instances/db-1",
+                                        "{'service': 'db', 'host': '10.0.0.2', 'port': 1, 'persistent': true}")
+                                .status()
+                        == 200);
+        nodes.kill("b");
+        nodes.kill("a");
+
+        TestingWeb alone = start("a");
+
+        await().atMost(PATIENCE)
+                .untilAsserted(() -> assertThat(
+                                alone.get("/v1/health/service/db").response().body())
+                        .contains("db-1"));
+        assertThat(alone.get("/v1/health/service/cards").status()).isBetween(500, 503);
+        assertThat(alone.get("/v1/catalog/services").status()).isBetween(500, 503);
+        assertThat(alone.get("/metrics").response().body()).contains("tagbahn_degraded{cause=\"no_majority\"} 1");
     }
 
     @Test

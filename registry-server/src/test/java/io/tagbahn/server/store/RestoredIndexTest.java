@@ -6,7 +6,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.Namespace;
 import io.tagbahn.model.StoreKeys;
+import io.tagbahn.server.edge.peer.WirePeer;
+import io.tagbahn.server.protocol.RecoveryStatus;
+import io.tagbahn.server.protocol.ReplicaStatus;
 import io.tagbahn.server.protocol.RestoredLeases;
+import java.util.List;
 import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -36,6 +40,20 @@ final class RestoredIndexTest {
 
         assertThat(index.all().includes(id(LARGE, 1))).isFalse();
         assertThat(index.all().includes(id(LARGE, 2))).isTrue();
+    }
+
+    @Test
+    void otherNodesReceiveTheIds() {
+        index.set(id(SMALL, 1), true);
+        index.tick();
+        ReplicaStatus sent =
+                new ReplicaStatus(1, true, true, List.of()).withRecovery(new RecoveryStatus(0, index.own(), false));
+
+        assertThat(WirePeer.fromWire(WirePeer.toWire(sent))
+                        .recovery()
+                        .restored()
+                        .ids())
+                .containsExactly(id(SMALL, 1));
     }
 
     @Test
