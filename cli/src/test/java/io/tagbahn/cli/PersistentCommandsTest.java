@@ -221,9 +221,9 @@ instances:        | services:              | input:1: services: unknown key
         ByteArrayOutputStream later = new ByteArrayOutputStream();
         try (ZipOutputStream zip = new ZipOutputStream(later)) {
             zip.putNextEntry(new ZipEntry("manifest.json"));
-            zip.write("{\"version\": 3}".getBytes(StandardCharsets.UTF_8));
+            zip.write("{\"version\": 4}".getBytes(StandardCharsets.UTF_8));
         }
-        assertThat(restore(later.toByteArray()).err()).contains("has version 3");
+        assertThat(restore(later.toByteArray()).err()).contains("has version 4");
     }
 
     private Outcome restore(byte[] bytes) throws IOException {

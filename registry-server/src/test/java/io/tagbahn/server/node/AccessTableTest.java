@@ -394,7 +394,7 @@ final class AccessTableTest {
             }
         }
         for (TokenKind kind : byPermission.getOrDefault(true, List.of())) {
-            Target target = create(shop, write.origin(), service);
+            Target target = create(shop, write, service);
             try {
                 String before = state(shop, write.origin());
                 Reply reply = write.send().apply(shop.as(kind), target);
@@ -409,7 +409,7 @@ final class AccessTableTest {
     }
 
     private static void assertDenied(AccessShop at, Write write, String service, List<TokenKind> kinds) {
-        Target target = create(at, write.origin(), service);
+        Target target = create(at, write, service);
         try {
             String before = state(at, write.origin());
             long leftMillis = leaseLeftMillis(at, target);
@@ -444,6 +444,14 @@ final class AccessTableTest {
                         .matches(Reply::isDenied);
             }
         }
+    }
+
+    private static Target create(AccessShop at, Write write, String service) {
+        Target target = create(at, write.origin(), service);
+        if (write.toString().endsWith("DELETE instances/{id}/weight")) {
+            succeed(at.full().http("PUT", target.in("instances/{id}/weight"), "{'weight':7}"));
+        }
+        return target;
     }
 
     private static Target create(AccessShop at, Origin origin, String service) {

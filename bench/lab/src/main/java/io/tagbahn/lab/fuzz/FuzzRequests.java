@@ -24,6 +24,7 @@ final class FuzzRequests {
             new Request("PUT", "/v1/instances/fuzzed%2F1", JSON, """
                     {"service":"fuzzed","host":"10.0.0.2","port":80,"namedPorts":{"m":81},"weight":5,"leaseMillis":2000,
                      "locality":{"zone":"z"},"metadata":{"k":"v"},"tags":["urn:f:a","<urn:f:a> <urn:f:p> \\"1\\"@en"]}"""),
+            new Request("PUT", "/v1/instances/fuzzed%2F1/weight", JSON, "{\"weight\":5,\"reason\":\"canary\"}"),
             new Request("PUT", "/v1/instances/fuzzed%2F1/status", JSON, "{\"status\":\"draining\",\"reason\":\"r\"}"),
             new Request(
                     "POST", "/v1/heartbeats", JSON, "{\"leases\":[{\"instanceId\":\"fuzzed/1\",\"generation\":1}]}"),
