@@ -20,6 +20,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
@@ -41,6 +43,7 @@ final class ClientRuntime implements AutoCloseable {
     /** Empty for the client that owns the shared resources. */
     private final Optional<ClientRuntime> parent;
 
+    private final Reporting reporting;
     private final Callbacks callbacks;
     private final RegistryCalls calls;
     private final LeaseKeeper keeper;
@@ -60,8 +63,34 @@ final class ClientRuntime implements AutoCloseable {
         CLOSED
     }
 
+    /**
+     * How the reads of a view appear in the registry's record of callers.
+     *
+     * @param isBackground whether a read that starts now is left out
+     * @param onWatch receives each watch that the view opens
+     */
+    record Reporting(BooleanSupplier isBackground, Consumer<Watch> onWatch) {
+        static final Reporting ALWAYS = new Reporting(() -> false, watch -> {});
+        static final Reporting NEVER = new Reporting(() -> true, watch -> {});
+    }
+
     private ClientRuntime(
             RegistryClientConfig config, SharedResources shared, Callbacks callbacks, Optional<ClientRuntime> parent) {
+        this(
+                config,
+                shared,
+                callbacks,
+                parent,
+                parent.map(ClientRuntime::reporting).orElse(Reporting.ALWAYS));
+    }
+
+    private ClientRuntime(
+            RegistryClientConfig config,
+            SharedResources shared,
+            Callbacks callbacks,
+            Optional<ClientRuntime> parent,
+            Reporting reporting) {
+        this.reporting = reporting;
         this.config = config;
         this.shared = shared;
         this.callbacks = callbacks;
@@ -94,10 +123,20 @@ final class ClientRuntime implements AutoCloseable {
         return new ClientRuntime(config, shared, Callbacks.supplied(executor, shared.dispatcher), Optional.of(this));
     }
 
+    ClientRuntime withReporting(Reporting other) {
+        return new ClientRuntime(config, shared, callbacks, Optional.of(this), other);
+    }
+
+    Reporting reporting() {
+        return reporting;
+    }
+
     private CompletableFuture<CallContext> context(Duration timeout) {
-        return state == State.CLOSED
-                ? CompletableFuture.failedFuture(new Unreachable("the client is closed"))
-                : shared.contexts.next(config, timeout);
+        if (state == State.CLOSED) {
+            return CompletableFuture.failedFuture(new Unreachable("the client is closed"));
+        }
+        CompletableFuture<CallContext> context = shared.contexts.next(config, timeout);
+        return reporting.isBackground().getAsBoolean() ? context.thenApply(CallContext::inBackground) : context;
     }
 
     void identifyAs(String name, CallerKind kind) {

@@ -27,7 +27,7 @@ import java.util.concurrent.TimeoutException;
 
 /**
  * Semantic discovery from a local replica. It mirrors all tags of the registry, matches queries against them in memory,
- * and watches the hosts of every query that it has answered. A repeated query makes no remote call.
+ * and watches the hosts of every query that it has answered. A repeated query waits for no remote call.
  *
  * <pre>{@code
  * try (SemanticCopy payments = SemanticCopy.of(registry)) {
@@ -38,6 +38,8 @@ import java.util.concurrent.TimeoutException;
  *
  * <p>Like {@link RegistryClient#semanticDiscover}, it uses the namespace's fallback list, and serves a query's last good
  * result, marked stale, while the registry is unavailable.
+ *
+ * <p>The registry's record of callers lists the queries. For that, each query in use is sent to the registry once a minute, in the background.
  *
  * <p>If the registry's ontologies need more than a quarter of the heap, the registry runs the queries instead. A reasoner may
  * use half of the heap, and fails beyond that.
@@ -58,6 +60,7 @@ public final class SemanticCopy implements AutoCloseable {
     private final ThreadPoolExecutor thread = new ThreadPoolExecutor(
             0, 1, 1, TimeUnit.SECONDS, new LinkedBlockingQueue<>(WAITING_MAX), Threads.daemon("tagbahn-client-copy"));
 
+    private final QueryReports reports;
     private final RegistryCopy data;
     private final DiscoveryCache cache;
     /** Runs the queries that have no result in memory because the copy is failing. The registry may be back already. */
@@ -71,8 +74,9 @@ public final class SemanticCopy implements AutoCloseable {
     private SemanticCopy(ClientRuntime runtime, OntologySource ontologies) {
         this.runtime = runtime;
         this.ontologies = ontologies;
+        this.reports = new QueryReports(runtime, ontologies);
         this.data = new RegistryCopy(
-                runtime,
+                reports.reader(),
                 ontologies,
                 thread,
                 this::refresh,
@@ -166,6 +170,7 @@ public final class SemanticCopy implements AutoCloseable {
         if (closed) {
             return CompletableFuture.failedFuture(closedFailure());
         }
+        reports.asked(query);
         LiveQuery live = liveQuery(query);
         if (!live.loaded().isDone()) {
             return new QueryDeadline(runtime.nanos(), runtime.config().inference())

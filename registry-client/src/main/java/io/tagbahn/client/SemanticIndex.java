@@ -33,6 +33,8 @@ import java.util.function.Supplier;
  * <p>Like {@link RegistryClient#semanticDiscover}, it uses the namespace's fallback list, and serves a query's last good
  * result, marked stale, while the registry is unavailable. The index has a cache of its own for that.
  *
+ * <p>The registry's record of callers lists the queries. For that, each query in use is sent to the registry once a minute, in the background.
+ *
  * <p>If the registry's ontologies need more than a quarter of the heap, the registry runs the queries instead. A reasoner may
  * use half of the heap, and fails beyond that.
  *
@@ -48,11 +50,13 @@ public final class SemanticIndex {
     private final ClientRuntime runtime;
     private final OntologySource ontologies;
     private final DiscoveryCache cache;
+    private final QueryReports reports;
     private final TagListing own;
     private final Map<Namespace, TagListing> fallbacks = new ConcurrentHashMap<>();
 
-    SemanticIndex(ClientRuntime runtime, OntologySource ontologies, DiscoveryCache cache) {
-        this.runtime = runtime;
+    SemanticIndex(ClientRuntime client, OntologySource ontologies, DiscoveryCache cache) {
+        this.reports = new QueryReports(client, ontologies);
+        this.runtime = reports.reader();
         this.ontologies = ontologies;
         this.cache = cache;
         this.own = new TagListing(runtime);
@@ -141,11 +145,13 @@ public final class SemanticIndex {
      * @throws RegistryException if the registry call fails and the query has no cached result
      */
     public SemanticAnswer discover(MatchQuery query) {
+        reports.asked(query);
         return runtime.awaitQuery(answer(query));
     }
 
     /** The asynchronous form of {@link #discover(MatchQuery)}. */
     public CompletionStage<SemanticAnswer> discoverAsync(MatchQuery query) {
+        reports.asked(query);
         return runtime.callbacks().on(answer(query));
     }
 

@@ -124,7 +124,20 @@ public final class Watch implements AutoCloseable {
         scheduleNext(polling.pauseAfter(failures++));
     }
 
-    private boolean hasEnded() {
+    /** Asks once more, so that the registry records the caller before the poll in flight has ended. */
+    @SuppressWarnings("FutureReturnValueIgnored") // if it fails, the next poll is recorded
+    void announce() {
+        if (!hasEnded()) {
+            // On the timer, because the token source may block the caller's event loop.
+            polling.after(
+                    PollingContext.PAUSE,
+                    () -> polling.calls()
+                            .read((node, context) ->
+                                    node.semantics().watch(target, Optional.empty(), false, Duration.ZERO, context)));
+        }
+    }
+
+    boolean hasEnded() {
         return closed || polling.isClosed().getAsBoolean();
     }
 

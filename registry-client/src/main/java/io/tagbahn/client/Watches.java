@@ -76,6 +76,8 @@ public final class Watches {
         WatchDelivery<A> delivery = new WatchDelivery<>(runtime.callbacks(), runtime.timer(), resultOf, listener);
         Watch.Observer observer = retains ? new RetainingObserver<>(runtime, query, resultOf, delivery) : delivery;
         delivery.finishWith(runtime);
-        return new Watch(runtime.polling(), target, observer).start();
+        Watch watch = new Watch(runtime.polling(), target, observer);
+        runtime.reporting().onWatch().accept(watch);
+        return watch.start();
     }
 }

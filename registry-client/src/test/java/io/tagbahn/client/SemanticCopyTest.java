@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.tagbahn.model.CallerRow;
+import io.tagbahn.model.CallersQuery;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Iri;
 import io.tagbahn.model.TagPattern;
@@ -12,6 +14,7 @@ import io.tagbahn.model.TagPeers;
 import io.tagbahn.semantics.MatchQuery;
 import io.tagbahn.semantics.OntologyParser;
 import io.tagbahn.semantics.RdfFormat;
+import io.tagbahn.semantics.Reasoning;
 import io.tagbahn.server.node.Node;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -96,6 +99,39 @@ class SemanticCopyTest {
             film.close();
             eventually(() -> copy.discover(NS + "Work").matches().size() == 1);
         }
+    }
+
+    @Test
+    void theRecordOfCallersHasTheQueriesAndNotTheReadsBehindThem() {
+        client().ontologies().put(ontology(""));
+        client().register("books", "10.0.0.1:80", NS + "Book");
+        try (SemanticCopy copy = SemanticCopy.of(client())) {
+            copy.discover("Work");
+            SemanticIndex.over(client()).discover("Book");
+            await().untilAsserted(() ->
+                    assertThat(callers()).extracting(CallerRow::query).containsExactly("Book", "Work"));
+
+            List<CallerRow> before = callers();
+            for (int i = 0; i < 1_000; i++) {
+                copy.discover("Work");
+            }
+            assertThat(callers()).isEqualTo(before);
+        }
+    }
+
+    @Test
+    void aReasonerReportsItsQueriesAndAlsoTheTagsThatItHasMatched() {
+        client().ontologies().put(ontology(""));
+        client().register("books", "10.0.0.1:80", NS + "Book");
+
+        SemanticIndex.over(client(), Reasoning.rdfs()).discover("Work");
+
+        await().untilAsserted(
+                        () -> assertThat(callers()).extracting(CallerRow::query).contains("Work", NS + "Book"));
+    }
+
+    private List<CallerRow> callers() {
+        return client().inventory().callers(CallersQuery.ALL).callers();
     }
 
     @Test

@@ -3,6 +3,7 @@ package io.tagbahn.router;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.micrometer.core.instrument.MeterRegistry;
+import io.tagbahn.client.Demand;
 import io.tagbahn.client.RegistryClient;
 import io.tagbahn.client.calls.CallTarget;
 import io.tagbahn.client.calls.CallerConfig;
@@ -47,10 +48,12 @@ final class TargetCache implements AutoCloseable {
         final String name;
         final Relay relay;
         final TargetMeters meters;
+        private final Demand demand;
         private final AtomicInteger calls = new AtomicInteger();
         private volatile long usedNanos;
 
-        private Entry(String name, Relay relay, TargetMeters meters, long nowNanos) {
+        private Entry(String name, Relay relay, TargetMeters meters, Demand demand, long nowNanos) {
+            this.demand = demand;
             this.name = name;
             this.relay = relay;
             this.meters = meters;
@@ -60,6 +63,7 @@ final class TargetCache implements AutoCloseable {
         /** Keeps the entry in the cache until {@link #release}. */
         void retain() {
             calls.incrementAndGet();
+            demand.used();
         }
 
         void release(long nowNanos) {
@@ -128,11 +132,13 @@ final class TargetCache implements AutoCloseable {
     }
 
     private Entry open(Key key) {
-        Relay relay = Relay.of(registry, key.target(), config, key.protocol().speaks(), timer);
+        Demand demand = new Demand(nanos);
+        Relay relay = Relay.of(
+                demand.viewOf(registry), key.target(), config, key.protocol().speaks(), timer);
         String name = Targets.label(key.target());
         TargetMeters series = new TargetMeters(meters, key.protocol(), name);
         series.observe(relay);
-        return new Entry(name, relay, series, nanos.getAsLong());
+        return new Entry(name, relay, series, demand, nanos.getAsLong());
     }
 
     /** Replaces the pinned targets of a protocol. */

@@ -3,16 +3,30 @@ package io.tagbahn.router;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.tagbahn.client.CallConfig;
+import io.tagbahn.client.Demand;
+import io.tagbahn.client.Registration;
 import io.tagbahn.client.RegistryClient;
+import io.tagbahn.client.RegistryClientConfig;
+import io.tagbahn.model.CallerRow;
+import io.tagbahn.model.CallersQuery;
+import io.tagbahn.server.node.Node;
+import io.tagbahn.server.node.NodeConfig;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 final class TargetCacheTest {
 
@@ -43,6 +57,45 @@ final class TargetCacheTest {
                             .map(meter -> meter.getId().getTag("target"))
                             .distinct())
                     .containsExactlyInAnyOrder("routed", "invented-0", "new");
+        }
+    }
+
+    @Test
+    void aRouteWithoutCallsIsNoCallerUntilItIsUsedAgain(@TempDir Path folder) {
+        AtomicLong nanos = new AtomicLong();
+        try (Node node = Node.start(NodeConfig.parse(Map.of(
+                        "node.listen",
+                        "127.0.0.1:0",
+                        "cluster.listen",
+                        "127.0.0.1:0",
+                        "node.drain",
+                        "0s",
+                        "node.data-dir",
+                        folder.toString())));
+                RegistryClient registry = RegistryClient.connect(RegistryClientConfig.defaults()
+                        .withRegistries("127.0.0.1:" + node.address().getPort())
+                        .withCall(CallConfig.defaults().withReadTimeout(Duration.ofSeconds(30))));
+                TargetCache cache = new TargetCache(
+                        registry,
+                        RouterConfig.defaults().calls(),
+                        new SimpleMeterRegistry(),
+                        (delay, task) -> () -> {},
+                        nanos::get)) {
+            Supplier<List<CallerRow>> rows =
+                    () -> registry.inventory().callers(CallersQuery.ALL).callers();
+            Registration cards = registry.register("cards", "127.0.0.1:80");
+            cache.pin(ANY, List.of(Targets.service("cards")));
+            TargetCache.Entry route = cache.get(ANY, Targets.service("cards"));
+            await().until(() -> route.relay.hostCount() == 1);
+            assertThat(rows.get()).extracting(CallerRow::query).containsExactly("cards");
+
+            nanos.addAndGet(Demand.IDLE_AFTER.toNanos());
+            cards.close();
+            await().until(() -> route.relay.hostCount() == 0);
+            await().untilAsserted(() -> assertThat(rows.get()).noneMatch(row -> row.watching() || row.unmet()));
+
+            route.retain();
+            await().untilAsserted(() -> assertThat(rows.get()).anyMatch(CallerRow::unmet));
         }
     }
 }

@@ -20,6 +20,9 @@ import reactor.core.publisher.Mono;
  */
 public final class TagbahnReactiveDiscoveryClient implements ReactiveDiscoveryClient {
 
+    /** Set while a thread emits the service ids. */
+    private static final ThreadLocal<Boolean> LISTING = new ThreadLocal<>();
+
     private final RegistryClient registry;
     private final WatchedServices services;
     private final int order;
@@ -60,7 +63,9 @@ public final class TagbahnReactiveDiscoveryClient implements ReactiveDiscoveryCl
     @Override
     public Flux<ServiceInstance> getInstances(String serviceId) {
         Function<ReactiveDiscoveryClient, Flux<ServiceInstance>> lookup = other -> other.getInstances(serviceId);
-        Mono<List<ServiceInstance>> own = Monos.of(() -> services.instancesAsync(serviceId))
+        Mono<List<ServiceInstance>> own = Monos.of(() -> services.instancesAsync(
+                        serviceId,
+                        LISTING.get() == null ? WatchedServices.Purpose.USE : WatchedServices.Purpose.LISTING))
                 .filterWhen(found -> services.isFallback(serviceId, found)
                         ? othersAnswer(lookup).map(answered -> !answered)
                         : Mono.just(true));
@@ -70,7 +75,22 @@ public final class TagbahnReactiveDiscoveryClient implements ReactiveDiscoveryCl
 
     @Override
     public Flux<String> getServices() {
-        return orLeaveToOthers(Monos.of(services::idsAsync), ReactiveDiscoveryClient::getServices);
+        return orLeaveToOthers(Monos.of(services::idsAsync), ReactiveDiscoveryClient::getServices)
+                .collectList()
+                .flatMapMany(TagbahnReactiveDiscoveryClient::emit);
+    }
+
+    /** Spring Cloud Gateway looks up each id as it arrives, at every refresh of its routes. That must not keep an unused service in demand. */
+    private static Flux<String> emit(List<String> ids) {
+        return Flux.create(sink -> {
+            LISTING.set(true);
+            try {
+                ids.forEach(sink::next);
+            } finally {
+                LISTING.remove();
+            }
+            sink.complete();
+        });
     }
 
     private <T> Flux<T> orLeaveToOthers(Mono<List<T>> own, Function<ReactiveDiscoveryClient, Flux<T>> lookup) {

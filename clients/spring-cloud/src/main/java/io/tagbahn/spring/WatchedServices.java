@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.spring;
 
+import io.tagbahn.client.Demand;
 import io.tagbahn.client.RegistryClient;
 import io.tagbahn.client.calls.CallTarget;
 import io.tagbahn.client.calls.InstanceWatch;
@@ -21,6 +22,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -37,6 +39,7 @@ public final class WatchedServices implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(WatchedServices.class);
 
     private final RegistryClient registry;
+    private final LongSupplier nanos;
     private final Map<String, CallTarget> meanings;
     private final TagbahnProperties.Discovery config;
     private final Duration timeout;
@@ -57,6 +60,11 @@ public final class WatchedServices implements AutoCloseable {
      * @throws RegistryException {@code InvalidArgument} if a pattern in {@code tagbahn.discovery.meanings} is invalid
      */
     public WatchedServices(RegistryClient registry, TagbahnProperties.Discovery config) {
+        this(registry, config, registry.nanos());
+    }
+
+    WatchedServices(RegistryClient registry, TagbahnProperties.Discovery config, LongSupplier nanos) {
+        this.nanos = nanos;
         this.registry = registry;
         this.names = new ServiceNames(registry, version::incrementAndGet);
         this.config = config;
@@ -67,12 +75,20 @@ public final class WatchedServices implements AutoCloseable {
         this.meanings = Map.copyOf(targets);
     }
 
+    /** Why the instances of a service are read. */
+    enum Purpose {
+        USE,
+        /** The reader goes through all services, which shows no demand for this one. */
+        LISTING
+    }
+
     /** One watched service. Converts its instances to Spring's type once per change. */
     private final class Service implements AutoCloseable {
         private final String id;
         /** Completes with the first list, or fails with an earlier authorization error, which waiting would not fix. */
         private final CompletableFuture<List<Instance>> firstUpdate = new CompletableFuture<>();
 
+        private final Demand demand = new Demand(nanos);
         private final InstanceWatch watch;
         private volatile Seen seen = new Seen(List.of(), List.of());
         private volatile Optional<RegistryException> lastFailure = Optional.empty();
@@ -88,24 +104,25 @@ public final class WatchedServices implements AutoCloseable {
         Service(String id, CallTarget target) {
             this.id = id;
             this.probe = new ConceptProbe(registry, id, config);
-            this.watch = InstanceWatch.trustingEmptyLists(registry, target, new InstanceWatch.Listener() {
-                @Override
-                public void changed(List<Instance> instances) {
-                    firstUpdate.complete(instances);
-                    version.incrementAndGet();
-                    if (!instances.isEmpty()) {
-                        closeConcept();
-                    }
-                }
+            this.watch =
+                    InstanceWatch.trustingEmptyLists(demand.viewOf(registry), target, new InstanceWatch.Listener() {
+                        @Override
+                        public void changed(List<Instance> instances) {
+                            firstUpdate.complete(instances);
+                            version.incrementAndGet();
+                            if (!instances.isEmpty()) {
+                                closeConcept();
+                            }
+                        }
 
-                @Override
-                public void failed(RegistryException why) {
-                    lastFailure = Optional.of(why);
-                    if (why instanceof Unauthorized) {
-                        firstUpdate.completeExceptionally(why);
-                    }
-                }
-            });
+                        @Override
+                        public void failed(RegistryException why) {
+                            lastFailure = Optional.of(why);
+                            if (why instanceof Unauthorized) {
+                                firstUpdate.completeExceptionally(why);
+                            }
+                        }
+                    });
             watch.first().exceptionally(closed -> {
                 firstUpdate.completeExceptionally(closed);
                 return List.of();
@@ -223,9 +240,13 @@ public final class WatchedServices implements AutoCloseable {
      *     with a {@link RegistryException} on timeout, or immediately with {@link Unauthorized} if access is denied
      */
     public CompletableFuture<List<ServiceInstance>> instancesAsync(String serviceId) {
+        return instancesAsync(serviceId, Purpose.USE);
+    }
+
+    CompletableFuture<List<ServiceInstance>> instancesAsync(String serviceId, Purpose purpose) {
         return meanings.containsKey(serviceId)
-                ? exactly(serviceId)
-                : orElse(byName(serviceId), () -> byConcept(serviceId));
+                ? exactly(serviceId, purpose)
+                : orElse(byName(serviceId, purpose), () -> byConcept(serviceId, purpose));
     }
 
     /**
@@ -239,14 +260,14 @@ public final class WatchedServices implements AutoCloseable {
                 && !first.instance().serviceName().value().equalsIgnoreCase(serviceId);
     }
 
-    private CompletableFuture<List<ServiceInstance>> byName(String serviceId) {
-        CompletableFuture<List<ServiceInstance>> exact = exactly(serviceId);
+    private CompletableFuture<List<ServiceInstance>> byName(String serviceId, Purpose purpose) {
+        CompletableFuture<List<ServiceInstance>> exact = exactly(serviceId, purpose);
         String lowerCase = serviceId.toLowerCase(Locale.ROOT);
         if (lowerCase.equals(serviceId) || !serviceId.equals(serviceId.toUpperCase(Locale.ROOT))) {
             return exact;
         }
         // Listings omit the fallback namespaces, so the usual spelling is tried without one.
-        return orElse(orElse(exact, () -> exactly(lowerCase)), () -> asListed(serviceId));
+        return orElse(orElse(exact, () -> exactly(lowerCase, purpose)), () -> asListed(serviceId, purpose));
     }
 
     /** Tries an alternative if a lookup has no instances or fails. If that finds none either, the first outcome stands. */
@@ -259,11 +280,13 @@ public final class WatchedServices implements AutoCloseable {
     }
 
     /** Looks up the only listed name that equals an id, ignoring case. */
-    private CompletableFuture<List<ServiceInstance>> asListed(String serviceId) {
+    private CompletableFuture<List<ServiceInstance>> asListed(String serviceId, Purpose purpose) {
         return listed().thenCompose(done -> {
             List<String> spellings =
                     knownIds().stream().filter(serviceId::equalsIgnoreCase).toList();
-            return spellings.size() == 1 ? exactly(spellings.get(0)) : CompletableFuture.completedFuture(List.of());
+            return spellings.size() == 1
+                    ? exactly(spellings.get(0), purpose)
+                    : CompletableFuture.completedFuture(List.of());
         });
     }
 
@@ -273,12 +296,12 @@ public final class WatchedServices implements AutoCloseable {
     }
 
     /** Looks up the concept with this name. A drained service still hides the concept, as it does in Eureka's API. */
-    private CompletableFuture<List<ServiceInstance>> byConcept(String serviceId) {
+    private CompletableFuture<List<ServiceInstance>> byConcept(String serviceId, Purpose purpose) {
         CompletableFuture<List<ServiceInstance>> none = CompletableFuture.completedFuture(List.of());
         return CompletableFuture.completedFuture(serviceId)
                 .thenApply(this::service)
                 .thenCompose(this::namesOnlyAConcept)
-                .thenCompose(fallsBack -> fallsBack ? instancesOf(concept(serviceId)) : none);
+                .thenCompose(fallsBack -> fallsBack ? instancesOf(concept(serviceId), purpose) : none);
     }
 
     private CompletableFuture<Boolean> namesOnlyAConcept(Service service) {
@@ -304,15 +327,18 @@ public final class WatchedServices implements AutoCloseable {
         }
     }
 
-    private CompletableFuture<List<ServiceInstance>> exactly(String serviceId) {
+    private CompletableFuture<List<ServiceInstance>> exactly(String serviceId, Purpose purpose) {
         try {
-            return instancesOf(service(serviceId));
+            return instancesOf(service(serviceId), purpose);
         } catch (RegistryException e) {
             return CompletableFuture.failedFuture(e);
         }
     }
 
-    private CompletableFuture<List<ServiceInstance>> instancesOf(Service service) {
+    private CompletableFuture<List<ServiceInstance>> instancesOf(Service service, Purpose purpose) {
+        if (purpose == Purpose.USE) {
+            service.demand.used();
+        }
         Optional<List<ServiceInstance>> known = service.instances();
         if (known.isPresent()) {
             return CompletableFuture.completedFuture(known.get());

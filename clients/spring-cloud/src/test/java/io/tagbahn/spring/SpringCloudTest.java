@@ -6,9 +6,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.tagbahn.client.Demand;
 import io.tagbahn.client.OntologyFile;
 import io.tagbahn.client.Registration;
 import io.tagbahn.client.RegistryClient;
+import io.tagbahn.model.CallerRow;
+import io.tagbahn.model.CallersQuery;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceStatus;
 import io.tagbahn.model.Iri;
@@ -20,12 +23,15 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -40,6 +46,7 @@ import org.springframework.boot.availability.ReadinessState;
 import org.springframework.cloud.client.ServiceInstance;
 import org.springframework.cloud.client.discovery.DiscoveryClient;
 import org.springframework.cloud.client.discovery.ReactiveDiscoveryClient;
+import org.springframework.cloud.client.discovery.composite.reactive.ReactiveCompositeDiscoveryClient;
 import org.springframework.cloud.client.discovery.event.HeartbeatEvent;
 import org.springframework.cloud.client.discovery.health.DiscoveryClientHealthIndicator;
 import org.springframework.cloud.client.serviceregistry.AutoServiceRegistration;
@@ -437,5 +444,35 @@ class SpringCloudTest {
         assertThat(quiet.getBeansOfType(TagbahnAutoRegistration.class)).isEmpty();
         assertThat(quiet.getBeansOfType(TagbahnDiscoveryClient.class)).isEmpty();
         assertThat(isGone()).isTrue();
+    }
+
+    @Test
+    void goingThroughAllServicesShowsNoDemandForAny() {
+        AtomicLong nanos = new AtomicLong();
+        List.of("cards", "wallet").forEach(service -> registry.register(service, "127.0.0.1:80"));
+        try (WatchedServices services = new WatchedServices(
+                registry, new TagbahnProperties.Discovery(0, PATIENCE, 10, Map.of(), PATIENCE), nanos::get)) {
+            ReactiveDiscoveryClient client = new ReactiveCompositeDiscoveryClient(
+                    new ArrayList<>(List.of(new TagbahnReactiveDiscoveryClient(registry, services, 0))));
+            Runnable refreshRoutes = () -> assertThat(client.getServices()
+                            .flatMap(id -> client.getInstances(id).collectList())
+                            .collectList()
+                            .block(PATIENCE))
+                    .hasSize(2);
+            refreshRoutes.run();
+
+            nanos.addAndGet(Demand.IDLE_AFTER.toNanos());
+            refreshRoutes.run();
+            client.getInstances("wallet").blockLast(PATIENCE);
+            List.of("cards", "wallet").forEach(service -> registry.register(service, "127.0.0.1:81")); // ends the polls
+
+            await().atMost(PATIENCE)
+                    .untilAsserted(() -> assertThat(registry.inventory()
+                                    .callers(CallersQuery.ALL)
+                                    .callers())
+                            .filteredOn(CallerRow::watching)
+                            .extracting(CallerRow::query)
+                            .containsExactly("wallet"));
+        }
     }
 }

@@ -1,0 +1,60 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.client;
+
+import io.tagbahn.annotation.Internal;
+import java.time.Duration;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
+
+/**
+ * Tracks whether an application still uses the watches that a library has opened for it. Idle watches stay current, but the registry
+ * no longer counts them as a caller. Thread-safe.
+ *
+ * @hidden
+ */
+@Internal
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know the tag @hidden
+public final class Demand {
+
+    public static final Duration IDLE_AFTER = Duration.ofMinutes(5);
+
+    /** Uses are noted at most this often, so that busy threads do not contend for the field. */
+    private static final long RESOLUTION_NANOS = Duration.ofSeconds(1).toNanos();
+
+    private final LongSupplier nanos;
+    private final AtomicLong usedNanos;
+    private final Set<Watch> watches = ConcurrentHashMap.newKeySet();
+
+    /** Starts as if there had just been a use. */
+    public Demand(LongSupplier nanos) {
+        this.nanos = nanos;
+        this.usedNanos = new AtomicLong(nanos.getAsLong());
+    }
+
+    /** Returns a view of a client whose reads count only while there is demand. It need not be closed. */
+    public RegistryClient viewOf(RegistryClient client) {
+        return new RegistryClient(client.runtime().withReporting(new ClientRuntime.Reporting(this::isIdle, this::add)));
+    }
+
+    /** Notes a use. If the watches were idle, the registry hears of it at once. */
+    public void used() {
+        long nowNanos = nanos.getAsLong();
+        long beforeNanos = usedNanos.get();
+        if (nowNanos - beforeNanos >= RESOLUTION_NANOS
+                && usedNanos.compareAndSet(beforeNanos, nowNanos)
+                && nowNanos - beforeNanos >= IDLE_AFTER.toNanos()) {
+            watches.forEach(Watch::announce);
+        }
+    }
+
+    private boolean isIdle() {
+        return nanos.getAsLong() - usedNanos.get() >= IDLE_AFTER.toNanos();
+    }
+
+    private void add(Watch watch) {
+        watches.removeIf(Watch::hasEnded);
+        watches.add(watch);
+    }
+}
