@@ -16,7 +16,9 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -137,6 +139,31 @@ final class CallersCommandTest {
         shop.route(shop.token("read namespace=named"), "routes:\n  - to: {service: cards}\n");
 
         assertThat(callers("cards -n named")).containsExactly("checkout", "chosen", "router");
+    }
+
+    @Test
+    void aNamedLookupAndAWatchWithoutATerminalArePrograms() {
+        createNamespace("scripts", "cards-1");
+        Supplier<TestingRun> script = () -> new TestingRun()
+                .with("TAGBAHN_REGISTRY", shop.node().address())
+                .with("TAGBAHN_TOKEN", shop.root())
+                .with("TAGBAHN_NAMESPACE", "scripts");
+        script.get().with("TAGBAHN_CALLER", "nightly").run("discover", "cards");
+        assertThat(script.get()
+                        .with("TAGBAHN_CALLER", "x".repeat(256))
+                        .run("discover", "cards")
+                        .err())
+                .contains("TAGBAHN_CALLER", "255");
+        TestingRun watch = script.get();
+        CompletableFuture<Outcome> watching =
+                CompletableFuture.supplyAsync(() -> watch.run("watch", "cards"), task -> new Thread(task).start());
+        try {
+            await().atMost(PATIENCE)
+                    .untilAsserted(() -> assertThat(callers("cards -n scripts")).containsExactly("cli", "nightly"));
+        } finally {
+            watch.stop().raise();
+            watching.join();
+        }
     }
 
     @Test

@@ -16,6 +16,7 @@ import io.tagbahn.client.SemanticAnswer;
 import io.tagbahn.client.Watch;
 import io.tagbahn.client.WatchListener;
 import io.tagbahn.client.Watches;
+import io.tagbahn.model.CallerKind;
 import io.tagbahn.model.InstanceQuery;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.QueryResult;
@@ -139,7 +140,8 @@ public final class WatchCommand implements Callable<Integer> {
         environment.stop().enableGracefulStop();
         environment.stop().surviveHangUp();
         BlockingQueue<Event> events = new LinkedBlockingQueue<>(WAITING_MAX);
-        try (RegistryClient client = scope.connect(registry, environment)) {
+        CallerKind kind = environment.out().isTerminal() ? CallerKind.PERSON : CallerKind.AUTOMATIC;
+        try (RegistryClient client = scope.connect(registry, environment, kind)) {
             client.status(); // fail fast if no node is reachable
             List<Watch> watches = start.apply(client, events);
             try {

@@ -30,7 +30,7 @@ public final class Output {
         this(stream, () -> false);
     }
 
-    /** @param isTerminal asked only when a document is written */
+    /** @param isTerminal asked only when it matters */
     public Output(OutputStream stream, BooleanSupplier isTerminal) {
         this(stream, isTerminal, () -> false);
     }
@@ -41,6 +41,10 @@ public final class Output {
         this.stream = stream;
         this.isTerminal = isTerminal;
         this.writer = new BufferedWriter(new OutputStreamWriter(stream, StandardCharsets.UTF_8), BUFFER_CHARS);
+    }
+
+    public boolean isTerminal() {
+        return isTerminal.getAsBoolean();
     }
 
     /** Returns true if standard input, output and error are all a terminal, so that a person can answer a question. */
