@@ -14,7 +14,8 @@ const axe = require('axe-core');
 
 const MARKUP = '<img src=x onerror="document.title=1">';
 const CALLERS = 'table[aria-label=Callers] td:first-child';
-const BOXES = 'svg.graph a text';
+const BOXES = 'svg.graph a title';
+const QUERIES = 'svg.graph .term text';
 const SERVICES = 500;
 
 let node;
@@ -90,12 +91,26 @@ test('the page of a concept lists its callers, and marks the lookup of the conso
 
 test('a small namespace is mapped whole, with its cycle and without people', async () => {
   await page.goto(node.url + '#/dependencies');
-  await shows(BOXES, [MARKUP.slice(0, 27) + '…', 'storefront', 'checkout', 'cards', 'wallet', 'parcels']);
-  assert.equal(await page.locator('svg.graph .line-axiom').count(), 6);
+  await shows(BOXES, [MARKUP, 'storefront', 'checkout', 'cards', 'wallet', 'parcels']);
+  assert.equal(await page.locator('svg.graph .line-axiom').count(), 8);
+  await shows(QUERIES, ['payment', 'shipping']);
+  await shows('svg.graph .health-up text', ['checkout 1/1', 'cards 1/1', 'wallet 1/1', 'parcels 1/1']);
   await isAccessible('map');
 
   await page.locator('svg.graph a', { hasText: 'parcels' }).click();
   await shows(BOXES, ['checkout', 'parcels']);
+});
+
+test('a time range hides the callers that have not asked within it', async () => {
+  const later = await browser.newPage();
+  await later.clock.setFixedTime(Date.now() + 7_200_000);
+  await later.goto(node.url + '#/dependencies?minutes=1440');
+  await later.locator('svg.graph a[href*="minutes=1440"]', { hasText: 'storefront' }).waitFor();
+  await later.getByLabel('Callers seen in the last').selectOption('60');
+  await later.getByText('Lookups since').waitFor();
+  await later.getByText('No program is known to have looked up a service.').waitFor();
+  assert.equal(await later.locator('svg.graph').count(), 0);
+  await later.close();
 });
 
 test('a dialog names the callers that would be left with nothing, and stops for one that came later', async () => {
@@ -125,6 +140,8 @@ test('a drained service is given as the cause on the first page, on the page of 
   await page.getByRole('list', { name: 'Why no instance is available' }).getByText("'parcels-1' is draining").waitFor();
   await page.goto(node.url + '#/dependencies');
   await page.locator('svg.graph .line-unmet').nth(1).waitFor({ state: 'attached' });
+  await shows('svg.graph .health-down text', ['parcels 0/1']);
+  await isAccessible('map-drained');
 });
 
 test('with 500 services, the map shows one service and its neighbours, and a search finds any other', async () => {

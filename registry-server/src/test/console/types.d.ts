@@ -35,7 +35,7 @@ type QueryResult = Degradable & { instances: Ranked[]; total: number; diagnostic
 
 type CallerRow = {
   caller: string; namespace: string; interface: string; query: string; services: string[]; unavailableServices: string[];
-  lastSeenMillis: number; watching: boolean; unmet: boolean; interactive: boolean;
+  lastSeenMillis: number; watching: boolean; unmet: boolean; interactive: boolean; monitor?: boolean;
 };
 type Callers = { knownSinceMillis: number; incomplete: string[]; total: number; callers: CallerRow[] };
 

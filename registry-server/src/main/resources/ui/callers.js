@@ -33,7 +33,7 @@ export function coverage({ knownSinceMillis, incomplete, total, callers }) {
 
 /** @type {Column<CallerRow>[]} */
 const COLUMNS = [
-  { head: 'Caller', cell: each => [said(callerName(each)), each.interactive && h('small', null, ' (a person)')], sort: each => `${each.interactive} ${each.caller}` },
+  { head: 'Caller', cell: each => [said(callerName(each)), each.interactive && h('small', null, ' (a person)'), each.monitor && h('small', null, ' (a monitor)')], sort: each => `${each.interactive} ${each.caller}` },
   { head: 'Asks for', cell: each => [each.query === '*' ? 'everything' : said(each.query), ' ', each.unmet && pill('unmet')], sort: each => each.query },
   { head: 'Interface', cell: each => each.interface, sort: each => each.interface },
   {
