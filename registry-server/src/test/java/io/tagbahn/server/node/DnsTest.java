@@ -19,6 +19,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
@@ -65,6 +66,19 @@ class DnsTest {
     }
 
     // ------------------------------------------------------------ name resolution
+
+    @Test
+    void theCallerOfANamedPortDependsOnTheInstancesThatHaveIt() {
+        at.caller().register(instance("i1", "books", "10.0.0.1", 8_080).setNamedPorts(Map.of("grpc", 9_090)));
+        at.caller().register(instance("i2", "books", "10.0.0.2", 8_080));
+        assertThat(data(at.dns().udp("_grpc._tcp.books.service.tagbahn.", Type.SRV)))
+                .hasSize(1);
+
+        TestingWeb web = new TestingWeb(at.node().httpAddress().orElseThrow(), Optional.of(Duration.ofSeconds(20)));
+        assertThat(web.get("/v1/callers?without=i1").json().findValuesAsText("query"))
+                .containsExactly("books");
+        assertThat(web.get("/v1/callers?without=i2").json().get("callers")).isEmpty();
+    }
 
     @Test
     void serviceHasTheAddressesOfItsInstancesAndTheirPorts() {
