@@ -19,6 +19,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -267,6 +268,27 @@ final class CallersTest {
         askInVain(web, "refunds", "services/cards/instances");
         askInVain(web, "gifts", "services/wallet/instances");
         assertThat(rows(web, "unmet=true")).containsExactly("gifts: wallet", "refunds: cards");
+    }
+
+    @Test
+    void anEmptyConceptIsNotBlamedOnAnInstanceThatHasRegisteredAgain() {
+        TestingWeb web = shop();
+        ok(web.delete("/v1/instances/cards-1"));
+        ok(web.delete("/v1/instances/wallet-1"));
+        String instance = "{'service':'coupons','host':'127.0.0.9','port':80";
+        Supplier<String> explanation = () -> web.get("/v1/query?all=payment&explain=true")
+                .json()
+                .get("diagnostics")
+                .toString();
+        ok(web.put(
+                "/v1/instances/coupons-1",
+                instance + ",'tags':['https://shop.example/ns#payment'],'leaseMillis':1000}"));
+        await().atMost(Duration.ofMinutes(1))
+                .untilAsserted(() -> assertThat(explanation.get()).contains("was lost"));
+
+        ok(web.put("/v1/instances/coupons-1", instance + "}"));
+
+        assertThat(explanation.get()).contains("is registered in the namespace").doesNotContain("was lost");
     }
 
     @Test

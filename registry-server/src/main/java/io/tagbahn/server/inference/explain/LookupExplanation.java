@@ -93,6 +93,18 @@ public final class LookupExplanation {
         candidates.put(Key.of(candidate), candidate);
     }
 
+    /** Returns the lost instances that the explanation would name, unless they have registered again in a form that it has not read. */
+    public CompletionStage<List<Candidate>> blamed(List<Candidate> lost) {
+        return engine.submit(() -> {
+            CandidateMatcher matcher = new CandidateMatcher(closure, lost);
+            return lost.stream()
+                    .filter(each -> !candidates.containsKey(Key.of(each)))
+                    .filter(each -> service.map(each.instance().serviceName()::equals)
+                            .orElseGet(() -> conditions.get(0).accepts(each, matcher)))
+                    .toList();
+        });
+    }
+
     /** Adds a lost instance, unless it has registered again. */
     public void addLost(Candidate candidate) {
         candidates.putIfAbsent(Key.of(candidate), candidate);

@@ -40,6 +40,8 @@ public final class Explanations {
 
     /** The most pages of registrations that are read for one status or service in a namespace. */
     private static final int PAGES_MAX = 10;
+    /** The most lost instances of a namespace that are checked for a new registration. */
+    private static final int LOST_CHECKED_MAX = 32;
 
     private final RequestGuard guard;
     private final Principal caller;
@@ -186,16 +188,35 @@ public final class Explanations {
         }
 
         private CompletionStage<Void> readLost(Principal reader) {
-            return new Records(guard, reader, CallContext.NONE)
-                    .lost(deadlineNanos)
-                    .thenAccept(all -> {
-                        for (LostInstance lost : all) {
-                            String when = " at " + lost.loss().at().truncatedTo(ChronoUnit.SECONDS);
-                            Fact loss = new Fact(
-                                    "was lost", () -> when + ": " + lost.loss().cause());
-                            explanation.addLost(candidate(reader, lost.registration(), List.of(loss)));
-                        }
-                    });
+            Records records = new Records(guard, reader, CallContext.NONE);
+            return records.lost(deadlineNanos)
+                    .thenCompose(all -> explanation.blamed(all.stream()
+                            .map(lost -> lostCandidate(reader, lost))
+                            .toList()))
+                    .thenCompose(blamed -> addLost(reader, records, blamed));
+        }
+
+        /** A new registration under the id of a lost instance takes its place, even if it no longer matches. */
+        private CompletionStage<Void> addLost(Principal reader, Records records, List<Candidate> blamed) {
+            blamed.forEach(explanation::addLost);
+            if (blamed.size() > LOST_CHECKED_MAX) {
+                explanation.markIncomplete();
+            }
+            CompletionStage<Void> done = CompletableFuture.completedFuture(null);
+            for (Candidate lost : blamed.subList(0, Math.min(blamed.size(), LOST_CHECKED_MAX))) {
+                done = done.thenCompose(earlier -> records.get(lost.instance().id(), deadlineNanos))
+                        .thenAccept(current -> current.ifPresent(
+                                view -> explanation.addRegistered(candidate(reader, view, hindrances(view)))));
+            }
+            return done;
+        }
+
+        private Candidate lostCandidate(Principal reader, LostInstance lost) {
+            String when = " at " + lost.loss().at().truncatedTo(ChronoUnit.SECONDS);
+            return candidate(
+                    reader,
+                    lost.registration(),
+                    List.of(new Fact("was lost", () -> when + ": " + lost.loss().cause())));
         }
     }
 
