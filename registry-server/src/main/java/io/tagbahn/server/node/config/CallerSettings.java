@@ -16,7 +16,7 @@ public final class CallerSettings {
             MONITORS_MAX,
             CallerSettings::checkName,
             "Up to 256 callers, as `tagbahn callers` names them, that block no change and raise no alert."
-                    + " Prometheus always counts as one. Same on all nodes.");
+                    + " Add Prometheus if it uses Consul's API. Same on all nodes.");
 
     static final List<Setting<?>> ALL = List.of(MONITORS);
 
