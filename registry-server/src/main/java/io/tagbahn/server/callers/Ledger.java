@@ -28,6 +28,9 @@ public record Ledger(long startMillis, List<Part> parts, Map<Namespace, Long> dr
     /** The run of a node about which nothing is known, because it kept no record. */
     public static final long UNRECORDED = 0;
 
+    /** Stands for the nodes that served lookups before a snapshot was restored. No node can have this id. */
+    private static final String BEFORE_RESTORE = "(before a restore)";
+
     /** The most parts in each state. The latest stay, and a later loss covers all earlier ones. */
     static final int PARTS_MAX = 500;
 
@@ -77,6 +80,11 @@ public record Ledger(long startMillis, List<Part> parts, Map<Namespace, Long> dr
     public Ledger {
         parts = List.copyOf(parts);
         droppedUntilMillis = Map.copyOf(droppedUntilMillis);
+    }
+
+    /** Returns a ledger that notes a restore. A snapshot has the services, but not their callers. */
+    public static Ledger ofRestore(long nowMillis) {
+        return EMPTY.with(List.of(new Part(BEFORE_RESTORE, UNRECORDED, State.MISSING, nowMillis)), nowMillis);
     }
 
     public Ledger with(List<Part> changed, long nowMillis) {
@@ -138,6 +146,9 @@ public record Ledger(long startMillis, List<Part> parts, Map<Namespace, Long> dr
 
     private static String reason(Part part) {
         Instant time = time(part.atMillis());
+        if (part.node().equals(BEFORE_RESTORE)) {
+            return "A snapshot was restored, so the lookups before " + time + " may be missing.";
+        }
         if (part.state() == State.CRASHED) {
             return "Node " + part.node() + " crashed, so the last lookups that it served before " + time
                     + " may be missing.";

@@ -75,6 +75,12 @@ public final class ClusterRecord {
 
     // ------------------------------------------------------------ the ledger
 
+    /** Notes that the record may lack all earlier lookups, and has the next check tell the other nodes. */
+    public void noteRestore() {
+        keeper.merge(Ledger.ofRestore(lookups.nowMillis()));
+        greeted.clear();
+    }
+
     /** Exchanges ledgers with each node that has appeared. An unchanged cluster sends nothing. */
     private void checkMembers() {
         ClusterView view = context.view();

@@ -106,6 +106,7 @@ public final class BackupService {
             List<Token> parsed = state.tokens().stream().map(TokenLine::read).toList();
             state.overrides().forEach(gateway.writes()::validate);
             state.weights().forEach(gateway.writes()::validate);
+            gateway.writes().noteRestore();
             List<CompletableFuture<Void>> writes = new ArrayList<>();
             if (!parsed.isEmpty()) {
                 writes.add(restoreTokens(parsed, deadlineNanos).toCompletableFuture());

@@ -309,4 +309,9 @@ public final class CallerRecord {
                 .thenCompose(Supplier::get)
                 .whenComplete((result, error) -> listings.release());
     }
+
+    /** See {@link ClusterRecord#noteRestore}. */
+    void noteRestore() {
+        Optional.ofNullable(cluster).ifPresent(ClusterRecord::noteRestore);
+    }
 }

@@ -289,6 +289,12 @@ public final class Writes {
         key(override.id());
     }
 
+    /** Notes in the record of callers that a backup is being restored. */
+    public void noteRestore() {
+        guard.check(caller, Permissions.ADMINISTER);
+        guard.callers().noteRestore();
+    }
+
     /** Sets a weight override from a backup, even if the instance is not registered. */
     public CompletionStage<Void> restore(AdminState.OverriddenWeight override, long deadlineNanos) {
         guard.check(caller, Permissions.ADMINISTER);
