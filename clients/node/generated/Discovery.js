@@ -839,6 +839,409 @@ const Discovery_setStatus_result = class {
   }
 
 };
+const Discovery_setWeight_args = class {
+  constructor(args) {
+    this.query = null;
+    if (args) {
+      if (args.query !== undefined && args.query !== null) {
+        this.query = new ttypes.WeightQuery(args.query);
+      } else {
+        throw new Thrift.TProtocolException(Thrift.TProtocolExceptionType.UNKNOWN, 'Required field query is unset!');
+      }
+    }
+  }
+
+  [Symbol.for("read")] (input) {
+    input.readStructBegin();
+    while (true) {
+      const ret = input.readFieldBegin();
+      const ftype = ret.ftype;
+      const fid = ret.fid;
+      if (ftype == Thrift.Type.STOP) {
+        break;
+      }
+      switch (fid) {
+        case 1:
+        if (ftype == Thrift.Type.STRUCT) {
+          this.query = new ttypes.WeightQuery();
+          this.query[Symbol.for("read")](input);
+        } else {
+          input.skip(ftype);
+        }
+        break;
+        case 0:
+          input.skip(ftype);
+          break;
+        default:
+          input.skip(ftype);
+      }
+      input.readFieldEnd();
+    }
+    input.readStructEnd();
+    return;
+  }
+
+  [Symbol.for("write")] (output) {
+    output.writeStructBegin('Discovery_setWeight_args');
+    if (this.query !== null && this.query !== undefined) {
+      output.writeFieldBegin('query', Thrift.Type.STRUCT, 1);
+      this.query[Symbol.for("write")](output);
+      output.writeFieldEnd();
+    }
+    output.writeFieldStop();
+    output.writeStructEnd();
+    return;
+  }
+
+};
+const Discovery_setWeight_result = class {
+  constructor(args) {
+    this.notFound = null;
+    this.invalidArgument = null;
+    this.notReady = null;
+    this.overloaded = null;
+    this.unauthorized = null;
+    if (args instanceof ttypes.NotFound) {
+        this.notFound = args;
+        return;
+    }
+    if (args instanceof ttypes.InvalidArgument) {
+        this.invalidArgument = args;
+        return;
+    }
+    if (args instanceof ttypes.NotReady) {
+        this.notReady = args;
+        return;
+    }
+    if (args instanceof ttypes.Overloaded) {
+        this.overloaded = args;
+        return;
+    }
+    if (args instanceof ttypes.Unauthorized) {
+        this.unauthorized = args;
+        return;
+    }
+    if (args) {
+      if (args.notFound !== undefined && args.notFound !== null) {
+        this.notFound = args.notFound;
+      }
+      if (args.invalidArgument !== undefined && args.invalidArgument !== null) {
+        this.invalidArgument = args.invalidArgument;
+      }
+      if (args.notReady !== undefined && args.notReady !== null) {
+        this.notReady = args.notReady;
+      }
+      if (args.overloaded !== undefined && args.overloaded !== null) {
+        this.overloaded = args.overloaded;
+      }
+      if (args.unauthorized !== undefined && args.unauthorized !== null) {
+        this.unauthorized = args.unauthorized;
+      }
+    }
+  }
+
+  [Symbol.for("read")] (input) {
+    input.readStructBegin();
+    while (true) {
+      const ret = input.readFieldBegin();
+      const ftype = ret.ftype;
+      const fid = ret.fid;
+      if (ftype == Thrift.Type.STOP) {
+        break;
+      }
+      switch (fid) {
+        case 1:
+        if (ftype == Thrift.Type.STRUCT) {
+          this.notFound = new ttypes.NotFound();
+          this.notFound[Symbol.for("read")](input);
+        } else {
+          input.skip(ftype);
+        }
+        break;
+        case 2:
+        if (ftype == Thrift.Type.STRUCT) {
+          this.invalidArgument = new ttypes.InvalidArgument();
+          this.invalidArgument[Symbol.for("read")](input);
+        } else {
+          input.skip(ftype);
+        }
+        break;
+        case 3:
+        if (ftype == Thrift.Type.STRUCT) {
+          this.notReady = new ttypes.NotReady();
+          this.notReady[Symbol.for("read")](input);
+        } else {
+          input.skip(ftype);
+        }
+        break;
+        case 4:
+        if (ftype == Thrift.Type.STRUCT) {
+          this.overloaded = new ttypes.Overloaded();
+          this.overloaded[Symbol.for("read")](input);
+        } else {
+          input.skip(ftype);
+        }
+        break;
+        case 5:
+        if (ftype == Thrift.Type.STRUCT) {
+          this.unauthorized = new ttypes.Unauthorized();
+          this.unauthorized[Symbol.for("read")](input);
+        } else {
+          input.skip(ftype);
+        }
+        break;
+        default:
+          input.skip(ftype);
+      }
+      input.readFieldEnd();
+    }
+    input.readStructEnd();
+    return;
+  }
+
+  [Symbol.for("write")] (output) {
+    output.writeStructBegin('Discovery_setWeight_result');
+    if (this.notFound !== null && this.notFound !== undefined) {
+      output.writeFieldBegin('notFound', Thrift.Type.STRUCT, 1);
+      this.notFound[Symbol.for("write")](output);
+      output.writeFieldEnd();
+    }
+    if (this.invalidArgument !== null && this.invalidArgument !== undefined) {
+      output.writeFieldBegin('invalidArgument', Thrift.Type.STRUCT, 2);
+      this.invalidArgument[Symbol.for("write")](output);
+      output.writeFieldEnd();
+    }
+    if (this.notReady !== null && this.notReady !== undefined) {
+      output.writeFieldBegin('notReady', Thrift.Type.STRUCT, 3);
+      this.notReady[Symbol.for("write")](output);
+      output.writeFieldEnd();
+    }
+    if (this.overloaded !== null && this.overloaded !== undefined) {
+      output.writeFieldBegin('overloaded', Thrift.Type.STRUCT, 4);
+      this.overloaded[Symbol.for("write")](output);
+      output.writeFieldEnd();
+    }
+    if (this.unauthorized !== null && this.unauthorized !== undefined) {
+      output.writeFieldBegin('unauthorized', Thrift.Type.STRUCT, 5);
+      this.unauthorized[Symbol.for("write")](output);
+      output.writeFieldEnd();
+    }
+    output.writeFieldStop();
+    output.writeStructEnd();
+    return;
+  }
+
+};
+const Discovery_changeInstances_args = class {
+  constructor(args) {
+    this.query = null;
+    if (args) {
+      if (args.query !== undefined && args.query !== null) {
+        this.query = new ttypes.ChangeInstancesQuery(args.query);
+      } else {
+        throw new Thrift.TProtocolException(Thrift.TProtocolExceptionType.UNKNOWN, 'Required field query is unset!');
+      }
+    }
+  }
+
+  [Symbol.for("read")] (input) {
+    input.readStructBegin();
+    while (true) {
+      const ret = input.readFieldBegin();
+      const ftype = ret.ftype;
+      const fid = ret.fid;
+      if (ftype == Thrift.Type.STOP) {
+        break;
+      }
+      switch (fid) {
+        case 1:
+        if (ftype == Thrift.Type.STRUCT) {
+          this.query = new ttypes.ChangeInstancesQuery();
+          this.query[Symbol.for("read")](input);
+        } else {
+          input.skip(ftype);
+        }
+        break;
+        case 0:
+          input.skip(ftype);
+          break;
+        default:
+          input.skip(ftype);
+      }
+      input.readFieldEnd();
+    }
+    input.readStructEnd();
+    return;
+  }
+
+  [Symbol.for("write")] (output) {
+    output.writeStructBegin('Discovery_changeInstances_args');
+    if (this.query !== null && this.query !== undefined) {
+      output.writeFieldBegin('query', Thrift.Type.STRUCT, 1);
+      this.query[Symbol.for("write")](output);
+      output.writeFieldEnd();
+    }
+    output.writeFieldStop();
+    output.writeStructEnd();
+    return;
+  }
+
+};
+const Discovery_changeInstances_result = class {
+  constructor(args) {
+    this.success = null;
+    this.notFound = null;
+    this.invalidArgument = null;
+    this.notReady = null;
+    this.overloaded = null;
+    this.unauthorized = null;
+    if (args instanceof ttypes.NotFound) {
+        this.notFound = args;
+        return;
+    }
+    if (args instanceof ttypes.InvalidArgument) {
+        this.invalidArgument = args;
+        return;
+    }
+    if (args instanceof ttypes.NotReady) {
+        this.notReady = args;
+        return;
+    }
+    if (args instanceof ttypes.Overloaded) {
+        this.overloaded = args;
+        return;
+    }
+    if (args instanceof ttypes.Unauthorized) {
+        this.unauthorized = args;
+        return;
+    }
+    if (args) {
+      if (args.success !== undefined && args.success !== null) {
+        this.success = new ttypes.ChangeInstancesResult(args.success);
+      }
+      if (args.notFound !== undefined && args.notFound !== null) {
+        this.notFound = args.notFound;
+      }
+      if (args.invalidArgument !== undefined && args.invalidArgument !== null) {
+        this.invalidArgument = args.invalidArgument;
+      }
+      if (args.notReady !== undefined && args.notReady !== null) {
+        this.notReady = args.notReady;
+      }
+      if (args.overloaded !== undefined && args.overloaded !== null) {
+        this.overloaded = args.overloaded;
+      }
+      if (args.unauthorized !== undefined && args.unauthorized !== null) {
+        this.unauthorized = args.unauthorized;
+      }
+    }
+  }
+
+  [Symbol.for("read")] (input) {
+    input.readStructBegin();
+    while (true) {
+      const ret = input.readFieldBegin();
+      const ftype = ret.ftype;
+      const fid = ret.fid;
+      if (ftype == Thrift.Type.STOP) {
+        break;
+      }
+      switch (fid) {
+        case 0:
+        if (ftype == Thrift.Type.STRUCT) {
+          this.success = new ttypes.ChangeInstancesResult();
+          this.success[Symbol.for("read")](input);
+        } else {
+          input.skip(ftype);
+        }
+        break;
+        case 1:
+        if (ftype == Thrift.Type.STRUCT) {
+          this.notFound = new ttypes.NotFound();
+          this.notFound[Symbol.for("read")](input);
+        } else {
+          input.skip(ftype);
+        }
+        break;
+        case 2:
+        if (ftype == Thrift.Type.STRUCT) {
+          this.invalidArgument = new ttypes.InvalidArgument();
+          this.invalidArgument[Symbol.for("read")](input);
+        } else {
+          input.skip(ftype);
+        }
+        break;
+        case 3:
+        if (ftype == Thrift.Type.STRUCT) {
+          this.notReady = new ttypes.NotReady();
+          this.notReady[Symbol.for("read")](input);
+        } else {
+          input.skip(ftype);
+        }
+        break;
+        case 4:
+        if (ftype == Thrift.Type.STRUCT) {
+          this.overloaded = new ttypes.Overloaded();
+          this.overloaded[Symbol.for("read")](input);
+        } else {
+          input.skip(ftype);
+        }
+        break;
+        case 5:
+        if (ftype == Thrift.Type.STRUCT) {
+          this.unauthorized = new ttypes.Unauthorized();
+          this.unauthorized[Symbol.for("read")](input);
+        } else {
+          input.skip(ftype);
+        }
+        break;
+        default:
+          input.skip(ftype);
+      }
+      input.readFieldEnd();
+    }
+    input.readStructEnd();
+    return;
+  }
+
+  [Symbol.for("write")] (output) {
+    output.writeStructBegin('Discovery_changeInstances_result');
+    if (this.success !== null && this.success !== undefined) {
+      output.writeFieldBegin('success', Thrift.Type.STRUCT, 0);
+      this.success[Symbol.for("write")](output);
+      output.writeFieldEnd();
+    }
+    if (this.notFound !== null && this.notFound !== undefined) {
+      output.writeFieldBegin('notFound', Thrift.Type.STRUCT, 1);
+      this.notFound[Symbol.for("write")](output);
+      output.writeFieldEnd();
+    }
+    if (this.invalidArgument !== null && this.invalidArgument !== undefined) {
+      output.writeFieldBegin('invalidArgument', Thrift.Type.STRUCT, 2);
+      this.invalidArgument[Symbol.for("write")](output);
+      output.writeFieldEnd();
+    }
+    if (this.notReady !== null && this.notReady !== undefined) {
+      output.writeFieldBegin('notReady', Thrift.Type.STRUCT, 3);
+      this.notReady[Symbol.for("write")](output);
+      output.writeFieldEnd();
+    }
+    if (this.overloaded !== null && this.overloaded !== undefined) {
+      output.writeFieldBegin('overloaded', Thrift.Type.STRUCT, 4);
+      this.overloaded[Symbol.for("write")](output);
+      output.writeFieldEnd();
+    }
+    if (this.unauthorized !== null && this.unauthorized !== undefined) {
+      output.writeFieldBegin('unauthorized', Thrift.Type.STRUCT, 5);
+      this.unauthorized[Symbol.for("write")](output);
+      output.writeFieldEnd();
+    }
+    output.writeFieldStop();
+    output.writeStructEnd();
+    return;
+  }
+
+};
 const Discovery_discover_args = class {
   constructor(args) {
     this.query = null;
@@ -1957,12 +2360,12 @@ const Discovery_findWithdrawn_result = class {
         case 0:
         if (ftype == Thrift.Type.LIST) {
           this.success = [];
-          const _rtmp3369 = input.readListBegin();
-          const _size368 = _rtmp3369.size || 0;
-          for (let _i370 = 0; _i370 < _size368; ++_i370) {
-            let elem371 = null;
-            elem371 = input.readString();
-            this.success.push(elem371);
+          const _rtmp3404 = input.readListBegin();
+          const _size403 = _rtmp3404.size || 0;
+          for (let _i405 = 0; _i405 < _size403; ++_i405) {
+            let elem406 = null;
+            elem406 = input.readString();
+            this.success.push(elem406);
           }
           input.readListEnd();
         } else {
@@ -2015,10 +2418,10 @@ const Discovery_findWithdrawn_result = class {
     if (this.success !== null && this.success !== undefined) {
       output.writeFieldBegin('success', Thrift.Type.LIST, 0);
       output.writeListBegin(Thrift.Type.STRING, this.success.length);
-      for (let iter372 in this.success) {
-        if (this.success.hasOwnProperty(iter372)) {
-          iter372 = this.success[iter372];
-          output.writeString(iter372);
+      for (let iter407 in this.success) {
+        if (this.success.hasOwnProperty(iter407)) {
+          iter407 = this.success[iter407];
+          output.writeString(iter407);
         }
       }
       output.writeListEnd();
@@ -2727,12 +3130,12 @@ const Discovery_explain_result = class {
         case 0:
         if (ftype == Thrift.Type.LIST) {
           this.success = [];
-          const _rtmp3374 = input.readListBegin();
-          const _size373 = _rtmp3374.size || 0;
-          for (let _i375 = 0; _i375 < _size373; ++_i375) {
-            let elem376 = null;
-            elem376 = input.readString();
-            this.success.push(elem376);
+          const _rtmp3409 = input.readListBegin();
+          const _size408 = _rtmp3409.size || 0;
+          for (let _i410 = 0; _i410 < _size408; ++_i410) {
+            let elem411 = null;
+            elem411 = input.readString();
+            this.success.push(elem411);
           }
           input.readListEnd();
         } else {
@@ -2785,10 +3188,10 @@ const Discovery_explain_result = class {
     if (this.success !== null && this.success !== undefined) {
       output.writeFieldBegin('success', Thrift.Type.LIST, 0);
       output.writeListBegin(Thrift.Type.STRING, this.success.length);
-      for (let iter377 in this.success) {
-        if (this.success.hasOwnProperty(iter377)) {
-          iter377 = this.success[iter377];
-          output.writeString(iter377);
+      for (let iter412 in this.success) {
+        if (this.success.hasOwnProperty(iter412)) {
+          iter412 = this.success[iter412];
+          output.writeString(iter412);
         }
       }
       output.writeListEnd();
@@ -3676,13 +4079,13 @@ const Discovery_listOntologies_result = class {
         case 0:
         if (ftype == Thrift.Type.LIST) {
           this.success = [];
-          const _rtmp3379 = input.readListBegin();
-          const _size378 = _rtmp3379.size || 0;
-          for (let _i380 = 0; _i380 < _size378; ++_i380) {
-            let elem381 = null;
-            elem381 = new ttypes.OntologyInfo();
-            elem381[Symbol.for("read")](input);
-            this.success.push(elem381);
+          const _rtmp3414 = input.readListBegin();
+          const _size413 = _rtmp3414.size || 0;
+          for (let _i415 = 0; _i415 < _size413; ++_i415) {
+            let elem416 = null;
+            elem416 = new ttypes.OntologyInfo();
+            elem416[Symbol.for("read")](input);
+            this.success.push(elem416);
           }
           input.readListEnd();
         } else {
@@ -3727,10 +4130,10 @@ const Discovery_listOntologies_result = class {
     if (this.success !== null && this.success !== undefined) {
       output.writeFieldBegin('success', Thrift.Type.LIST, 0);
       output.writeListBegin(Thrift.Type.STRUCT, this.success.length);
-      for (let iter382 in this.success) {
-        if (this.success.hasOwnProperty(iter382)) {
-          iter382 = this.success[iter382];
-          iter382[Symbol.for("write")](output);
+      for (let iter417 in this.success) {
+        if (this.success.hasOwnProperty(iter417)) {
+          iter417 = this.success[iter417];
+          iter417[Symbol.for("write")](output);
         }
       }
       output.writeListEnd();
@@ -4428,13 +4831,13 @@ const Discovery_members_result = class {
         case 0:
         if (ftype == Thrift.Type.LIST) {
           this.success = [];
-          const _rtmp3384 = input.readListBegin();
-          const _size383 = _rtmp3384.size || 0;
-          for (let _i385 = 0; _i385 < _size383; ++_i385) {
-            let elem386 = null;
-            elem386 = new ttypes.MemberInfo();
-            elem386[Symbol.for("read")](input);
-            this.success.push(elem386);
+          const _rtmp3419 = input.readListBegin();
+          const _size418 = _rtmp3419.size || 0;
+          for (let _i420 = 0; _i420 < _size418; ++_i420) {
+            let elem421 = null;
+            elem421 = new ttypes.MemberInfo();
+            elem421[Symbol.for("read")](input);
+            this.success.push(elem421);
           }
           input.readListEnd();
         } else {
@@ -4479,10 +4882,10 @@ const Discovery_members_result = class {
     if (this.success !== null && this.success !== undefined) {
       output.writeFieldBegin('success', Thrift.Type.LIST, 0);
       output.writeListBegin(Thrift.Type.STRUCT, this.success.length);
-      for (let iter387 in this.success) {
-        if (this.success.hasOwnProperty(iter387)) {
-          iter387 = this.success[iter387];
-          iter387[Symbol.for("write")](output);
+      for (let iter422 in this.success) {
+        if (this.success.hasOwnProperty(iter422)) {
+          iter422 = this.success[iter422];
+          iter422[Symbol.for("write")](output);
         }
       }
       output.writeListEnd();
@@ -4632,12 +5035,12 @@ const Discovery_owners_result = class {
         case 0:
         if (ftype == Thrift.Type.LIST) {
           this.success = [];
-          const _rtmp3389 = input.readListBegin();
-          const _size388 = _rtmp3389.size || 0;
-          for (let _i390 = 0; _i390 < _size388; ++_i390) {
-            let elem391 = null;
-            elem391 = input.readString();
-            this.success.push(elem391);
+          const _rtmp3424 = input.readListBegin();
+          const _size423 = _rtmp3424.size || 0;
+          for (let _i425 = 0; _i425 < _size423; ++_i425) {
+            let elem426 = null;
+            elem426 = input.readString();
+            this.success.push(elem426);
           }
           input.readListEnd();
         } else {
@@ -4690,10 +5093,10 @@ const Discovery_owners_result = class {
     if (this.success !== null && this.success !== undefined) {
       output.writeFieldBegin('success', Thrift.Type.LIST, 0);
       output.writeListBegin(Thrift.Type.STRING, this.success.length);
-      for (let iter392 in this.success) {
-        if (this.success.hasOwnProperty(iter392)) {
-          iter392 = this.success[iter392];
-          output.writeString(iter392);
+      for (let iter427 in this.success) {
+        if (this.success.hasOwnProperty(iter427)) {
+          iter427 = this.success[iter427];
+          output.writeString(iter427);
         }
       }
       output.writeListEnd();
@@ -5683,12 +6086,12 @@ const Discovery_importConceptHistory_result = class {
         case 0:
         if (ftype == Thrift.Type.LIST) {
           this.success = [];
-          const _rtmp3394 = input.readListBegin();
-          const _size393 = _rtmp3394.size || 0;
-          for (let _i395 = 0; _i395 < _size393; ++_i395) {
-            let elem396 = null;
-            elem396 = input.readString();
-            this.success.push(elem396);
+          const _rtmp3429 = input.readListBegin();
+          const _size428 = _rtmp3429.size || 0;
+          for (let _i430 = 0; _i430 < _size428; ++_i430) {
+            let elem431 = null;
+            elem431 = input.readString();
+            this.success.push(elem431);
           }
           input.readListEnd();
         } else {
@@ -5741,10 +6144,10 @@ const Discovery_importConceptHistory_result = class {
     if (this.success !== null && this.success !== undefined) {
       output.writeFieldBegin('success', Thrift.Type.LIST, 0);
       output.writeListBegin(Thrift.Type.STRING, this.success.length);
-      for (let iter397 in this.success) {
-        if (this.success.hasOwnProperty(iter397)) {
-          iter397 = this.success[iter397];
-          output.writeString(iter397);
+      for (let iter432 in this.success) {
+        if (this.success.hasOwnProperty(iter432)) {
+          iter432 = this.success[iter432];
+          output.writeString(iter432);
         }
       }
       output.writeListEnd();
@@ -5886,13 +6289,13 @@ const Discovery_listNamespaces_result = class {
         case 0:
         if (ftype == Thrift.Type.LIST) {
           this.success = [];
-          const _rtmp3399 = input.readListBegin();
-          const _size398 = _rtmp3399.size || 0;
-          for (let _i400 = 0; _i400 < _size398; ++_i400) {
-            let elem401 = null;
-            elem401 = new ttypes.NamespaceStatus();
-            elem401[Symbol.for("read")](input);
-            this.success.push(elem401);
+          const _rtmp3434 = input.readListBegin();
+          const _size433 = _rtmp3434.size || 0;
+          for (let _i435 = 0; _i435 < _size433; ++_i435) {
+            let elem436 = null;
+            elem436 = new ttypes.NamespaceStatus();
+            elem436[Symbol.for("read")](input);
+            this.success.push(elem436);
           }
           input.readListEnd();
         } else {
@@ -5945,10 +6348,10 @@ const Discovery_listNamespaces_result = class {
     if (this.success !== null && this.success !== undefined) {
       output.writeFieldBegin('success', Thrift.Type.LIST, 0);
       output.writeListBegin(Thrift.Type.STRUCT, this.success.length);
-      for (let iter402 in this.success) {
-        if (this.success.hasOwnProperty(iter402)) {
-          iter402 = this.success[iter402];
-          iter402[Symbol.for("write")](output);
+      for (let iter437 in this.success) {
+        if (this.success.hasOwnProperty(iter437)) {
+          iter437 = this.success[iter437];
+          iter437[Symbol.for("write")](output);
         }
       }
       output.writeListEnd();
@@ -6195,13 +6598,13 @@ const Discovery_putNamespaces_args = class {
         case 1:
         if (ftype == Thrift.Type.LIST) {
           this.definitions = [];
-          const _rtmp3404 = input.readListBegin();
-          const _size403 = _rtmp3404.size || 0;
-          for (let _i405 = 0; _i405 < _size403; ++_i405) {
-            let elem406 = null;
-            elem406 = new ttypes.NamespaceDefinition();
-            elem406[Symbol.for("read")](input);
-            this.definitions.push(elem406);
+          const _rtmp3439 = input.readListBegin();
+          const _size438 = _rtmp3439.size || 0;
+          for (let _i440 = 0; _i440 < _size438; ++_i440) {
+            let elem441 = null;
+            elem441 = new ttypes.NamespaceDefinition();
+            elem441[Symbol.for("read")](input);
+            this.definitions.push(elem441);
           }
           input.readListEnd();
         } else {
@@ -6230,10 +6633,10 @@ const Discovery_putNamespaces_args = class {
     if (this.definitions !== null && this.definitions !== undefined) {
       output.writeFieldBegin('definitions', Thrift.Type.LIST, 1);
       output.writeListBegin(Thrift.Type.STRUCT, this.definitions.length);
-      for (let iter407 in this.definitions) {
-        if (this.definitions.hasOwnProperty(iter407)) {
-          iter407 = this.definitions[iter407];
-          iter407[Symbol.for("write")](output);
+      for (let iter442 in this.definitions) {
+        if (this.definitions.hasOwnProperty(iter442)) {
+          iter442 = this.definitions[iter442];
+          iter442[Symbol.for("write")](output);
         }
       }
       output.writeListEnd();
@@ -6849,13 +7252,13 @@ const Discovery_listTokens_result = class {
         case 0:
         if (ftype == Thrift.Type.LIST) {
           this.success = [];
-          const _rtmp3409 = input.readListBegin();
-          const _size408 = _rtmp3409.size || 0;
-          for (let _i410 = 0; _i410 < _size408; ++_i410) {
-            let elem411 = null;
-            elem411 = new ttypes.TokenInfo();
-            elem411[Symbol.for("read")](input);
-            this.success.push(elem411);
+          const _rtmp3444 = input.readListBegin();
+          const _size443 = _rtmp3444.size || 0;
+          for (let _i445 = 0; _i445 < _size443; ++_i445) {
+            let elem446 = null;
+            elem446 = new ttypes.TokenInfo();
+            elem446[Symbol.for("read")](input);
+            this.success.push(elem446);
           }
           input.readListEnd();
         } else {
@@ -6900,10 +7303,10 @@ const Discovery_listTokens_result = class {
     if (this.success !== null && this.success !== undefined) {
       output.writeFieldBegin('success', Thrift.Type.LIST, 0);
       output.writeListBegin(Thrift.Type.STRUCT, this.success.length);
-      for (let iter412 in this.success) {
-        if (this.success.hasOwnProperty(iter412)) {
-          iter412 = this.success[iter412];
-          iter412[Symbol.for("write")](output);
+      for (let iter447 in this.success) {
+        if (this.success.hasOwnProperty(iter447)) {
+          iter447 = this.success[iter447];
+          iter447[Symbol.for("write")](output);
         }
       }
       output.writeListEnd();
@@ -7048,12 +7451,12 @@ const Discovery_revokeToken_result = class {
         case 0:
         if (ftype == Thrift.Type.LIST) {
           this.success = [];
-          const _rtmp3414 = input.readListBegin();
-          const _size413 = _rtmp3414.size || 0;
-          for (let _i415 = 0; _i415 < _size413; ++_i415) {
-            let elem416 = null;
-            elem416 = input.readString();
-            this.success.push(elem416);
+          const _rtmp3449 = input.readListBegin();
+          const _size448 = _rtmp3449.size || 0;
+          for (let _i450 = 0; _i450 < _size448; ++_i450) {
+            let elem451 = null;
+            elem451 = input.readString();
+            this.success.push(elem451);
           }
           input.readListEnd();
         } else {
@@ -7114,10 +7517,10 @@ const Discovery_revokeToken_result = class {
     if (this.success !== null && this.success !== undefined) {
       output.writeFieldBegin('success', Thrift.Type.LIST, 0);
       output.writeListBegin(Thrift.Type.STRING, this.success.length);
-      for (let iter417 in this.success) {
-        if (this.success.hasOwnProperty(iter417)) {
-          iter417 = this.success[iter417];
-          output.writeString(iter417);
+      for (let iter452 in this.success) {
+        if (this.success.hasOwnProperty(iter452)) {
+          iter452 = this.success[iter452];
+          output.writeString(iter452);
         }
       }
       output.writeListEnd();
@@ -7423,6 +7826,135 @@ const DiscoveryClient = class DiscoveryClient {
       return callback(result.unauthorized);
     }
     callback(null);
+  }
+
+  setWeight (query) {
+    this._seqid = this.new_seqid();
+    const self = this;
+    return new Promise((resolve, reject) => {
+      self._reqs[self.seqid()] = (error, result) => {
+        return error ? reject(error) : resolve(result);
+      };
+      self.send_setWeight(query);
+    });
+  }
+
+  send_setWeight (query) {
+    const output = new this.pClass(this.output);
+    const params = {
+      query: query
+    };
+    const args = new Discovery_setWeight_args(params);
+    try {
+      output.writeMessageBegin('setWeight', Thrift.MessageType.CALL, this.seqid());
+      args[Symbol.for("write")](output);
+      output.writeMessageEnd();
+      return this.output.flush();
+    }
+    catch (e) {
+      delete this._reqs[this.seqid()];
+      if (typeof output.reset === 'function') {
+        output.reset();
+      }
+      throw e;
+    }
+  }
+
+  recv_setWeight (input, mtype, rseqid) {
+    const callback = this._reqs[rseqid] || function() {};
+    delete this._reqs[rseqid];
+    if (mtype == Thrift.MessageType.EXCEPTION) {
+      const x = new Thrift.TApplicationException();
+      x[Symbol.for("read")](input);
+      input.readMessageEnd();
+      return callback(x);
+    }
+    const result = new Discovery_setWeight_result();
+    result[Symbol.for("read")](input);
+    input.readMessageEnd();
+
+    if (null !== result.notFound) {
+      return callback(result.notFound);
+    }
+    if (null !== result.invalidArgument) {
+      return callback(result.invalidArgument);
+    }
+    if (null !== result.notReady) {
+      return callback(result.notReady);
+    }
+    if (null !== result.overloaded) {
+      return callback(result.overloaded);
+    }
+    if (null !== result.unauthorized) {
+      return callback(result.unauthorized);
+    }
+    callback(null);
+  }
+
+  changeInstances (query) {
+    this._seqid = this.new_seqid();
+    const self = this;
+    return new Promise((resolve, reject) => {
+      self._reqs[self.seqid()] = (error, result) => {
+        return error ? reject(error) : resolve(result);
+      };
+      self.send_changeInstances(query);
+    });
+  }
+
+  send_changeInstances (query) {
+    const output = new this.pClass(this.output);
+    const params = {
+      query: query
+    };
+    const args = new Discovery_changeInstances_args(params);
+    try {
+      output.writeMessageBegin('changeInstances', Thrift.MessageType.CALL, this.seqid());
+      args[Symbol.for("write")](output);
+      output.writeMessageEnd();
+      return this.output.flush();
+    }
+    catch (e) {
+      delete this._reqs[this.seqid()];
+      if (typeof output.reset === 'function') {
+        output.reset();
+      }
+      throw e;
+    }
+  }
+
+  recv_changeInstances (input, mtype, rseqid) {
+    const callback = this._reqs[rseqid] || function() {};
+    delete this._reqs[rseqid];
+    if (mtype == Thrift.MessageType.EXCEPTION) {
+      const x = new Thrift.TApplicationException();
+      x[Symbol.for("read")](input);
+      input.readMessageEnd();
+      return callback(x);
+    }
+    const result = new Discovery_changeInstances_result();
+    result[Symbol.for("read")](input);
+    input.readMessageEnd();
+
+    if (null !== result.notFound) {
+      return callback(result.notFound);
+    }
+    if (null !== result.invalidArgument) {
+      return callback(result.invalidArgument);
+    }
+    if (null !== result.notReady) {
+      return callback(result.notReady);
+    }
+    if (null !== result.overloaded) {
+      return callback(result.overloaded);
+    }
+    if (null !== result.unauthorized) {
+      return callback(result.unauthorized);
+    }
+    if (null !== result.success) {
+      return callback(null, result.success);
+    }
+    return callback('changeInstances failed: unknown result');
   }
 
   discover (query) {
@@ -9668,6 +10200,90 @@ const DiscoveryProcessor = class DiscoveryProcessor {
         } else {
           result_obj = new Thrift.TApplicationException(Thrift.TApplicationExceptionType.UNKNOWN, err.message);
           output.writeMessageBegin("setStatus", Thrift.MessageType.EXCEPTION, seqid);
+        }
+        result_obj[Symbol.for("write")](output);
+        output.writeMessageEnd();
+        output.flush();
+      });
+    }
+  }
+  process_setWeight (seqid, input, output) {
+    const args = new Discovery_setWeight_args();
+    args[Symbol.for("read")](input);
+    input.readMessageEnd();
+    if (this._handler.setWeight.length === 1) {
+      new Promise((resolve) => resolve(this._handler.setWeight.bind(this._handler)(
+        args.query
+      ))).then(result => {
+        const result_obj = new Discovery_setWeight_result({success: result});
+        output.writeMessageBegin("setWeight", Thrift.MessageType.REPLY, seqid);
+        result_obj[Symbol.for("write")](output);
+        output.writeMessageEnd();
+        output.flush();
+      }).catch(err => {
+        let result;
+        if (err instanceof ttypes.NotFound || err instanceof ttypes.InvalidArgument || err instanceof ttypes.NotReady || err instanceof ttypes.Overloaded || err instanceof ttypes.Unauthorized) {
+          result = new Discovery_setWeight_result(err);
+          output.writeMessageBegin("setWeight", Thrift.MessageType.REPLY, seqid);
+        } else {
+          result = new Thrift.TApplicationException(Thrift.TApplicationExceptionType.UNKNOWN, err.message);
+          output.writeMessageBegin("setWeight", Thrift.MessageType.EXCEPTION, seqid);
+        }
+        result[Symbol.for("write")](output);
+        output.writeMessageEnd();
+        output.flush();
+      });
+    } else {
+      this._handler.setWeight(args.query, (err, result) => {
+        let result_obj;
+        if ((err === null || typeof err === 'undefined') || err instanceof ttypes.NotFound || err instanceof ttypes.InvalidArgument || err instanceof ttypes.NotReady || err instanceof ttypes.Overloaded || err instanceof ttypes.Unauthorized) {
+          result_obj = new Discovery_setWeight_result((err !== null || typeof err === 'undefined') ? err : {success: result});
+          output.writeMessageBegin("setWeight", Thrift.MessageType.REPLY, seqid);
+        } else {
+          result_obj = new Thrift.TApplicationException(Thrift.TApplicationExceptionType.UNKNOWN, err.message);
+          output.writeMessageBegin("setWeight", Thrift.MessageType.EXCEPTION, seqid);
+        }
+        result_obj[Symbol.for("write")](output);
+        output.writeMessageEnd();
+        output.flush();
+      });
+    }
+  }
+  process_changeInstances (seqid, input, output) {
+    const args = new Discovery_changeInstances_args();
+    args[Symbol.for("read")](input);
+    input.readMessageEnd();
+    if (this._handler.changeInstances.length === 1) {
+      new Promise((resolve) => resolve(this._handler.changeInstances.bind(this._handler)(
+        args.query
+      ))).then(result => {
+        const result_obj = new Discovery_changeInstances_result({success: result});
+        output.writeMessageBegin("changeInstances", Thrift.MessageType.REPLY, seqid);
+        result_obj[Symbol.for("write")](output);
+        output.writeMessageEnd();
+        output.flush();
+      }).catch(err => {
+        let result;
+        if (err instanceof ttypes.NotFound || err instanceof ttypes.InvalidArgument || err instanceof ttypes.NotReady || err instanceof ttypes.Overloaded || err instanceof ttypes.Unauthorized) {
+          result = new Discovery_changeInstances_result(err);
+          output.writeMessageBegin("changeInstances", Thrift.MessageType.REPLY, seqid);
+        } else {
+          result = new Thrift.TApplicationException(Thrift.TApplicationExceptionType.UNKNOWN, err.message);
+          output.writeMessageBegin("changeInstances", Thrift.MessageType.EXCEPTION, seqid);
+        }
+        result[Symbol.for("write")](output);
+        output.writeMessageEnd();
+        output.flush();
+      });
+    } else {
+      this._handler.changeInstances(args.query, (err, result) => {
+        let result_obj;
+        if ((err === null || typeof err === 'undefined') || err instanceof ttypes.NotFound || err instanceof ttypes.InvalidArgument || err instanceof ttypes.NotReady || err instanceof ttypes.Overloaded || err instanceof ttypes.Unauthorized) {
+          result_obj = new Discovery_changeInstances_result((err !== null || typeof err === 'undefined') ? err : {success: result});
+          output.writeMessageBegin("changeInstances", Thrift.MessageType.REPLY, seqid);
+        } else {
+          result_obj = new Thrift.TApplicationException(Thrift.TApplicationExceptionType.UNKNOWN, err.message);
+          output.writeMessageBegin("changeInstances", Thrift.MessageType.EXCEPTION, seqid);
         }
         result_obj[Symbol.for("write")](output);
         output.writeMessageEnd();

@@ -89,6 +89,7 @@ const CallContext = module.exports.CallContext = class {
     this.fallback = null;
     this.stale = null;
     this.callerKind = null;
+    this.background = null;
     if (args) {
       if (args.deadlineMillis !== undefined && args.deadlineMillis !== null) {
         this.deadlineMillis = args.deadlineMillis;
@@ -119,6 +120,9 @@ const CallContext = module.exports.CallContext = class {
       }
       if (args.callerKind !== undefined && args.callerKind !== null) {
         this.callerKind = args.callerKind;
+      }
+      if (args.background !== undefined && args.background !== null) {
+        this.background = args.background;
       }
     }
   }
@@ -203,6 +207,13 @@ const CallContext = module.exports.CallContext = class {
           input.skip(ftype);
         }
         break;
+        case 11:
+        if (ftype == Thrift.Type.BOOL) {
+          this.background = input.readBool();
+        } else {
+          input.skip(ftype);
+        }
+        break;
         default:
           input.skip(ftype);
       }
@@ -262,6 +273,11 @@ const CallContext = module.exports.CallContext = class {
     if (this.callerKind !== null && this.callerKind !== undefined) {
       output.writeFieldBegin('callerKind', Thrift.Type.I32, 10);
       output.writeI32(this.callerKind);
+      output.writeFieldEnd();
+    }
+    if (this.background !== null && this.background !== undefined) {
+      output.writeFieldBegin('background', Thrift.Type.BOOL, 11);
+      output.writeBool(this.background);
       output.writeFieldEnd();
     }
     output.writeFieldStop();
@@ -2205,6 +2221,106 @@ const StatusQuery = module.exports.StatusQuery = class {
     if (this.status !== null && this.status !== undefined) {
       output.writeFieldBegin('status', Thrift.Type.I32, 2);
       output.writeI32(this.status);
+      output.writeFieldEnd();
+    }
+    if (this.reason !== null && this.reason !== undefined) {
+      output.writeFieldBegin('reason', Thrift.Type.STRING, 3);
+      output.writeString(this.reason);
+      output.writeFieldEnd();
+    }
+    if (this.context !== null && this.context !== undefined) {
+      output.writeFieldBegin('context', Thrift.Type.STRUCT, 10);
+      this.context[Symbol.for("write")](output);
+      output.writeFieldEnd();
+    }
+    output.writeFieldStop();
+    output.writeStructEnd();
+    return;
+  }
+
+};
+const WeightQuery = module.exports.WeightQuery = class {
+  constructor(args) {
+    this.instanceId = null;
+    this.weight = null;
+    this.reason = null;
+    this.context = null;
+    if (args) {
+      if (args.instanceId !== undefined && args.instanceId !== null) {
+        this.instanceId = args.instanceId;
+      } else {
+        throw new Thrift.TProtocolException(Thrift.TProtocolExceptionType.UNKNOWN, 'Required field instanceId is unset!');
+      }
+      if (args.weight !== undefined && args.weight !== null) {
+        this.weight = args.weight;
+      }
+      if (args.reason !== undefined && args.reason !== null) {
+        this.reason = args.reason;
+      }
+      if (args.context !== undefined && args.context !== null) {
+        this.context = new ttypes.CallContext(args.context);
+      }
+    }
+  }
+
+  [Symbol.for("read")] (input) {
+    input.readStructBegin();
+    while (true) {
+      const ret = input.readFieldBegin();
+      const ftype = ret.ftype;
+      const fid = ret.fid;
+      if (ftype == Thrift.Type.STOP) {
+        break;
+      }
+      switch (fid) {
+        case 1:
+        if (ftype == Thrift.Type.STRING) {
+          this.instanceId = input.readString();
+        } else {
+          input.skip(ftype);
+        }
+        break;
+        case 2:
+        if (ftype == Thrift.Type.I32) {
+          this.weight = input.readI32();
+        } else {
+          input.skip(ftype);
+        }
+        break;
+        case 3:
+        if (ftype == Thrift.Type.STRING) {
+          this.reason = input.readString();
+        } else {
+          input.skip(ftype);
+        }
+        break;
+        case 10:
+        if (ftype == Thrift.Type.STRUCT) {
+          this.context = new ttypes.CallContext();
+          this.context[Symbol.for("read")](input);
+        } else {
+          input.skip(ftype);
+        }
+        break;
+        default:
+          input.skip(ftype);
+      }
+      input.readFieldEnd();
+    }
+    input.readStructEnd();
+    return;
+  }
+
+  [Symbol.for("write")] (output) {
+    output.writeStructBegin('WeightQuery');
+    if (this.instanceId !== null && this.instanceId !== undefined) {
+      output.writeFieldBegin('instanceId', Thrift.Type.STRING, 1);
+      output.writeString(this.instanceId);
+      output.writeFieldEnd();
+    }
+    if (this.weight !== null && this.weight !== undefined) {
+      output.writeFieldBegin('weight', Thrift.Type.I32, 2);
+      output.writeI32(this.weight);
       output.writeFieldEnd();
     }
     if (this.reason !== null && this.reason !== undefined) {
@@ -5232,6 +5348,105 @@ const OverrideInfo = module.exports.OverrideInfo = class {
   }
 
 };
+const WeightInfo = module.exports.WeightInfo = class {
+  constructor(args) {
+    this.ownWeight = null;
+    this.reason = null;
+    this.changedBy = null;
+    this.changedAtMillis = null;
+    if (args) {
+      if (args.ownWeight !== undefined && args.ownWeight !== null) {
+        this.ownWeight = args.ownWeight;
+      } else {
+        throw new Thrift.TProtocolException(Thrift.TProtocolExceptionType.UNKNOWN, 'Required field ownWeight is unset!');
+      }
+      if (args.reason !== undefined && args.reason !== null) {
+        this.reason = args.reason;
+      }
+      if (args.changedBy !== undefined && args.changedBy !== null) {
+        this.changedBy = args.changedBy;
+      }
+      if (args.changedAtMillis !== undefined && args.changedAtMillis !== null) {
+        this.changedAtMillis = args.changedAtMillis;
+      }
+    }
+  }
+
+  [Symbol.for("read")] (input) {
+    input.readStructBegin();
+    while (true) {
+      const ret = input.readFieldBegin();
+      const ftype = ret.ftype;
+      const fid = ret.fid;
+      if (ftype == Thrift.Type.STOP) {
+        break;
+      }
+      switch (fid) {
+        case 1:
+        if (ftype == Thrift.Type.I32) {
+          this.ownWeight = input.readI32();
+        } else {
+          input.skip(ftype);
+        }
+        break;
+        case 2:
+        if (ftype == Thrift.Type.STRING) {
+          this.reason = input.readString();
+        } else {
+          input.skip(ftype);
+        }
+        break;
+        case 3:
+        if (ftype == Thrift.Type.STRING) {
+          this.changedBy = input.readString();
+        } else {
+          input.skip(ftype);
+        }
+        break;
+        case 4:
+        if (ftype == Thrift.Type.I64) {
+          this.changedAtMillis = input.readI64();
+        } else {
+          input.skip(ftype);
+        }
+        break;
+        default:
+          input.skip(ftype);
+      }
+      input.readFieldEnd();
+    }
+    input.readStructEnd();
+    return;
+  }
+
+  [Symbol.for("write")] (output) {
+    output.writeStructBegin('WeightInfo');
+    if (this.ownWeight !== null && this.ownWeight !== undefined) {
+      output.writeFieldBegin('ownWeight', Thrift.Type.I32, 1);
+      output.writeI32(this.ownWeight);
+      output.writeFieldEnd();
+    }
+    if (this.reason !== null && this.reason !== undefined) {
+      output.writeFieldBegin('reason', Thrift.Type.STRING, 2);
+      output.writeString(this.reason);
+      output.writeFieldEnd();
+    }
+    if (this.changedBy !== null && this.changedBy !== undefined) {
+      output.writeFieldBegin('changedBy', Thrift.Type.STRING, 3);
+      output.writeString(this.changedBy);
+      output.writeFieldEnd();
+    }
+    if (this.changedAtMillis !== null && this.changedAtMillis !== undefined) {
+      output.writeFieldBegin('changedAtMillis', Thrift.Type.I64, 4);
+      output.writeI64(this.changedAtMillis);
+      output.writeFieldEnd();
+    }
+    output.writeFieldStop();
+    output.writeStructEnd();
+    return;
+  }
+
+};
 const InstanceInfo = module.exports.InstanceInfo = class {
   constructor(args) {
     this.instance = null;
@@ -5242,6 +5457,7 @@ const InstanceInfo = module.exports.InstanceInfo = class {
     this.statusOverride = null;
     this.failingSinceMillis = null;
     this.leaseMillis = null;
+    this.weightOverride = null;
     if (args) {
       if (args.instance !== undefined && args.instance !== null) {
         this.instance = new ttypes.Instance(args.instance);
@@ -5272,6 +5488,9 @@ const InstanceInfo = module.exports.InstanceInfo = class {
       }
       if (args.leaseMillis !== undefined && args.leaseMillis !== null) {
         this.leaseMillis = args.leaseMillis;
+      }
+      if (args.weightOverride !== undefined && args.weightOverride !== null) {
+        this.weightOverride = new ttypes.WeightInfo(args.weightOverride);
       }
     }
   }
@@ -5352,6 +5571,14 @@ const InstanceInfo = module.exports.InstanceInfo = class {
           input.skip(ftype);
         }
         break;
+        case 9:
+        if (ftype == Thrift.Type.STRUCT) {
+          this.weightOverride = new ttypes.WeightInfo();
+          this.weightOverride[Symbol.for("read")](input);
+        } else {
+          input.skip(ftype);
+        }
+        break;
         default:
           input.skip(ftype);
       }
@@ -5408,6 +5635,11 @@ const InstanceInfo = module.exports.InstanceInfo = class {
     if (this.leaseMillis !== null && this.leaseMillis !== undefined) {
       output.writeFieldBegin('leaseMillis', Thrift.Type.I64, 8);
       output.writeI64(this.leaseMillis);
+      output.writeFieldEnd();
+    }
+    if (this.weightOverride !== null && this.weightOverride !== undefined) {
+      output.writeFieldBegin('weightOverride', Thrift.Type.STRUCT, 9);
+      this.weightOverride[Symbol.for("write")](output);
       output.writeFieldEnd();
     }
     output.writeFieldStop();
@@ -5705,6 +5937,7 @@ const CallerInfo = module.exports.CallerInfo = class {
     this.watching = null;
     this.unmet = null;
     this.interactive = null;
+    this.monitor = null;
     if (args) {
       if (args.caller !== undefined && args.caller !== null) {
         this.caller = args.caller;
@@ -5760,6 +5993,9 @@ const CallerInfo = module.exports.CallerInfo = class {
         this.interactive = args.interactive;
       } else {
         throw new Thrift.TProtocolException(Thrift.TProtocolExceptionType.UNKNOWN, 'Required field interactive is unset!');
+      }
+      if (args.monitor !== undefined && args.monitor !== null) {
+        this.monitor = args.monitor;
       }
     }
   }
@@ -5867,6 +6103,13 @@ const CallerInfo = module.exports.CallerInfo = class {
           input.skip(ftype);
         }
         break;
+        case 12:
+        if (ftype == Thrift.Type.BOOL) {
+          this.monitor = input.readBool();
+        } else {
+          input.skip(ftype);
+        }
+        break;
         default:
           input.skip(ftype);
       }
@@ -5945,6 +6188,11 @@ const CallerInfo = module.exports.CallerInfo = class {
     if (this.interactive !== null && this.interactive !== undefined) {
       output.writeFieldBegin('interactive', Thrift.Type.BOOL, 11);
       output.writeBool(this.interactive);
+      output.writeFieldEnd();
+    }
+    if (this.monitor !== null && this.monitor !== undefined) {
+      output.writeFieldBegin('monitor', Thrift.Type.BOOL, 12);
+      output.writeBool(this.monitor);
       output.writeFieldEnd();
     }
     output.writeFieldStop();
@@ -6089,18 +6337,54 @@ const CallersResult = module.exports.CallersResult = class {
   }
 
 };
-const WithdrawnQuery = module.exports.WithdrawnQuery = class {
+const ChangeInstancesQuery = module.exports.ChangeInstancesQuery = class {
   constructor(args) {
     this.instanceIds = null;
+    this.status = null;
+    this.weight = null;
+    this.clearWeight = null;
+    this.deregister = null;
+    this.reason = null;
+    this.dryRun = null;
+    this.callersSinceMillis = null;
     this.context = null;
+    this.ignoreCallers = null;
+    this.allowIncomplete = null;
     if (args) {
       if (args.instanceIds !== undefined && args.instanceIds !== null) {
         this.instanceIds = Thrift.copyList(args.instanceIds, [null]);
       } else {
         throw new Thrift.TProtocolException(Thrift.TProtocolExceptionType.UNKNOWN, 'Required field instanceIds is unset!');
       }
+      if (args.status !== undefined && args.status !== null) {
+        this.status = args.status;
+      }
+      if (args.weight !== undefined && args.weight !== null) {
+        this.weight = args.weight;
+      }
+      if (args.clearWeight !== undefined && args.clearWeight !== null) {
+        this.clearWeight = args.clearWeight;
+      }
+      if (args.deregister !== undefined && args.deregister !== null) {
+        this.deregister = args.deregister;
+      }
+      if (args.reason !== undefined && args.reason !== null) {
+        this.reason = args.reason;
+      }
+      if (args.dryRun !== undefined && args.dryRun !== null) {
+        this.dryRun = args.dryRun;
+      }
+      if (args.callersSinceMillis !== undefined && args.callersSinceMillis !== null) {
+        this.callersSinceMillis = args.callersSinceMillis;
+      }
       if (args.context !== undefined && args.context !== null) {
         this.context = new ttypes.CallContext(args.context);
+      }
+      if (args.ignoreCallers !== undefined && args.ignoreCallers !== null) {
+        this.ignoreCallers = Thrift.copyList(args.ignoreCallers, [null]);
+      }
+      if (args.allowIncomplete !== undefined && args.allowIncomplete !== null) {
+        this.allowIncomplete = args.allowIncomplete;
       }
     }
   }
@@ -6130,6 +6414,431 @@ const WithdrawnQuery = module.exports.WithdrawnQuery = class {
           input.skip(ftype);
         }
         break;
+        case 2:
+        if (ftype == Thrift.Type.I32) {
+          this.status = input.readI32();
+        } else {
+          input.skip(ftype);
+        }
+        break;
+        case 3:
+        if (ftype == Thrift.Type.I32) {
+          this.weight = input.readI32();
+        } else {
+          input.skip(ftype);
+        }
+        break;
+        case 4:
+        if (ftype == Thrift.Type.BOOL) {
+          this.clearWeight = input.readBool();
+        } else {
+          input.skip(ftype);
+        }
+        break;
+        case 5:
+        if (ftype == Thrift.Type.BOOL) {
+          this.deregister = input.readBool();
+        } else {
+          input.skip(ftype);
+        }
+        break;
+        case 6:
+        if (ftype == Thrift.Type.STRING) {
+          this.reason = input.readString();
+        } else {
+          input.skip(ftype);
+        }
+        break;
+        case 7:
+        if (ftype == Thrift.Type.BOOL) {
+          this.dryRun = input.readBool();
+        } else {
+          input.skip(ftype);
+        }
+        break;
+        case 8:
+        if (ftype == Thrift.Type.I64) {
+          this.callersSinceMillis = input.readI64();
+        } else {
+          input.skip(ftype);
+        }
+        break;
+        case 10:
+        if (ftype == Thrift.Type.STRUCT) {
+          this.context = new ttypes.CallContext();
+          this.context[Symbol.for("read")](input);
+        } else {
+          input.skip(ftype);
+        }
+        break;
+        case 11:
+        if (ftype == Thrift.Type.LIST) {
+          this.ignoreCallers = [];
+          const _rtmp3188 = input.readListBegin();
+          const _size187 = _rtmp3188.size || 0;
+          for (let _i189 = 0; _i189 < _size187; ++_i189) {
+            let elem190 = null;
+            elem190 = input.readString();
+            this.ignoreCallers.push(elem190);
+          }
+          input.readListEnd();
+        } else {
+          input.skip(ftype);
+        }
+        break;
+        case 12:
+        if (ftype == Thrift.Type.BOOL) {
+          this.allowIncomplete = input.readBool();
+        } else {
+          input.skip(ftype);
+        }
+        break;
+        default:
+          input.skip(ftype);
+      }
+      input.readFieldEnd();
+    }
+    input.readStructEnd();
+    return;
+  }
+
+  [Symbol.for("write")] (output) {
+    output.writeStructBegin('ChangeInstancesQuery');
+    if (this.instanceIds !== null && this.instanceIds !== undefined) {
+      output.writeFieldBegin('instanceIds', Thrift.Type.LIST, 1);
+      output.writeListBegin(Thrift.Type.STRING, this.instanceIds.length);
+      for (let iter191 in this.instanceIds) {
+        if (this.instanceIds.hasOwnProperty(iter191)) {
+          iter191 = this.instanceIds[iter191];
+          output.writeString(iter191);
+        }
+      }
+      output.writeListEnd();
+      output.writeFieldEnd();
+    }
+    if (this.status !== null && this.status !== undefined) {
+      output.writeFieldBegin('status', Thrift.Type.I32, 2);
+      output.writeI32(this.status);
+      output.writeFieldEnd();
+    }
+    if (this.weight !== null && this.weight !== undefined) {
+      output.writeFieldBegin('weight', Thrift.Type.I32, 3);
+      output.writeI32(this.weight);
+      output.writeFieldEnd();
+    }
+    if (this.clearWeight !== null && this.clearWeight !== undefined) {
+      output.writeFieldBegin('clearWeight', Thrift.Type.BOOL, 4);
+      output.writeBool(this.clearWeight);
+      output.writeFieldEnd();
+    }
+    if (this.deregister !== null && this.deregister !== undefined) {
+      output.writeFieldBegin('deregister', Thrift.Type.BOOL, 5);
+      output.writeBool(this.deregister);
+      output.writeFieldEnd();
+    }
+    if (this.reason !== null && this.reason !== undefined) {
+      output.writeFieldBegin('reason', Thrift.Type.STRING, 6);
+      output.writeString(this.reason);
+      output.writeFieldEnd();
+    }
+    if (this.dryRun !== null && this.dryRun !== undefined) {
+      output.writeFieldBegin('dryRun', Thrift.Type.BOOL, 7);
+      output.writeBool(this.dryRun);
+      output.writeFieldEnd();
+    }
+    if (this.callersSinceMillis !== null && this.callersSinceMillis !== undefined) {
+      output.writeFieldBegin('callersSinceMillis', Thrift.Type.I64, 8);
+      output.writeI64(this.callersSinceMillis);
+      output.writeFieldEnd();
+    }
+    if (this.context !== null && this.context !== undefined) {
+      output.writeFieldBegin('context', Thrift.Type.STRUCT, 10);
+      this.context[Symbol.for("write")](output);
+      output.writeFieldEnd();
+    }
+    if (this.ignoreCallers !== null && this.ignoreCallers !== undefined) {
+      output.writeFieldBegin('ignoreCallers', Thrift.Type.LIST, 11);
+      output.writeListBegin(Thrift.Type.STRING, this.ignoreCallers.length);
+      for (let iter192 in this.ignoreCallers) {
+        if (this.ignoreCallers.hasOwnProperty(iter192)) {
+          iter192 = this.ignoreCallers[iter192];
+          output.writeString(iter192);
+        }
+      }
+      output.writeListEnd();
+      output.writeFieldEnd();
+    }
+    if (this.allowIncomplete !== null && this.allowIncomplete !== undefined) {
+      output.writeFieldBegin('allowIncomplete', Thrift.Type.BOOL, 12);
+      output.writeBool(this.allowIncomplete);
+      output.writeFieldEnd();
+    }
+    output.writeFieldStop();
+    output.writeStructEnd();
+    return;
+  }
+
+};
+const ChangeDoubt = module.exports.ChangeDoubt = class {
+  constructor(args) {
+    this.summary = null;
+    this.caller = null;
+    if (args) {
+      if (args.summary !== undefined && args.summary !== null) {
+        this.summary = args.summary;
+      } else {
+        throw new Thrift.TProtocolException(Thrift.TProtocolExceptionType.UNKNOWN, 'Required field summary is unset!');
+      }
+      if (args.caller !== undefined && args.caller !== null) {
+        this.caller = args.caller;
+      }
+    }
+  }
+
+  [Symbol.for("read")] (input) {
+    input.readStructBegin();
+    while (true) {
+      const ret = input.readFieldBegin();
+      const ftype = ret.ftype;
+      const fid = ret.fid;
+      if (ftype == Thrift.Type.STOP) {
+        break;
+      }
+      switch (fid) {
+        case 1:
+        if (ftype == Thrift.Type.STRING) {
+          this.summary = input.readString();
+        } else {
+          input.skip(ftype);
+        }
+        break;
+        case 2:
+        if (ftype == Thrift.Type.STRING) {
+          this.caller = input.readString();
+        } else {
+          input.skip(ftype);
+        }
+        break;
+        default:
+          input.skip(ftype);
+      }
+      input.readFieldEnd();
+    }
+    input.readStructEnd();
+    return;
+  }
+
+  [Symbol.for("write")] (output) {
+    output.writeStructBegin('ChangeDoubt');
+    if (this.summary !== null && this.summary !== undefined) {
+      output.writeFieldBegin('summary', Thrift.Type.STRING, 1);
+      output.writeString(this.summary);
+      output.writeFieldEnd();
+    }
+    if (this.caller !== null && this.caller !== undefined) {
+      output.writeFieldBegin('caller', Thrift.Type.STRING, 2);
+      output.writeString(this.caller);
+      output.writeFieldEnd();
+    }
+    output.writeFieldStop();
+    output.writeStructEnd();
+    return;
+  }
+
+};
+const ChangeInstancesResult = module.exports.ChangeInstancesResult = class {
+  constructor(args) {
+    this.strandedCallers = null;
+    this.doubts = null;
+    this.omitted = null;
+    this.changedIds = null;
+    if (args) {
+      if (args.strandedCallers !== undefined && args.strandedCallers !== null) {
+        this.strandedCallers = Thrift.copyList(args.strandedCallers, [ttypes.CallerInfo]);
+      } else {
+        throw new Thrift.TProtocolException(Thrift.TProtocolExceptionType.UNKNOWN, 'Required field strandedCallers is unset!');
+      }
+      if (args.doubts !== undefined && args.doubts !== null) {
+        this.doubts = Thrift.copyList(args.doubts, [ttypes.ChangeDoubt]);
+      } else {
+        throw new Thrift.TProtocolException(Thrift.TProtocolExceptionType.UNKNOWN, 'Required field doubts is unset!');
+      }
+      if (args.omitted !== undefined && args.omitted !== null) {
+        this.omitted = args.omitted;
+      } else {
+        throw new Thrift.TProtocolException(Thrift.TProtocolExceptionType.UNKNOWN, 'Required field omitted is unset!');
+      }
+      if (args.changedIds !== undefined && args.changedIds !== null) {
+        this.changedIds = Thrift.copyList(args.changedIds, [null]);
+      } else {
+        throw new Thrift.TProtocolException(Thrift.TProtocolExceptionType.UNKNOWN, 'Required field changedIds is unset!');
+      }
+    }
+  }
+
+  [Symbol.for("read")] (input) {
+    input.readStructBegin();
+    while (true) {
+      const ret = input.readFieldBegin();
+      const ftype = ret.ftype;
+      const fid = ret.fid;
+      if (ftype == Thrift.Type.STOP) {
+        break;
+      }
+      switch (fid) {
+        case 1:
+        if (ftype == Thrift.Type.LIST) {
+          this.strandedCallers = [];
+          const _rtmp3194 = input.readListBegin();
+          const _size193 = _rtmp3194.size || 0;
+          for (let _i195 = 0; _i195 < _size193; ++_i195) {
+            let elem196 = null;
+            elem196 = new ttypes.CallerInfo();
+            elem196[Symbol.for("read")](input);
+            this.strandedCallers.push(elem196);
+          }
+          input.readListEnd();
+        } else {
+          input.skip(ftype);
+        }
+        break;
+        case 2:
+        if (ftype == Thrift.Type.LIST) {
+          this.doubts = [];
+          const _rtmp3198 = input.readListBegin();
+          const _size197 = _rtmp3198.size || 0;
+          for (let _i199 = 0; _i199 < _size197; ++_i199) {
+            let elem200 = null;
+            elem200 = new ttypes.ChangeDoubt();
+            elem200[Symbol.for("read")](input);
+            this.doubts.push(elem200);
+          }
+          input.readListEnd();
+        } else {
+          input.skip(ftype);
+        }
+        break;
+        case 3:
+        if (ftype == Thrift.Type.I32) {
+          this.omitted = input.readI32();
+        } else {
+          input.skip(ftype);
+        }
+        break;
+        case 4:
+        if (ftype == Thrift.Type.LIST) {
+          this.changedIds = [];
+          const _rtmp3202 = input.readListBegin();
+          const _size201 = _rtmp3202.size || 0;
+          for (let _i203 = 0; _i203 < _size201; ++_i203) {
+            let elem204 = null;
+            elem204 = input.readString();
+            this.changedIds.push(elem204);
+          }
+          input.readListEnd();
+        } else {
+          input.skip(ftype);
+        }
+        break;
+        default:
+          input.skip(ftype);
+      }
+      input.readFieldEnd();
+    }
+    input.readStructEnd();
+    return;
+  }
+
+  [Symbol.for("write")] (output) {
+    output.writeStructBegin('ChangeInstancesResult');
+    if (this.strandedCallers !== null && this.strandedCallers !== undefined) {
+      output.writeFieldBegin('strandedCallers', Thrift.Type.LIST, 1);
+      output.writeListBegin(Thrift.Type.STRUCT, this.strandedCallers.length);
+      for (let iter205 in this.strandedCallers) {
+        if (this.strandedCallers.hasOwnProperty(iter205)) {
+          iter205 = this.strandedCallers[iter205];
+          iter205[Symbol.for("write")](output);
+        }
+      }
+      output.writeListEnd();
+      output.writeFieldEnd();
+    }
+    if (this.doubts !== null && this.doubts !== undefined) {
+      output.writeFieldBegin('doubts', Thrift.Type.LIST, 2);
+      output.writeListBegin(Thrift.Type.STRUCT, this.doubts.length);
+      for (let iter206 in this.doubts) {
+        if (this.doubts.hasOwnProperty(iter206)) {
+          iter206 = this.doubts[iter206];
+          iter206[Symbol.for("write")](output);
+        }
+      }
+      output.writeListEnd();
+      output.writeFieldEnd();
+    }
+    if (this.omitted !== null && this.omitted !== undefined) {
+      output.writeFieldBegin('omitted', Thrift.Type.I32, 3);
+      output.writeI32(this.omitted);
+      output.writeFieldEnd();
+    }
+    if (this.changedIds !== null && this.changedIds !== undefined) {
+      output.writeFieldBegin('changedIds', Thrift.Type.LIST, 4);
+      output.writeListBegin(Thrift.Type.STRING, this.changedIds.length);
+      for (let iter207 in this.changedIds) {
+        if (this.changedIds.hasOwnProperty(iter207)) {
+          iter207 = this.changedIds[iter207];
+          output.writeString(iter207);
+        }
+      }
+      output.writeListEnd();
+      output.writeFieldEnd();
+    }
+    output.writeFieldStop();
+    output.writeStructEnd();
+    return;
+  }
+
+};
+const WithdrawnQuery = module.exports.WithdrawnQuery = class {
+  constructor(args) {
+    this.instanceIds = null;
+    this.context = null;
+    if (args) {
+      if (args.instanceIds !== undefined && args.instanceIds !== null) {
+        this.instanceIds = Thrift.copyList(args.instanceIds, [null]);
+      } else {
+        throw new Thrift.TProtocolException(Thrift.TProtocolExceptionType.UNKNOWN, 'Required field instanceIds is unset!');
+      }
+      if (args.context !== undefined && args.context !== null) {
+        this.context = new ttypes.CallContext(args.context);
+      }
+    }
+  }
+
+  [Symbol.for("read")] (input) {
+    input.readStructBegin();
+    while (true) {
+      const ret = input.readFieldBegin();
+      const ftype = ret.ftype;
+      const fid = ret.fid;
+      if (ftype == Thrift.Type.STOP) {
+        break;
+      }
+      switch (fid) {
+        case 1:
+        if (ftype == Thrift.Type.LIST) {
+          this.instanceIds = [];
+          const _rtmp3209 = input.readListBegin();
+          const _size208 = _rtmp3209.size || 0;
+          for (let _i210 = 0; _i210 < _size208; ++_i210) {
+            let elem211 = null;
+            elem211 = input.readString();
+            this.instanceIds.push(elem211);
+          }
+          input.readListEnd();
+        } else {
+          input.skip(ftype);
+        }
+        break;
         case 10:
         if (ftype == Thrift.Type.STRUCT) {
           this.context = new ttypes.CallContext();
@@ -6152,10 +6861,10 @@ const WithdrawnQuery = module.exports.WithdrawnQuery = class {
     if (this.instanceIds !== null && this.instanceIds !== undefined) {
       output.writeFieldBegin('instanceIds', Thrift.Type.LIST, 1);
       output.writeListBegin(Thrift.Type.STRING, this.instanceIds.length);
-      for (let iter187 in this.instanceIds) {
-        if (this.instanceIds.hasOwnProperty(iter187)) {
-          iter187 = this.instanceIds[iter187];
-          output.writeString(iter187);
+      for (let iter212 in this.instanceIds) {
+        if (this.instanceIds.hasOwnProperty(iter212)) {
+          iter212 = this.instanceIds[iter212];
+          output.writeString(iter212);
         }
       }
       output.writeListEnd();
@@ -6319,12 +7028,12 @@ const CatalogPage = module.exports.CatalogPage = class {
         case 1:
         if (ftype == Thrift.Type.LIST) {
           this.added = [];
-          const _rtmp3189 = input.readListBegin();
-          const _size188 = _rtmp3189.size || 0;
-          for (let _i190 = 0; _i190 < _size188; ++_i190) {
-            let elem191 = null;
-            elem191 = input.readString();
-            this.added.push(elem191);
+          const _rtmp3214 = input.readListBegin();
+          const _size213 = _rtmp3214.size || 0;
+          for (let _i215 = 0; _i215 < _size213; ++_i215) {
+            let elem216 = null;
+            elem216 = input.readString();
+            this.added.push(elem216);
           }
           input.readListEnd();
         } else {
@@ -6334,12 +7043,12 @@ const CatalogPage = module.exports.CatalogPage = class {
         case 2:
         if (ftype == Thrift.Type.LIST) {
           this.removed = [];
-          const _rtmp3193 = input.readListBegin();
-          const _size192 = _rtmp3193.size || 0;
-          for (let _i194 = 0; _i194 < _size192; ++_i194) {
-            let elem195 = null;
-            elem195 = input.readString();
-            this.removed.push(elem195);
+          const _rtmp3218 = input.readListBegin();
+          const _size217 = _rtmp3218.size || 0;
+          for (let _i219 = 0; _i219 < _size217; ++_i219) {
+            let elem220 = null;
+            elem220 = input.readString();
+            this.removed.push(elem220);
           }
           input.readListEnd();
         } else {
@@ -6381,10 +7090,10 @@ const CatalogPage = module.exports.CatalogPage = class {
     if (this.added !== null && this.added !== undefined) {
       output.writeFieldBegin('added', Thrift.Type.LIST, 1);
       output.writeListBegin(Thrift.Type.STRING, this.added.length);
-      for (let iter196 in this.added) {
-        if (this.added.hasOwnProperty(iter196)) {
-          iter196 = this.added[iter196];
-          output.writeString(iter196);
+      for (let iter221 in this.added) {
+        if (this.added.hasOwnProperty(iter221)) {
+          iter221 = this.added[iter221];
+          output.writeString(iter221);
         }
       }
       output.writeListEnd();
@@ -6393,10 +7102,10 @@ const CatalogPage = module.exports.CatalogPage = class {
     if (this.removed !== null && this.removed !== undefined) {
       output.writeFieldBegin('removed', Thrift.Type.LIST, 2);
       output.writeListBegin(Thrift.Type.STRING, this.removed.length);
-      for (let iter197 in this.removed) {
-        if (this.removed.hasOwnProperty(iter197)) {
-          iter197 = this.removed[iter197];
-          output.writeString(iter197);
+      for (let iter222 in this.removed) {
+        if (this.removed.hasOwnProperty(iter222)) {
+          iter222 = this.removed[iter222];
+          output.writeString(iter222);
         }
       }
       output.writeListEnd();
@@ -6454,12 +7163,12 @@ const WatchTarget = module.exports.WatchTarget = class {
         case 1:
         if (ftype == Thrift.Type.LIST) {
           this.serviceTags = [];
-          const _rtmp3199 = input.readListBegin();
-          const _size198 = _rtmp3199.size || 0;
-          for (let _i200 = 0; _i200 < _size198; ++_i200) {
-            let elem201 = null;
-            elem201 = input.readString();
-            this.serviceTags.push(elem201);
+          const _rtmp3224 = input.readListBegin();
+          const _size223 = _rtmp3224.size || 0;
+          for (let _i225 = 0; _i225 < _size223; ++_i225) {
+            let elem226 = null;
+            elem226 = input.readString();
+            this.serviceTags.push(elem226);
           }
           input.readListEnd();
         } else {
@@ -6496,10 +7205,10 @@ const WatchTarget = module.exports.WatchTarget = class {
     if (this.serviceTags !== null && this.serviceTags !== undefined) {
       output.writeFieldBegin('serviceTags', Thrift.Type.LIST, 1);
       output.writeListBegin(Thrift.Type.STRING, this.serviceTags.length);
-      for (let iter202 in this.serviceTags) {
-        if (this.serviceTags.hasOwnProperty(iter202)) {
-          iter202 = this.serviceTags[iter202];
-          output.writeString(iter202);
+      for (let iter227 in this.serviceTags) {
+        if (this.serviceTags.hasOwnProperty(iter227)) {
+          iter227 = this.serviceTags[iter227];
+          output.writeString(iter227);
         }
       }
       output.writeListEnd();
@@ -6764,13 +7473,13 @@ const WatchDelta = module.exports.WatchDelta = class {
         case 3:
         if (ftype == Thrift.Type.LIST) {
           this.ranges = [];
-          const _rtmp3204 = input.readListBegin();
-          const _size203 = _rtmp3204.size || 0;
-          for (let _i205 = 0; _i205 < _size203; ++_i205) {
-            let elem206 = null;
-            elem206 = new ttypes.RowRange();
-            elem206[Symbol.for("read")](input);
-            this.ranges.push(elem206);
+          const _rtmp3229 = input.readListBegin();
+          const _size228 = _rtmp3229.size || 0;
+          for (let _i230 = 0; _i230 < _size228; ++_i230) {
+            let elem231 = null;
+            elem231 = new ttypes.RowRange();
+            elem231[Symbol.for("read")](input);
+            this.ranges.push(elem231);
           }
           input.readListEnd();
         } else {
@@ -6780,12 +7489,12 @@ const WatchDelta = module.exports.WatchDelta = class {
         case 4:
         if (ftype == Thrift.Type.LIST) {
           this.removed = [];
-          const _rtmp3208 = input.readListBegin();
-          const _size207 = _rtmp3208.size || 0;
-          for (let _i209 = 0; _i209 < _size207; ++_i209) {
-            let elem210 = null;
-            elem210 = input.readString();
-            this.removed.push(elem210);
+          const _rtmp3233 = input.readListBegin();
+          const _size232 = _rtmp3233.size || 0;
+          for (let _i234 = 0; _i234 < _size232; ++_i234) {
+            let elem235 = null;
+            elem235 = input.readString();
+            this.removed.push(elem235);
           }
           input.readListEnd();
         } else {
@@ -6816,10 +7525,10 @@ const WatchDelta = module.exports.WatchDelta = class {
     if (this.ranges !== null && this.ranges !== undefined) {
       output.writeFieldBegin('ranges', Thrift.Type.LIST, 3);
       output.writeListBegin(Thrift.Type.STRUCT, this.ranges.length);
-      for (let iter211 in this.ranges) {
-        if (this.ranges.hasOwnProperty(iter211)) {
-          iter211 = this.ranges[iter211];
-          iter211[Symbol.for("write")](output);
+      for (let iter236 in this.ranges) {
+        if (this.ranges.hasOwnProperty(iter236)) {
+          iter236 = this.ranges[iter236];
+          iter236[Symbol.for("write")](output);
         }
       }
       output.writeListEnd();
@@ -6828,10 +7537,10 @@ const WatchDelta = module.exports.WatchDelta = class {
     if (this.removed !== null && this.removed !== undefined) {
       output.writeFieldBegin('removed', Thrift.Type.LIST, 4);
       output.writeListBegin(Thrift.Type.STRING, this.removed.length);
-      for (let iter212 in this.removed) {
-        if (this.removed.hasOwnProperty(iter212)) {
-          iter212 = this.removed[iter212];
-          output.writeString(iter212);
+      for (let iter237 in this.removed) {
+        if (this.removed.hasOwnProperty(iter237)) {
+          iter237 = this.removed[iter237];
+          output.writeString(iter237);
         }
       }
       output.writeListEnd();
@@ -7340,12 +8049,12 @@ const OntologyEffect = module.exports.OntologyEffect = class {
         case 3:
         if (ftype == Thrift.Type.LIST) {
           this.examples = [];
-          const _rtmp3214 = input.readListBegin();
-          const _size213 = _rtmp3214.size || 0;
-          for (let _i215 = 0; _i215 < _size213; ++_i215) {
-            let elem216 = null;
-            elem216 = input.readString();
-            this.examples.push(elem216);
+          const _rtmp3239 = input.readListBegin();
+          const _size238 = _rtmp3239.size || 0;
+          for (let _i240 = 0; _i240 < _size238; ++_i240) {
+            let elem241 = null;
+            elem241 = input.readString();
+            this.examples.push(elem241);
           }
           input.readListEnd();
         } else {
@@ -7376,10 +8085,10 @@ const OntologyEffect = module.exports.OntologyEffect = class {
     if (this.examples !== null && this.examples !== undefined) {
       output.writeFieldBegin('examples', Thrift.Type.LIST, 3);
       output.writeListBegin(Thrift.Type.STRING, this.examples.length);
-      for (let iter217 in this.examples) {
-        if (this.examples.hasOwnProperty(iter217)) {
-          iter217 = this.examples[iter217];
-          output.writeString(iter217);
+      for (let iter242 in this.examples) {
+        if (this.examples.hasOwnProperty(iter242)) {
+          iter242 = this.examples[iter242];
+          output.writeString(iter242);
         }
       }
       output.writeListEnd();
@@ -7513,12 +8222,12 @@ const ImpactChange = module.exports.ImpactChange = class {
         case 6:
         if (ftype == Thrift.Type.LIST) {
           this.services = [];
-          const _rtmp3219 = input.readListBegin();
-          const _size218 = _rtmp3219.size || 0;
-          for (let _i220 = 0; _i220 < _size218; ++_i220) {
-            let elem221 = null;
-            elem221 = input.readString();
-            this.services.push(elem221);
+          const _rtmp3244 = input.readListBegin();
+          const _size243 = _rtmp3244.size || 0;
+          for (let _i245 = 0; _i245 < _size243; ++_i245) {
+            let elem246 = null;
+            elem246 = input.readString();
+            this.services.push(elem246);
           }
           input.readListEnd();
         } else {
@@ -7528,12 +8237,12 @@ const ImpactChange = module.exports.ImpactChange = class {
         case 7:
         if (ftype == Thrift.Type.LIST) {
           this.tokens = [];
-          const _rtmp3223 = input.readListBegin();
-          const _size222 = _rtmp3223.size || 0;
-          for (let _i224 = 0; _i224 < _size222; ++_i224) {
-            let elem225 = null;
-            elem225 = input.readString();
-            this.tokens.push(elem225);
+          const _rtmp3248 = input.readListBegin();
+          const _size247 = _rtmp3248.size || 0;
+          for (let _i249 = 0; _i249 < _size247; ++_i249) {
+            let elem250 = null;
+            elem250 = input.readString();
+            this.tokens.push(elem250);
           }
           input.readListEnd();
         } else {
@@ -7543,12 +8252,12 @@ const ImpactChange = module.exports.ImpactChange = class {
         case 8:
         if (ftype == Thrift.Type.LIST) {
           this.watches = [];
-          const _rtmp3227 = input.readListBegin();
-          const _size226 = _rtmp3227.size || 0;
-          for (let _i228 = 0; _i228 < _size226; ++_i228) {
-            let elem229 = null;
-            elem229 = input.readString();
-            this.watches.push(elem229);
+          const _rtmp3252 = input.readListBegin();
+          const _size251 = _rtmp3252.size || 0;
+          for (let _i253 = 0; _i253 < _size251; ++_i253) {
+            let elem254 = null;
+            elem254 = input.readString();
+            this.watches.push(elem254);
           }
           input.readListEnd();
         } else {
@@ -7558,12 +8267,12 @@ const ImpactChange = module.exports.ImpactChange = class {
         case 9:
         if (ftype == Thrift.Type.LIST) {
           this.callers = [];
-          const _rtmp3231 = input.readListBegin();
-          const _size230 = _rtmp3231.size || 0;
-          for (let _i232 = 0; _i232 < _size230; ++_i232) {
-            let elem233 = null;
-            elem233 = input.readString();
-            this.callers.push(elem233);
+          const _rtmp3256 = input.readListBegin();
+          const _size255 = _rtmp3256.size || 0;
+          for (let _i257 = 0; _i257 < _size255; ++_i257) {
+            let elem258 = null;
+            elem258 = input.readString();
+            this.callers.push(elem258);
           }
           input.readListEnd();
         } else {
@@ -7637,10 +8346,10 @@ const ImpactChange = module.exports.ImpactChange = class {
     if (this.services !== null && this.services !== undefined) {
       output.writeFieldBegin('services', Thrift.Type.LIST, 6);
       output.writeListBegin(Thrift.Type.STRING, this.services.length);
-      for (let iter234 in this.services) {
-        if (this.services.hasOwnProperty(iter234)) {
-          iter234 = this.services[iter234];
-          output.writeString(iter234);
+      for (let iter259 in this.services) {
+        if (this.services.hasOwnProperty(iter259)) {
+          iter259 = this.services[iter259];
+          output.writeString(iter259);
         }
       }
       output.writeListEnd();
@@ -7649,10 +8358,10 @@ const ImpactChange = module.exports.ImpactChange = class {
     if (this.tokens !== null && this.tokens !== undefined) {
       output.writeFieldBegin('tokens', Thrift.Type.LIST, 7);
       output.writeListBegin(Thrift.Type.STRING, this.tokens.length);
-      for (let iter235 in this.tokens) {
-        if (this.tokens.hasOwnProperty(iter235)) {
-          iter235 = this.tokens[iter235];
-          output.writeString(iter235);
+      for (let iter260 in this.tokens) {
+        if (this.tokens.hasOwnProperty(iter260)) {
+          iter260 = this.tokens[iter260];
+          output.writeString(iter260);
         }
       }
       output.writeListEnd();
@@ -7661,10 +8370,10 @@ const ImpactChange = module.exports.ImpactChange = class {
     if (this.watches !== null && this.watches !== undefined) {
       output.writeFieldBegin('watches', Thrift.Type.LIST, 8);
       output.writeListBegin(Thrift.Type.STRING, this.watches.length);
-      for (let iter236 in this.watches) {
-        if (this.watches.hasOwnProperty(iter236)) {
-          iter236 = this.watches[iter236];
-          output.writeString(iter236);
+      for (let iter261 in this.watches) {
+        if (this.watches.hasOwnProperty(iter261)) {
+          iter261 = this.watches[iter261];
+          output.writeString(iter261);
         }
       }
       output.writeListEnd();
@@ -7673,10 +8382,10 @@ const ImpactChange = module.exports.ImpactChange = class {
     if (this.callers !== null && this.callers !== undefined) {
       output.writeFieldBegin('callers', Thrift.Type.LIST, 9);
       output.writeListBegin(Thrift.Type.STRING, this.callers.length);
-      for (let iter237 in this.callers) {
-        if (this.callers.hasOwnProperty(iter237)) {
-          iter237 = this.callers[iter237];
-          output.writeString(iter237);
+      for (let iter262 in this.callers) {
+        if (this.callers.hasOwnProperty(iter262)) {
+          iter262 = this.callers[iter262];
+          output.writeString(iter262);
         }
       }
       output.writeListEnd();
@@ -7764,13 +8473,13 @@ const OntologyImpact = module.exports.OntologyImpact = class {
         case 2:
         if (ftype == Thrift.Type.LIST) {
           this.changes = [];
-          const _rtmp3239 = input.readListBegin();
-          const _size238 = _rtmp3239.size || 0;
-          for (let _i240 = 0; _i240 < _size238; ++_i240) {
-            let elem241 = null;
-            elem241 = new ttypes.ImpactChange();
-            elem241[Symbol.for("read")](input);
-            this.changes.push(elem241);
+          const _rtmp3264 = input.readListBegin();
+          const _size263 = _rtmp3264.size || 0;
+          for (let _i265 = 0; _i265 < _size263; ++_i265) {
+            let elem266 = null;
+            elem266 = new ttypes.ImpactChange();
+            elem266[Symbol.for("read")](input);
+            this.changes.push(elem266);
           }
           input.readListEnd();
         } else {
@@ -7794,12 +8503,12 @@ const OntologyImpact = module.exports.OntologyImpact = class {
         case 5:
         if (ftype == Thrift.Type.LIST) {
           this.incomplete = [];
-          const _rtmp3243 = input.readListBegin();
-          const _size242 = _rtmp3243.size || 0;
-          for (let _i244 = 0; _i244 < _size242; ++_i244) {
-            let elem245 = null;
-            elem245 = input.readString();
-            this.incomplete.push(elem245);
+          const _rtmp3268 = input.readListBegin();
+          const _size267 = _rtmp3268.size || 0;
+          for (let _i269 = 0; _i269 < _size267; ++_i269) {
+            let elem270 = null;
+            elem270 = input.readString();
+            this.incomplete.push(elem270);
           }
           input.readListEnd();
         } else {
@@ -7825,10 +8534,10 @@ const OntologyImpact = module.exports.OntologyImpact = class {
     if (this.changes !== null && this.changes !== undefined) {
       output.writeFieldBegin('changes', Thrift.Type.LIST, 2);
       output.writeListBegin(Thrift.Type.STRUCT, this.changes.length);
-      for (let iter246 in this.changes) {
-        if (this.changes.hasOwnProperty(iter246)) {
-          iter246 = this.changes[iter246];
-          iter246[Symbol.for("write")](output);
+      for (let iter271 in this.changes) {
+        if (this.changes.hasOwnProperty(iter271)) {
+          iter271 = this.changes[iter271];
+          iter271[Symbol.for("write")](output);
         }
       }
       output.writeListEnd();
@@ -7847,10 +8556,10 @@ const OntologyImpact = module.exports.OntologyImpact = class {
     if (this.incomplete !== null && this.incomplete !== undefined) {
       output.writeFieldBegin('incomplete', Thrift.Type.LIST, 5);
       output.writeListBegin(Thrift.Type.STRING, this.incomplete.length);
-      for (let iter247 in this.incomplete) {
-        if (this.incomplete.hasOwnProperty(iter247)) {
-          iter247 = this.incomplete[iter247];
-          output.writeString(iter247);
+      for (let iter272 in this.incomplete) {
+        if (this.incomplete.hasOwnProperty(iter272)) {
+          iter272 = this.incomplete[iter272];
+          output.writeString(iter272);
         }
       }
       output.writeListEnd();
@@ -7913,12 +8622,12 @@ const OntologyReceipt = module.exports.OntologyReceipt = class {
         case 2:
         if (ftype == Thrift.Type.LIST) {
           this.warnings = [];
-          const _rtmp3249 = input.readListBegin();
-          const _size248 = _rtmp3249.size || 0;
-          for (let _i250 = 0; _i250 < _size248; ++_i250) {
-            let elem251 = null;
-            elem251 = input.readString();
-            this.warnings.push(elem251);
+          const _rtmp3274 = input.readListBegin();
+          const _size273 = _rtmp3274.size || 0;
+          for (let _i275 = 0; _i275 < _size273; ++_i275) {
+            let elem276 = null;
+            elem276 = input.readString();
+            this.warnings.push(elem276);
           }
           input.readListEnd();
         } else {
@@ -7967,10 +8676,10 @@ const OntologyReceipt = module.exports.OntologyReceipt = class {
     if (this.warnings !== null && this.warnings !== undefined) {
       output.writeFieldBegin('warnings', Thrift.Type.LIST, 2);
       output.writeListBegin(Thrift.Type.STRING, this.warnings.length);
-      for (let iter252 in this.warnings) {
-        if (this.warnings.hasOwnProperty(iter252)) {
-          iter252 = this.warnings[iter252];
-          output.writeString(iter252);
+      for (let iter277 in this.warnings) {
+        if (this.warnings.hasOwnProperty(iter277)) {
+          iter277 = this.warnings[iter277];
+          output.writeString(iter277);
         }
       }
       output.writeListEnd();
@@ -8008,6 +8717,8 @@ const ChangeOntologyQuery = module.exports.ChangeOntologyQuery = class {
     this.ifSafe = null;
     this.callersSinceMillis = null;
     this.context = null;
+    this.ignoreCallers = null;
+    this.allowIncomplete = null;
     if (args) {
       if (args.iri !== undefined && args.iri !== null) {
         this.iri = args.iri;
@@ -8037,6 +8748,12 @@ const ChangeOntologyQuery = module.exports.ChangeOntologyQuery = class {
       }
       if (args.context !== undefined && args.context !== null) {
         this.context = new ttypes.CallContext(args.context);
+      }
+      if (args.ignoreCallers !== undefined && args.ignoreCallers !== null) {
+        this.ignoreCallers = Thrift.copyList(args.ignoreCallers, [null]);
+      }
+      if (args.allowIncomplete !== undefined && args.allowIncomplete !== null) {
+        this.allowIncomplete = args.allowIncomplete;
       }
     }
   }
@@ -8115,6 +8832,28 @@ const ChangeOntologyQuery = module.exports.ChangeOntologyQuery = class {
           input.skip(ftype);
         }
         break;
+        case 11:
+        if (ftype == Thrift.Type.LIST) {
+          this.ignoreCallers = [];
+          const _rtmp3279 = input.readListBegin();
+          const _size278 = _rtmp3279.size || 0;
+          for (let _i280 = 0; _i280 < _size278; ++_i280) {
+            let elem281 = null;
+            elem281 = input.readString();
+            this.ignoreCallers.push(elem281);
+          }
+          input.readListEnd();
+        } else {
+          input.skip(ftype);
+        }
+        break;
+        case 12:
+        if (ftype == Thrift.Type.BOOL) {
+          this.allowIncomplete = input.readBool();
+        } else {
+          input.skip(ftype);
+        }
+        break;
         default:
           input.skip(ftype);
       }
@@ -8169,6 +8908,23 @@ const ChangeOntologyQuery = module.exports.ChangeOntologyQuery = class {
     if (this.context !== null && this.context !== undefined) {
       output.writeFieldBegin('context', Thrift.Type.STRUCT, 10);
       this.context[Symbol.for("write")](output);
+      output.writeFieldEnd();
+    }
+    if (this.ignoreCallers !== null && this.ignoreCallers !== undefined) {
+      output.writeFieldBegin('ignoreCallers', Thrift.Type.LIST, 11);
+      output.writeListBegin(Thrift.Type.STRING, this.ignoreCallers.length);
+      for (let iter282 in this.ignoreCallers) {
+        if (this.ignoreCallers.hasOwnProperty(iter282)) {
+          iter282 = this.ignoreCallers[iter282];
+          output.writeString(iter282);
+        }
+      }
+      output.writeListEnd();
+      output.writeFieldEnd();
+    }
+    if (this.allowIncomplete !== null && this.allowIncomplete !== undefined) {
+      output.writeFieldBegin('allowIncomplete', Thrift.Type.BOOL, 12);
+      output.writeBool(this.allowIncomplete);
       output.writeFieldEnd();
     }
     output.writeFieldStop();
@@ -8461,12 +9217,12 @@ const FormerName = module.exports.FormerName = class {
         case 2:
         if (ftype == Thrift.Type.LIST) {
           this.services = [];
-          const _rtmp3254 = input.readListBegin();
-          const _size253 = _rtmp3254.size || 0;
-          for (let _i255 = 0; _i255 < _size253; ++_i255) {
-            let elem256 = null;
-            elem256 = input.readString();
-            this.services.push(elem256);
+          const _rtmp3284 = input.readListBegin();
+          const _size283 = _rtmp3284.size || 0;
+          for (let _i285 = 0; _i285 < _size283; ++_i285) {
+            let elem286 = null;
+            elem286 = input.readString();
+            this.services.push(elem286);
           }
           input.readListEnd();
         } else {
@@ -8492,10 +9248,10 @@ const FormerName = module.exports.FormerName = class {
     if (this.services !== null && this.services !== undefined) {
       output.writeFieldBegin('services', Thrift.Type.LIST, 2);
       output.writeListBegin(Thrift.Type.STRING, this.services.length);
-      for (let iter257 in this.services) {
-        if (this.services.hasOwnProperty(iter257)) {
-          iter257 = this.services[iter257];
-          output.writeString(iter257);
+      for (let iter287 in this.services) {
+        if (this.services.hasOwnProperty(iter287)) {
+          iter287 = this.services[iter287];
+          output.writeString(iter287);
         }
       }
       output.writeListEnd();
@@ -8588,12 +9344,12 @@ const ConceptSummary = module.exports.ConceptSummary = class {
         case 3:
         if (ftype == Thrift.Type.LIST) {
           this.synonyms = [];
-          const _rtmp3259 = input.readListBegin();
-          const _size258 = _rtmp3259.size || 0;
-          for (let _i260 = 0; _i260 < _size258; ++_i260) {
-            let elem261 = null;
-            elem261 = input.readString();
-            this.synonyms.push(elem261);
+          const _rtmp3289 = input.readListBegin();
+          const _size288 = _rtmp3289.size || 0;
+          for (let _i290 = 0; _i290 < _size288; ++_i290) {
+            let elem291 = null;
+            elem291 = input.readString();
+            this.synonyms.push(elem291);
           }
           input.readListEnd();
         } else {
@@ -8603,12 +9359,12 @@ const ConceptSummary = module.exports.ConceptSummary = class {
         case 4:
         if (ftype == Thrift.Type.LIST) {
           this.parents = [];
-          const _rtmp3263 = input.readListBegin();
-          const _size262 = _rtmp3263.size || 0;
-          for (let _i264 = 0; _i264 < _size262; ++_i264) {
-            let elem265 = null;
-            elem265 = input.readString();
-            this.parents.push(elem265);
+          const _rtmp3293 = input.readListBegin();
+          const _size292 = _rtmp3293.size || 0;
+          for (let _i294 = 0; _i294 < _size292; ++_i294) {
+            let elem295 = null;
+            elem295 = input.readString();
+            this.parents.push(elem295);
           }
           input.readListEnd();
         } else {
@@ -8618,12 +9374,12 @@ const ConceptSummary = module.exports.ConceptSummary = class {
         case 5:
         if (ftype == Thrift.Type.LIST) {
           this.children = [];
-          const _rtmp3267 = input.readListBegin();
-          const _size266 = _rtmp3267.size || 0;
-          for (let _i268 = 0; _i268 < _size266; ++_i268) {
-            let elem269 = null;
-            elem269 = input.readString();
-            this.children.push(elem269);
+          const _rtmp3297 = input.readListBegin();
+          const _size296 = _rtmp3297.size || 0;
+          for (let _i298 = 0; _i298 < _size296; ++_i298) {
+            let elem299 = null;
+            elem299 = input.readString();
+            this.children.push(elem299);
           }
           input.readListEnd();
         } else {
@@ -8654,13 +9410,13 @@ const ConceptSummary = module.exports.ConceptSummary = class {
         case 9:
         if (ftype == Thrift.Type.LIST) {
           this.was = [];
-          const _rtmp3271 = input.readListBegin();
-          const _size270 = _rtmp3271.size || 0;
-          for (let _i272 = 0; _i272 < _size270; ++_i272) {
-            let elem273 = null;
-            elem273 = new ttypes.FormerName();
-            elem273[Symbol.for("read")](input);
-            this.was.push(elem273);
+          const _rtmp3301 = input.readListBegin();
+          const _size300 = _rtmp3301.size || 0;
+          for (let _i302 = 0; _i302 < _size300; ++_i302) {
+            let elem303 = null;
+            elem303 = new ttypes.FormerName();
+            elem303[Symbol.for("read")](input);
+            this.was.push(elem303);
           }
           input.readListEnd();
         } else {
@@ -8691,10 +9447,10 @@ const ConceptSummary = module.exports.ConceptSummary = class {
     if (this.synonyms !== null && this.synonyms !== undefined) {
       output.writeFieldBegin('synonyms', Thrift.Type.LIST, 3);
       output.writeListBegin(Thrift.Type.STRING, this.synonyms.length);
-      for (let iter274 in this.synonyms) {
-        if (this.synonyms.hasOwnProperty(iter274)) {
-          iter274 = this.synonyms[iter274];
-          output.writeString(iter274);
+      for (let iter304 in this.synonyms) {
+        if (this.synonyms.hasOwnProperty(iter304)) {
+          iter304 = this.synonyms[iter304];
+          output.writeString(iter304);
         }
       }
       output.writeListEnd();
@@ -8703,10 +9459,10 @@ const ConceptSummary = module.exports.ConceptSummary = class {
     if (this.parents !== null && this.parents !== undefined) {
       output.writeFieldBegin('parents', Thrift.Type.LIST, 4);
       output.writeListBegin(Thrift.Type.STRING, this.parents.length);
-      for (let iter275 in this.parents) {
-        if (this.parents.hasOwnProperty(iter275)) {
-          iter275 = this.parents[iter275];
-          output.writeString(iter275);
+      for (let iter305 in this.parents) {
+        if (this.parents.hasOwnProperty(iter305)) {
+          iter305 = this.parents[iter305];
+          output.writeString(iter305);
         }
       }
       output.writeListEnd();
@@ -8715,10 +9471,10 @@ const ConceptSummary = module.exports.ConceptSummary = class {
     if (this.children !== null && this.children !== undefined) {
       output.writeFieldBegin('children', Thrift.Type.LIST, 5);
       output.writeListBegin(Thrift.Type.STRING, this.children.length);
-      for (let iter276 in this.children) {
-        if (this.children.hasOwnProperty(iter276)) {
-          iter276 = this.children[iter276];
-          output.writeString(iter276);
+      for (let iter306 in this.children) {
+        if (this.children.hasOwnProperty(iter306)) {
+          iter306 = this.children[iter306];
+          output.writeString(iter306);
         }
       }
       output.writeListEnd();
@@ -8742,10 +9498,10 @@ const ConceptSummary = module.exports.ConceptSummary = class {
     if (this.was !== null && this.was !== undefined) {
       output.writeFieldBegin('was', Thrift.Type.LIST, 9);
       output.writeListBegin(Thrift.Type.STRUCT, this.was.length);
-      for (let iter277 in this.was) {
-        if (this.was.hasOwnProperty(iter277)) {
-          iter277 = this.was[iter277];
-          iter277[Symbol.for("write")](output);
+      for (let iter307 in this.was) {
+        if (this.was.hasOwnProperty(iter307)) {
+          iter307 = this.was[iter307];
+          iter307[Symbol.for("write")](output);
         }
       }
       output.writeListEnd();
@@ -8796,13 +9552,13 @@ const ConceptList = module.exports.ConceptList = class {
         case 1:
         if (ftype == Thrift.Type.LIST) {
           this.concepts = [];
-          const _rtmp3279 = input.readListBegin();
-          const _size278 = _rtmp3279.size || 0;
-          for (let _i280 = 0; _i280 < _size278; ++_i280) {
-            let elem281 = null;
-            elem281 = new ttypes.ConceptSummary();
-            elem281[Symbol.for("read")](input);
-            this.concepts.push(elem281);
+          const _rtmp3309 = input.readListBegin();
+          const _size308 = _rtmp3309.size || 0;
+          for (let _i310 = 0; _i310 < _size308; ++_i310) {
+            let elem311 = null;
+            elem311 = new ttypes.ConceptSummary();
+            elem311[Symbol.for("read")](input);
+            this.concepts.push(elem311);
           }
           input.readListEnd();
         } else {
@@ -8844,10 +9600,10 @@ const ConceptList = module.exports.ConceptList = class {
     if (this.concepts !== null && this.concepts !== undefined) {
       output.writeFieldBegin('concepts', Thrift.Type.LIST, 1);
       output.writeListBegin(Thrift.Type.STRUCT, this.concepts.length);
-      for (let iter282 in this.concepts) {
-        if (this.concepts.hasOwnProperty(iter282)) {
-          iter282 = this.concepts[iter282];
-          iter282[Symbol.for("write")](output);
+      for (let iter312 in this.concepts) {
+        if (this.concepts.hasOwnProperty(iter312)) {
+          iter312 = this.concepts[iter312];
+          iter312[Symbol.for("write")](output);
         }
       }
       output.writeListEnd();
@@ -9013,12 +9769,12 @@ const TokenLimits = module.exports.TokenLimits = class {
         case 1:
         if (ftype == Thrift.Type.LIST) {
           this.names = [];
-          const _rtmp3284 = input.readListBegin();
-          const _size283 = _rtmp3284.size || 0;
-          for (let _i285 = 0; _i285 < _size283; ++_i285) {
-            let elem286 = null;
-            elem286 = input.readString();
-            this.names.push(elem286);
+          const _rtmp3314 = input.readListBegin();
+          const _size313 = _rtmp3314.size || 0;
+          for (let _i315 = 0; _i315 < _size313; ++_i315) {
+            let elem316 = null;
+            elem316 = input.readString();
+            this.names.push(elem316);
           }
           input.readListEnd();
         } else {
@@ -9028,12 +9784,12 @@ const TokenLimits = module.exports.TokenLimits = class {
         case 2:
         if (ftype == Thrift.Type.LIST) {
           this.namePrefixes = [];
-          const _rtmp3288 = input.readListBegin();
-          const _size287 = _rtmp3288.size || 0;
-          for (let _i289 = 0; _i289 < _size287; ++_i289) {
-            let elem290 = null;
-            elem290 = input.readString();
-            this.namePrefixes.push(elem290);
+          const _rtmp3318 = input.readListBegin();
+          const _size317 = _rtmp3318.size || 0;
+          for (let _i319 = 0; _i319 < _size317; ++_i319) {
+            let elem320 = null;
+            elem320 = input.readString();
+            this.namePrefixes.push(elem320);
           }
           input.readListEnd();
         } else {
@@ -9043,12 +9799,12 @@ const TokenLimits = module.exports.TokenLimits = class {
         case 3:
         if (ftype == Thrift.Type.LIST) {
           this.tagPrefixes = [];
-          const _rtmp3292 = input.readListBegin();
-          const _size291 = _rtmp3292.size || 0;
-          for (let _i293 = 0; _i293 < _size291; ++_i293) {
-            let elem294 = null;
-            elem294 = input.readString();
-            this.tagPrefixes.push(elem294);
+          const _rtmp3322 = input.readListBegin();
+          const _size321 = _rtmp3322.size || 0;
+          for (let _i323 = 0; _i323 < _size321; ++_i323) {
+            let elem324 = null;
+            elem324 = input.readString();
+            this.tagPrefixes.push(elem324);
           }
           input.readListEnd();
         } else {
@@ -9058,12 +9814,12 @@ const TokenLimits = module.exports.TokenLimits = class {
         case 4:
         if (ftype == Thrift.Type.LIST) {
           this.concepts = [];
-          const _rtmp3296 = input.readListBegin();
-          const _size295 = _rtmp3296.size || 0;
-          for (let _i297 = 0; _i297 < _size295; ++_i297) {
-            let elem298 = null;
-            elem298 = input.readString();
-            this.concepts.push(elem298);
+          const _rtmp3326 = input.readListBegin();
+          const _size325 = _rtmp3326.size || 0;
+          for (let _i327 = 0; _i327 < _size325; ++_i327) {
+            let elem328 = null;
+            elem328 = input.readString();
+            this.concepts.push(elem328);
           }
           input.readListEnd();
         } else {
@@ -9084,10 +9840,10 @@ const TokenLimits = module.exports.TokenLimits = class {
     if (this.names !== null && this.names !== undefined) {
       output.writeFieldBegin('names', Thrift.Type.LIST, 1);
       output.writeListBegin(Thrift.Type.STRING, this.names.length);
-      for (let iter299 in this.names) {
-        if (this.names.hasOwnProperty(iter299)) {
-          iter299 = this.names[iter299];
-          output.writeString(iter299);
+      for (let iter329 in this.names) {
+        if (this.names.hasOwnProperty(iter329)) {
+          iter329 = this.names[iter329];
+          output.writeString(iter329);
         }
       }
       output.writeListEnd();
@@ -9096,10 +9852,10 @@ const TokenLimits = module.exports.TokenLimits = class {
     if (this.namePrefixes !== null && this.namePrefixes !== undefined) {
       output.writeFieldBegin('namePrefixes', Thrift.Type.LIST, 2);
       output.writeListBegin(Thrift.Type.STRING, this.namePrefixes.length);
-      for (let iter300 in this.namePrefixes) {
-        if (this.namePrefixes.hasOwnProperty(iter300)) {
-          iter300 = this.namePrefixes[iter300];
-          output.writeString(iter300);
+      for (let iter330 in this.namePrefixes) {
+        if (this.namePrefixes.hasOwnProperty(iter330)) {
+          iter330 = this.namePrefixes[iter330];
+          output.writeString(iter330);
         }
       }
       output.writeListEnd();
@@ -9108,10 +9864,10 @@ const TokenLimits = module.exports.TokenLimits = class {
     if (this.tagPrefixes !== null && this.tagPrefixes !== undefined) {
       output.writeFieldBegin('tagPrefixes', Thrift.Type.LIST, 3);
       output.writeListBegin(Thrift.Type.STRING, this.tagPrefixes.length);
-      for (let iter301 in this.tagPrefixes) {
-        if (this.tagPrefixes.hasOwnProperty(iter301)) {
-          iter301 = this.tagPrefixes[iter301];
-          output.writeString(iter301);
+      for (let iter331 in this.tagPrefixes) {
+        if (this.tagPrefixes.hasOwnProperty(iter331)) {
+          iter331 = this.tagPrefixes[iter331];
+          output.writeString(iter331);
         }
       }
       output.writeListEnd();
@@ -9120,10 +9876,10 @@ const TokenLimits = module.exports.TokenLimits = class {
     if (this.concepts !== null && this.concepts !== undefined) {
       output.writeFieldBegin('concepts', Thrift.Type.LIST, 4);
       output.writeListBegin(Thrift.Type.STRING, this.concepts.length);
-      for (let iter302 in this.concepts) {
-        if (this.concepts.hasOwnProperty(iter302)) {
-          iter302 = this.concepts[iter302];
-          output.writeString(iter302);
+      for (let iter332 in this.concepts) {
+        if (this.concepts.hasOwnProperty(iter332)) {
+          iter332 = this.concepts[iter332];
+          output.writeString(iter332);
         }
       }
       output.writeListEnd();
@@ -9172,12 +9928,12 @@ const TokenRule = module.exports.TokenRule = class {
         case 1:
         if (ftype == Thrift.Type.LIST) {
           this.scopes = [];
-          const _rtmp3304 = input.readListBegin();
-          const _size303 = _rtmp3304.size || 0;
-          for (let _i305 = 0; _i305 < _size303; ++_i305) {
-            let elem306 = null;
-            elem306 = input.readI32();
-            this.scopes.push(elem306);
+          const _rtmp3334 = input.readListBegin();
+          const _size333 = _rtmp3334.size || 0;
+          for (let _i335 = 0; _i335 < _size333; ++_i335) {
+            let elem336 = null;
+            elem336 = input.readI32();
+            this.scopes.push(elem336);
           }
           input.readListEnd();
         } else {
@@ -9195,12 +9951,12 @@ const TokenRule = module.exports.TokenRule = class {
         case 3:
         if (ftype == Thrift.Type.LIST) {
           this.namespaces = [];
-          const _rtmp3308 = input.readListBegin();
-          const _size307 = _rtmp3308.size || 0;
-          for (let _i309 = 0; _i309 < _size307; ++_i309) {
-            let elem310 = null;
-            elem310 = input.readString();
-            this.namespaces.push(elem310);
+          const _rtmp3338 = input.readListBegin();
+          const _size337 = _rtmp3338.size || 0;
+          for (let _i339 = 0; _i339 < _size337; ++_i339) {
+            let elem340 = null;
+            elem340 = input.readString();
+            this.namespaces.push(elem340);
           }
           input.readListEnd();
         } else {
@@ -9210,12 +9966,12 @@ const TokenRule = module.exports.TokenRule = class {
         case 4:
         if (ftype == Thrift.Type.LIST) {
           this.tags = [];
-          const _rtmp3312 = input.readListBegin();
-          const _size311 = _rtmp3312.size || 0;
-          for (let _i313 = 0; _i313 < _size311; ++_i313) {
-            let elem314 = null;
-            elem314 = input.readString();
-            this.tags.push(elem314);
+          const _rtmp3342 = input.readListBegin();
+          const _size341 = _rtmp3342.size || 0;
+          for (let _i343 = 0; _i343 < _size341; ++_i343) {
+            let elem344 = null;
+            elem344 = input.readString();
+            this.tags.push(elem344);
           }
           input.readListEnd();
         } else {
@@ -9236,10 +9992,10 @@ const TokenRule = module.exports.TokenRule = class {
     if (this.scopes !== null && this.scopes !== undefined) {
       output.writeFieldBegin('scopes', Thrift.Type.LIST, 1);
       output.writeListBegin(Thrift.Type.I32, this.scopes.length);
-      for (let iter315 in this.scopes) {
-        if (this.scopes.hasOwnProperty(iter315)) {
-          iter315 = this.scopes[iter315];
-          output.writeI32(iter315);
+      for (let iter345 in this.scopes) {
+        if (this.scopes.hasOwnProperty(iter345)) {
+          iter345 = this.scopes[iter345];
+          output.writeI32(iter345);
         }
       }
       output.writeListEnd();
@@ -9253,10 +10009,10 @@ const TokenRule = module.exports.TokenRule = class {
     if (this.namespaces !== null && this.namespaces !== undefined) {
       output.writeFieldBegin('namespaces', Thrift.Type.LIST, 3);
       output.writeListBegin(Thrift.Type.STRING, this.namespaces.length);
-      for (let iter316 in this.namespaces) {
-        if (this.namespaces.hasOwnProperty(iter316)) {
-          iter316 = this.namespaces[iter316];
-          output.writeString(iter316);
+      for (let iter346 in this.namespaces) {
+        if (this.namespaces.hasOwnProperty(iter346)) {
+          iter346 = this.namespaces[iter346];
+          output.writeString(iter346);
         }
       }
       output.writeListEnd();
@@ -9265,10 +10021,10 @@ const TokenRule = module.exports.TokenRule = class {
     if (this.tags !== null && this.tags !== undefined) {
       output.writeFieldBegin('tags', Thrift.Type.LIST, 4);
       output.writeListBegin(Thrift.Type.STRING, this.tags.length);
-      for (let iter317 in this.tags) {
-        if (this.tags.hasOwnProperty(iter317)) {
-          iter317 = this.tags[iter317];
-          output.writeString(iter317);
+      for (let iter347 in this.tags) {
+        if (this.tags.hasOwnProperty(iter347)) {
+          iter347 = this.tags[iter347];
+          output.writeString(iter347);
         }
       }
       output.writeListEnd();
@@ -9325,12 +10081,12 @@ const TokenQuery = module.exports.TokenQuery = class {
         case 1:
         if (ftype == Thrift.Type.LIST) {
           this.scopes = [];
-          const _rtmp3319 = input.readListBegin();
-          const _size318 = _rtmp3319.size || 0;
-          for (let _i320 = 0; _i320 < _size318; ++_i320) {
-            let elem321 = null;
-            elem321 = input.readI32();
-            this.scopes.push(elem321);
+          const _rtmp3349 = input.readListBegin();
+          const _size348 = _rtmp3349.size || 0;
+          for (let _i350 = 0; _i350 < _size348; ++_i350) {
+            let elem351 = null;
+            elem351 = input.readI32();
+            this.scopes.push(elem351);
           }
           input.readListEnd();
         } else {
@@ -9362,13 +10118,13 @@ const TokenQuery = module.exports.TokenQuery = class {
         case 5:
         if (ftype == Thrift.Type.LIST) {
           this.rules = [];
-          const _rtmp3323 = input.readListBegin();
-          const _size322 = _rtmp3323.size || 0;
-          for (let _i324 = 0; _i324 < _size322; ++_i324) {
-            let elem325 = null;
-            elem325 = new ttypes.TokenRule();
-            elem325[Symbol.for("read")](input);
-            this.rules.push(elem325);
+          const _rtmp3353 = input.readListBegin();
+          const _size352 = _rtmp3353.size || 0;
+          for (let _i354 = 0; _i354 < _size352; ++_i354) {
+            let elem355 = null;
+            elem355 = new ttypes.TokenRule();
+            elem355[Symbol.for("read")](input);
+            this.rules.push(elem355);
           }
           input.readListEnd();
         } else {
@@ -9397,10 +10153,10 @@ const TokenQuery = module.exports.TokenQuery = class {
     if (this.scopes !== null && this.scopes !== undefined) {
       output.writeFieldBegin('scopes', Thrift.Type.LIST, 1);
       output.writeListBegin(Thrift.Type.I32, this.scopes.length);
-      for (let iter326 in this.scopes) {
-        if (this.scopes.hasOwnProperty(iter326)) {
-          iter326 = this.scopes[iter326];
-          output.writeI32(iter326);
+      for (let iter356 in this.scopes) {
+        if (this.scopes.hasOwnProperty(iter356)) {
+          iter356 = this.scopes[iter356];
+          output.writeI32(iter356);
         }
       }
       output.writeListEnd();
@@ -9424,10 +10180,10 @@ const TokenQuery = module.exports.TokenQuery = class {
     if (this.rules !== null && this.rules !== undefined) {
       output.writeFieldBegin('rules', Thrift.Type.LIST, 5);
       output.writeListBegin(Thrift.Type.STRUCT, this.rules.length);
-      for (let iter327 in this.rules) {
-        if (this.rules.hasOwnProperty(iter327)) {
-          iter327 = this.rules[iter327];
-          iter327[Symbol.for("write")](output);
+      for (let iter357 in this.rules) {
+        if (this.rules.hasOwnProperty(iter357)) {
+          iter357 = this.rules[iter357];
+          iter357[Symbol.for("write")](output);
         }
       }
       output.writeListEnd();
@@ -9524,12 +10280,12 @@ const TokenInfo = module.exports.TokenInfo = class {
         case 2:
         if (ftype == Thrift.Type.LIST) {
           this.scopes = [];
-          const _rtmp3329 = input.readListBegin();
-          const _size328 = _rtmp3329.size || 0;
-          for (let _i330 = 0; _i330 < _size328; ++_i330) {
-            let elem331 = null;
-            elem331 = input.readI32();
-            this.scopes.push(elem331);
+          const _rtmp3359 = input.readListBegin();
+          const _size358 = _rtmp3359.size || 0;
+          for (let _i360 = 0; _i360 < _size358; ++_i360) {
+            let elem361 = null;
+            elem361 = input.readI32();
+            this.scopes.push(elem361);
           }
           input.readListEnd();
         } else {
@@ -9582,13 +10338,13 @@ const TokenInfo = module.exports.TokenInfo = class {
         case 9:
         if (ftype == Thrift.Type.LIST) {
           this.rules = [];
-          const _rtmp3333 = input.readListBegin();
-          const _size332 = _rtmp3333.size || 0;
-          for (let _i334 = 0; _i334 < _size332; ++_i334) {
-            let elem335 = null;
-            elem335 = new ttypes.TokenRule();
-            elem335[Symbol.for("read")](input);
-            this.rules.push(elem335);
+          const _rtmp3363 = input.readListBegin();
+          const _size362 = _rtmp3363.size || 0;
+          for (let _i364 = 0; _i364 < _size362; ++_i364) {
+            let elem365 = null;
+            elem365 = new ttypes.TokenRule();
+            elem365[Symbol.for("read")](input);
+            this.rules.push(elem365);
           }
           input.readListEnd();
         } else {
@@ -9628,10 +10384,10 @@ const TokenInfo = module.exports.TokenInfo = class {
     if (this.scopes !== null && this.scopes !== undefined) {
       output.writeFieldBegin('scopes', Thrift.Type.LIST, 2);
       output.writeListBegin(Thrift.Type.I32, this.scopes.length);
-      for (let iter336 in this.scopes) {
-        if (this.scopes.hasOwnProperty(iter336)) {
-          iter336 = this.scopes[iter336];
-          output.writeI32(iter336);
+      for (let iter366 in this.scopes) {
+        if (this.scopes.hasOwnProperty(iter366)) {
+          iter366 = this.scopes[iter366];
+          output.writeI32(iter366);
         }
       }
       output.writeListEnd();
@@ -9670,10 +10426,10 @@ const TokenInfo = module.exports.TokenInfo = class {
     if (this.rules !== null && this.rules !== undefined) {
       output.writeFieldBegin('rules', Thrift.Type.LIST, 9);
       output.writeListBegin(Thrift.Type.STRUCT, this.rules.length);
-      for (let iter337 in this.rules) {
-        if (this.rules.hasOwnProperty(iter337)) {
-          iter337 = this.rules[iter337];
-          iter337[Symbol.for("write")](output);
+      for (let iter367 in this.rules) {
+        if (this.rules.hasOwnProperty(iter367)) {
+          iter367 = this.rules[iter367];
+          iter367[Symbol.for("write")](output);
         }
       }
       output.writeListEnd();
@@ -9747,12 +10503,12 @@ const NewToken = module.exports.NewToken = class {
         case 3:
         if (ftype == Thrift.Type.LIST) {
           this.warnings = [];
-          const _rtmp3339 = input.readListBegin();
-          const _size338 = _rtmp3339.size || 0;
-          for (let _i340 = 0; _i340 < _size338; ++_i340) {
-            let elem341 = null;
-            elem341 = input.readString();
-            this.warnings.push(elem341);
+          const _rtmp3369 = input.readListBegin();
+          const _size368 = _rtmp3369.size || 0;
+          for (let _i370 = 0; _i370 < _size368; ++_i370) {
+            let elem371 = null;
+            elem371 = input.readString();
+            this.warnings.push(elem371);
           }
           input.readListEnd();
         } else {
@@ -9783,10 +10539,10 @@ const NewToken = module.exports.NewToken = class {
     if (this.warnings !== null && this.warnings !== undefined) {
       output.writeFieldBegin('warnings', Thrift.Type.LIST, 3);
       output.writeListBegin(Thrift.Type.STRING, this.warnings.length);
-      for (let iter342 in this.warnings) {
-        if (this.warnings.hasOwnProperty(iter342)) {
-          iter342 = this.warnings[iter342];
-          output.writeString(iter342);
+      for (let iter372 in this.warnings) {
+        if (this.warnings.hasOwnProperty(iter372)) {
+          iter372 = this.warnings[iter372];
+          output.writeString(iter372);
         }
       }
       output.writeListEnd();
@@ -9906,12 +10662,12 @@ const NamespaceDefinition = module.exports.NamespaceDefinition = class {
         case 2:
         if (ftype == Thrift.Type.LIST) {
           this.fallback = [];
-          const _rtmp3344 = input.readListBegin();
-          const _size343 = _rtmp3344.size || 0;
-          for (let _i345 = 0; _i345 < _size343; ++_i345) {
-            let elem346 = null;
-            elem346 = input.readString();
-            this.fallback.push(elem346);
+          const _rtmp3374 = input.readListBegin();
+          const _size373 = _rtmp3374.size || 0;
+          for (let _i375 = 0; _i375 < _size373; ++_i375) {
+            let elem376 = null;
+            elem376 = input.readString();
+            this.fallback.push(elem376);
           }
           input.readListEnd();
         } else {
@@ -9944,10 +10700,10 @@ const NamespaceDefinition = module.exports.NamespaceDefinition = class {
     if (this.fallback !== null && this.fallback !== undefined) {
       output.writeFieldBegin('fallback', Thrift.Type.LIST, 2);
       output.writeListBegin(Thrift.Type.STRING, this.fallback.length);
-      for (let iter347 in this.fallback) {
-        if (this.fallback.hasOwnProperty(iter347)) {
-          iter347 = this.fallback[iter347];
-          output.writeString(iter347);
+      for (let iter377 in this.fallback) {
+        if (this.fallback.hasOwnProperty(iter377)) {
+          iter377 = this.fallback[iter377];
+          output.writeString(iter377);
         }
       }
       output.writeListEnd();
@@ -10309,13 +11065,13 @@ const PersistentListing = module.exports.PersistentListing = class {
         case 1:
         if (ftype == Thrift.Type.LIST) {
           this.registrations = [];
-          const _rtmp3349 = input.readListBegin();
-          const _size348 = _rtmp3349.size || 0;
-          for (let _i350 = 0; _i350 < _size348; ++_i350) {
-            let elem351 = null;
-            elem351 = new ttypes.RegisterQuery();
-            elem351[Symbol.for("read")](input);
-            this.registrations.push(elem351);
+          const _rtmp3379 = input.readListBegin();
+          const _size378 = _rtmp3379.size || 0;
+          for (let _i380 = 0; _i380 < _size378; ++_i380) {
+            let elem381 = null;
+            elem381 = new ttypes.RegisterQuery();
+            elem381[Symbol.for("read")](input);
+            this.registrations.push(elem381);
           }
           input.readListEnd();
         } else {
@@ -10343,10 +11099,10 @@ const PersistentListing = module.exports.PersistentListing = class {
     if (this.registrations !== null && this.registrations !== undefined) {
       output.writeFieldBegin('registrations', Thrift.Type.LIST, 1);
       output.writeListBegin(Thrift.Type.STRUCT, this.registrations.length);
-      for (let iter352 in this.registrations) {
-        if (this.registrations.hasOwnProperty(iter352)) {
-          iter352 = this.registrations[iter352];
-          iter352[Symbol.for("write")](output);
+      for (let iter382 in this.registrations) {
+        if (this.registrations.hasOwnProperty(iter382)) {
+          iter382 = this.registrations[iter382];
+          iter382[Symbol.for("write")](output);
         }
       }
       output.writeListEnd();
@@ -10368,6 +11124,7 @@ const AdminState = module.exports.AdminState = class {
     this.tokens = null;
     this.overrides = null;
     this.nextCursor = null;
+    this.weights = null;
     if (args) {
       if (args.tokens !== undefined && args.tokens !== null) {
         this.tokens = Thrift.copyList(args.tokens, [null]);
@@ -10381,6 +11138,9 @@ const AdminState = module.exports.AdminState = class {
       }
       if (args.nextCursor !== undefined && args.nextCursor !== null) {
         this.nextCursor = args.nextCursor;
+      }
+      if (args.weights !== undefined && args.weights !== null) {
+        this.weights = Thrift.copyList(args.weights, [ttypes.WeightQuery]);
       }
     }
   }
@@ -10398,12 +11158,12 @@ const AdminState = module.exports.AdminState = class {
         case 1:
         if (ftype == Thrift.Type.LIST) {
           this.tokens = [];
-          const _rtmp3354 = input.readListBegin();
-          const _size353 = _rtmp3354.size || 0;
-          for (let _i355 = 0; _i355 < _size353; ++_i355) {
-            let elem356 = null;
-            elem356 = input.readString();
-            this.tokens.push(elem356);
+          const _rtmp3384 = input.readListBegin();
+          const _size383 = _rtmp3384.size || 0;
+          for (let _i385 = 0; _i385 < _size383; ++_i385) {
+            let elem386 = null;
+            elem386 = input.readString();
+            this.tokens.push(elem386);
           }
           input.readListEnd();
         } else {
@@ -10413,13 +11173,13 @@ const AdminState = module.exports.AdminState = class {
         case 2:
         if (ftype == Thrift.Type.LIST) {
           this.overrides = [];
-          const _rtmp3358 = input.readListBegin();
-          const _size357 = _rtmp3358.size || 0;
-          for (let _i359 = 0; _i359 < _size357; ++_i359) {
-            let elem360 = null;
-            elem360 = new ttypes.StatusQuery();
-            elem360[Symbol.for("read")](input);
-            this.overrides.push(elem360);
+          const _rtmp3388 = input.readListBegin();
+          const _size387 = _rtmp3388.size || 0;
+          for (let _i389 = 0; _i389 < _size387; ++_i389) {
+            let elem390 = null;
+            elem390 = new ttypes.StatusQuery();
+            elem390[Symbol.for("read")](input);
+            this.overrides.push(elem390);
           }
           input.readListEnd();
         } else {
@@ -10429,6 +11189,22 @@ const AdminState = module.exports.AdminState = class {
         case 3:
         if (ftype == Thrift.Type.STRING) {
           this.nextCursor = input.readString();
+        } else {
+          input.skip(ftype);
+        }
+        break;
+        case 4:
+        if (ftype == Thrift.Type.LIST) {
+          this.weights = [];
+          const _rtmp3392 = input.readListBegin();
+          const _size391 = _rtmp3392.size || 0;
+          for (let _i393 = 0; _i393 < _size391; ++_i393) {
+            let elem394 = null;
+            elem394 = new ttypes.WeightQuery();
+            elem394[Symbol.for("read")](input);
+            this.weights.push(elem394);
+          }
+          input.readListEnd();
         } else {
           input.skip(ftype);
         }
@@ -10447,10 +11223,10 @@ const AdminState = module.exports.AdminState = class {
     if (this.tokens !== null && this.tokens !== undefined) {
       output.writeFieldBegin('tokens', Thrift.Type.LIST, 1);
       output.writeListBegin(Thrift.Type.STRING, this.tokens.length);
-      for (let iter361 in this.tokens) {
-        if (this.tokens.hasOwnProperty(iter361)) {
-          iter361 = this.tokens[iter361];
-          output.writeString(iter361);
+      for (let iter395 in this.tokens) {
+        if (this.tokens.hasOwnProperty(iter395)) {
+          iter395 = this.tokens[iter395];
+          output.writeString(iter395);
         }
       }
       output.writeListEnd();
@@ -10459,10 +11235,10 @@ const AdminState = module.exports.AdminState = class {
     if (this.overrides !== null && this.overrides !== undefined) {
       output.writeFieldBegin('overrides', Thrift.Type.LIST, 2);
       output.writeListBegin(Thrift.Type.STRUCT, this.overrides.length);
-      for (let iter362 in this.overrides) {
-        if (this.overrides.hasOwnProperty(iter362)) {
-          iter362 = this.overrides[iter362];
-          iter362[Symbol.for("write")](output);
+      for (let iter396 in this.overrides) {
+        if (this.overrides.hasOwnProperty(iter396)) {
+          iter396 = this.overrides[iter396];
+          iter396[Symbol.for("write")](output);
         }
       }
       output.writeListEnd();
@@ -10471,6 +11247,18 @@ const AdminState = module.exports.AdminState = class {
     if (this.nextCursor !== null && this.nextCursor !== undefined) {
       output.writeFieldBegin('nextCursor', Thrift.Type.STRING, 3);
       output.writeString(this.nextCursor);
+      output.writeFieldEnd();
+    }
+    if (this.weights !== null && this.weights !== undefined) {
+      output.writeFieldBegin('weights', Thrift.Type.LIST, 4);
+      output.writeListBegin(Thrift.Type.STRUCT, this.weights.length);
+      for (let iter397 in this.weights) {
+        if (this.weights.hasOwnProperty(iter397)) {
+          iter397 = this.weights[iter397];
+          iter397[Symbol.for("write")](output);
+        }
+      }
+      output.writeListEnd();
       output.writeFieldEnd();
     }
     output.writeFieldStop();
@@ -10807,12 +11595,12 @@ const NodeStatus = module.exports.NodeStatus = class {
         case 10:
         if (ftype == Thrift.Type.LIST) {
           this.voters = [];
-          const _rtmp3364 = input.readListBegin();
-          const _size363 = _rtmp3364.size || 0;
-          for (let _i365 = 0; _i365 < _size363; ++_i365) {
-            let elem366 = null;
-            elem366 = input.readString();
-            this.voters.push(elem366);
+          const _rtmp3399 = input.readListBegin();
+          const _size398 = _rtmp3399.size || 0;
+          for (let _i400 = 0; _i400 < _size398; ++_i400) {
+            let elem401 = null;
+            elem401 = input.readString();
+            this.voters.push(elem401);
           }
           input.readListEnd();
         } else {
@@ -10885,10 +11673,10 @@ const NodeStatus = module.exports.NodeStatus = class {
     if (this.voters !== null && this.voters !== undefined) {
       output.writeFieldBegin('voters', Thrift.Type.LIST, 10);
       output.writeListBegin(Thrift.Type.STRING, this.voters.length);
-      for (let iter367 in this.voters) {
-        if (this.voters.hasOwnProperty(iter367)) {
-          iter367 = this.voters[iter367];
-          output.writeString(iter367);
+      for (let iter402 in this.voters) {
+        if (this.voters.hasOwnProperty(iter402)) {
+          iter402 = this.voters[iter402];
+          output.writeString(iter402);
         }
       }
       output.writeListEnd();

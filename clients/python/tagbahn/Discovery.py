@@ -67,6 +67,26 @@ class Iface(object):
         """
         pass
 
+    def setWeight(self, query):
+        """
+        Sets or clears the override of an instance's weight. Throws NotReady while a member runs a release without this method.
+
+        Parameters:
+         - query
+
+        """
+        pass
+
+    def changeInstances(self, query):
+        """
+        Overrides or deregisters instances only if that is safe for their callers. Such changes are checked and applied one at a time.
+
+        Parameters:
+         - query
+
+        """
+        pass
+
     def discover(self, query):
         """
         (H) Returns the live instances of a service.
@@ -277,7 +297,7 @@ class Iface(object):
 
     def exportAdminState(self, query):
         """
-        Lists the tokens and status overrides. Requires an unrestricted token with every scope.
+        Lists the tokens and overrides. Requires an unrestricted token with every scope.
 
         Parameters:
          - query
@@ -287,7 +307,7 @@ class Iface(object):
 
     def importAdminState(self, state, context):
         """
-        Adds exported tokens and sets exported status overrides. Requires an unrestricted token with every scope.
+        Adds exported tokens and sets exported overrides. Requires an unrestricted token with every scope.
 
         Parameters:
          - state
@@ -579,6 +599,92 @@ class Client(Iface):
         if result.unauthorized is not None:
             raise result.unauthorized
         return
+
+    def setWeight(self, query):
+        """
+        Sets or clears the override of an instance's weight. Throws NotReady while a member runs a release without this method.
+
+        Parameters:
+         - query
+
+        """
+        self.send_setWeight(query)
+        self.recv_setWeight()
+
+    def send_setWeight(self, query):
+        self._oprot.writeMessageBegin('setWeight', TMessageType.CALL, self._seqid)
+        args = setWeight_args()
+        args.query = query
+        args.write(self._oprot)
+        self._oprot.writeMessageEnd()
+        self._oprot.trans.flush()
+
+    def recv_setWeight(self):
+        iprot = self._iprot
+        (fname, mtype, rseqid) = iprot.readMessageBegin()
+        if mtype == TMessageType.EXCEPTION:
+            x = TApplicationException()
+            x.read(iprot)
+            iprot.readMessageEnd()
+            raise x
+        result = setWeight_result()
+        result.read(iprot)
+        iprot.readMessageEnd()
+        if result.notFound is not None:
+            raise result.notFound
+        if result.invalidArgument is not None:
+            raise result.invalidArgument
+        if result.notReady is not None:
+            raise result.notReady
+        if result.overloaded is not None:
+            raise result.overloaded
+        if result.unauthorized is not None:
+            raise result.unauthorized
+        return
+
+    def changeInstances(self, query):
+        """
+        Overrides or deregisters instances only if that is safe for their callers. Such changes are checked and applied one at a time.
+
+        Parameters:
+         - query
+
+        """
+        self.send_changeInstances(query)
+        return self.recv_changeInstances()
+
+    def send_changeInstances(self, query):
+        self._oprot.writeMessageBegin('changeInstances', TMessageType.CALL, self._seqid)
+        args = changeInstances_args()
+        args.query = query
+        args.write(self._oprot)
+        self._oprot.writeMessageEnd()
+        self._oprot.trans.flush()
+
+    def recv_changeInstances(self):
+        iprot = self._iprot
+        (fname, mtype, rseqid) = iprot.readMessageBegin()
+        if mtype == TMessageType.EXCEPTION:
+            x = TApplicationException()
+            x.read(iprot)
+            iprot.readMessageEnd()
+            raise x
+        result = changeInstances_result()
+        result.read(iprot)
+        iprot.readMessageEnd()
+        if result.success is not None:
+            return result.success
+        if result.notFound is not None:
+            raise result.notFound
+        if result.invalidArgument is not None:
+            raise result.invalidArgument
+        if result.notReady is not None:
+            raise result.notReady
+        if result.overloaded is not None:
+            raise result.overloaded
+        if result.unauthorized is not None:
+            raise result.unauthorized
+        raise TApplicationException(TApplicationException.MISSING_RESULT, "changeInstances failed: unknown result")
 
     def discover(self, query):
         """
@@ -1489,7 +1595,7 @@ class Client(Iface):
 
     def exportAdminState(self, query):
         """
-        Lists the tokens and status overrides. Requires an unrestricted token with every scope.
+        Lists the tokens and overrides. Requires an unrestricted token with every scope.
 
         Parameters:
          - query
@@ -1531,7 +1637,7 @@ class Client(Iface):
 
     def importAdminState(self, state, context):
         """
-        Adds exported tokens and sets exported status overrides. Requires an unrestricted token with every scope.
+        Adds exported tokens and sets exported overrides. Requires an unrestricted token with every scope.
 
         Parameters:
          - state
@@ -1960,6 +2066,8 @@ class Processor(Iface, TProcessor):
         self._processMap["heartbeat"] = Processor.process_heartbeat
         self._processMap["deregister"] = Processor.process_deregister
         self._processMap["setStatus"] = Processor.process_setStatus
+        self._processMap["setWeight"] = Processor.process_setWeight
+        self._processMap["changeInstances"] = Processor.process_changeInstances
         self._processMap["discover"] = Processor.process_discover
         self._processMap["tagDiscover"] = Processor.process_tagDiscover
         self._processMap["serviceNames"] = Processor.process_serviceNames
@@ -2166,6 +2274,82 @@ class Processor(Iface, TProcessor):
             msg_type = TMessageType.EXCEPTION
             result = TApplicationException(TApplicationException.INTERNAL_ERROR, 'Internal error')
         oprot.writeMessageBegin("setStatus", msg_type, seqid)
+        result.write(oprot)
+        oprot.writeMessageEnd()
+        oprot.trans.flush()
+
+    def process_setWeight(self, seqid, iprot, oprot):
+        args = setWeight_args()
+        args.read(iprot)
+        iprot.readMessageEnd()
+        result = setWeight_result()
+        try:
+            self._handler.setWeight(args.query)
+            msg_type = TMessageType.REPLY
+        except TTransport.TTransportException:
+            raise
+        except NotFound as notFound:
+            msg_type = TMessageType.REPLY
+            result.notFound = notFound
+        except InvalidArgument as invalidArgument:
+            msg_type = TMessageType.REPLY
+            result.invalidArgument = invalidArgument
+        except NotReady as notReady:
+            msg_type = TMessageType.REPLY
+            result.notReady = notReady
+        except Overloaded as overloaded:
+            msg_type = TMessageType.REPLY
+            result.overloaded = overloaded
+        except Unauthorized as unauthorized:
+            msg_type = TMessageType.REPLY
+            result.unauthorized = unauthorized
+        except TApplicationException as ex:
+            logging.exception('TApplication exception in handler')
+            msg_type = TMessageType.EXCEPTION
+            result = ex
+        except Exception:
+            logging.exception('Unexpected exception in handler')
+            msg_type = TMessageType.EXCEPTION
+            result = TApplicationException(TApplicationException.INTERNAL_ERROR, 'Internal error')
+        oprot.writeMessageBegin("setWeight", msg_type, seqid)
+        result.write(oprot)
+        oprot.writeMessageEnd()
+        oprot.trans.flush()
+
+    def process_changeInstances(self, seqid, iprot, oprot):
+        args = changeInstances_args()
+        args.read(iprot)
+        iprot.readMessageEnd()
+        result = changeInstances_result()
+        try:
+            result.success = self._handler.changeInstances(args.query)
+            msg_type = TMessageType.REPLY
+        except TTransport.TTransportException:
+            raise
+        except NotFound as notFound:
+            msg_type = TMessageType.REPLY
+            result.notFound = notFound
+        except InvalidArgument as invalidArgument:
+            msg_type = TMessageType.REPLY
+            result.invalidArgument = invalidArgument
+        except NotReady as notReady:
+            msg_type = TMessageType.REPLY
+            result.notReady = notReady
+        except Overloaded as overloaded:
+            msg_type = TMessageType.REPLY
+            result.overloaded = overloaded
+        except Unauthorized as unauthorized:
+            msg_type = TMessageType.REPLY
+            result.unauthorized = unauthorized
+        except TApplicationException as ex:
+            logging.exception('TApplication exception in handler')
+            msg_type = TMessageType.EXCEPTION
+            result = ex
+        except Exception:
+            logging.exception('Unexpected exception in handler')
+            msg_type = TMessageType.EXCEPTION
+            result = TApplicationException(TApplicationException.INTERNAL_ERROR, 'Internal error')
+        oprot.writeMessageBegin("changeInstances", msg_type, seqid)
         result.write(oprot)
         oprot.writeMessageEnd()
         oprot.trans.flush()
@@ -4076,6 +4260,376 @@ setStatus_result.thrift_spec = (
 )
 
 
+class setWeight_args(object):
+    """
+    Attributes:
+     - query
+
+    """
+    thrift_spec = None
+
+
+    def __init__(self, query = None,):
+        self.query = query
+
+    def read(self, iprot):
+        if iprot._fast_decode is not None and isinstance(iprot.trans, TTransport.CReadableTransport) and self.thrift_spec is not None:
+            iprot._fast_decode(self, iprot, [self.__class__, self.thrift_spec])
+            return
+        iprot.readStructBegin()
+        while True:
+            (fname, ftype, fid) = iprot.readFieldBegin()
+            if ftype == TType.STOP:
+                break
+            if fid == 1:
+                if ftype == TType.STRUCT:
+                    self.query = WeightQuery()
+                    self.query.read(iprot)
+                else:
+                    iprot.skip(ftype)
+            else:
+                iprot.skip(ftype)
+            iprot.readFieldEnd()
+        iprot.readStructEnd()
+
+    def write(self, oprot):
+        self.validate()
+        if oprot._fast_encode is not None and self.thrift_spec is not None:
+            oprot.trans.write(oprot._fast_encode(self, [self.__class__, self.thrift_spec]))
+            return
+        oprot.writeStructBegin('setWeight_args')
+        if self.query is not None:
+            oprot.writeFieldBegin('query', TType.STRUCT, 1)
+            self.query.write(oprot)
+            oprot.writeFieldEnd()
+        oprot.writeFieldStop()
+        oprot.writeStructEnd()
+
+    def validate(self):
+        if self.query is None:
+            raise TProtocolException(message='Required field query is unset!')
+        return
+
+    def __repr__(self):
+        L = ['%s=%r' % (key, value)
+             for key, value in self.__dict__.items()]
+        return '%s(%s)' % (self.__class__.__name__, ', '.join(L))
+
+    def __eq__(self, other):
+        return isinstance(other, self.__class__) and self.__dict__ == other.__dict__
+
+    def __ne__(self, other):
+        return not (self == other)
+all_structs.append(setWeight_args)
+setWeight_args.thrift_spec = (
+    None,  # 0
+    (1, TType.STRUCT, 'query', [WeightQuery, None], None, ),  # 1
+)
+
+
+class setWeight_result(object):
+    """
+    Attributes:
+     - notFound
+     - invalidArgument
+     - notReady
+     - overloaded
+     - unauthorized
+
+    """
+    thrift_spec = None
+
+
+    def __init__(self, notFound = None, invalidArgument = None, notReady = None, overloaded = None, unauthorized = None,):
+        self.notFound = notFound
+        self.invalidArgument = invalidArgument
+        self.notReady = notReady
+        self.overloaded = overloaded
+        self.unauthorized = unauthorized
+
+    def read(self, iprot):
+        if iprot._fast_decode is not None and isinstance(iprot.trans, TTransport.CReadableTransport) and self.thrift_spec is not None:
+            iprot._fast_decode(self, iprot, [self.__class__, self.thrift_spec])
+            return
+        iprot.readStructBegin()
+        while True:
+            (fname, ftype, fid) = iprot.readFieldBegin()
+            if ftype == TType.STOP:
+                break
+            if fid == 1:
+                if ftype == TType.STRUCT:
+                    self.notFound = NotFound.read(iprot)
+                else:
+                    iprot.skip(ftype)
+            elif fid == 2:
+                if ftype == TType.STRUCT:
+                    self.invalidArgument = InvalidArgument.read(iprot)
+                else:
+                    iprot.skip(ftype)
+            elif fid == 3:
+                if ftype == TType.STRUCT:
+                    self.notReady = NotReady.read(iprot)
+                else:
+                    iprot.skip(ftype)
+            elif fid == 4:
+                if ftype == TType.STRUCT:
+                    self.overloaded = Overloaded.read(iprot)
+                else:
+                    iprot.skip(ftype)
+            elif fid == 5:
+                if ftype == TType.STRUCT:
+                    self.unauthorized = Unauthorized.read(iprot)
+                else:
+                    iprot.skip(ftype)
+            else:
+                iprot.skip(ftype)
+            iprot.readFieldEnd()
+        iprot.readStructEnd()
+
+    def write(self, oprot):
+        self.validate()
+        if oprot._fast_encode is not None and self.thrift_spec is not None:
+            oprot.trans.write(oprot._fast_encode(self, [self.__class__, self.thrift_spec]))
+            return
+        oprot.writeStructBegin('setWeight_result')
+        if self.notFound is not None:
+            oprot.writeFieldBegin('notFound', TType.STRUCT, 1)
+            self.notFound.write(oprot)
+            oprot.writeFieldEnd()
+        if self.invalidArgument is not None:
+            oprot.writeFieldBegin('invalidArgument', TType.STRUCT, 2)
+            self.invalidArgument.write(oprot)
+            oprot.writeFieldEnd()
+        if self.notReady is not None:
+            oprot.writeFieldBegin('notReady', TType.STRUCT, 3)
+            self.notReady.write(oprot)
+            oprot.writeFieldEnd()
+        if self.overloaded is not None:
+            oprot.writeFieldBegin('overloaded', TType.STRUCT, 4)
+            self.overloaded.write(oprot)
+            oprot.writeFieldEnd()
+        if self.unauthorized is not None:
+            oprot.writeFieldBegin('unauthorized', TType.STRUCT, 5)
+            self.unauthorized.write(oprot)
+            oprot.writeFieldEnd()
+        oprot.writeFieldStop()
+        oprot.writeStructEnd()
+
+    def validate(self):
+        return
+
+    def __repr__(self):
+        L = ['%s=%r' % (key, value)
+             for key, value in self.__dict__.items()]
+        return '%s(%s)' % (self.__class__.__name__, ', '.join(L))
+
+    def __eq__(self, other):
+        return isinstance(other, self.__class__) and self.__dict__ == other.__dict__
+
+    def __ne__(self, other):
+        return not (self == other)
+all_structs.append(setWeight_result)
+setWeight_result.thrift_spec = (
+    None,  # 0
+    (1, TType.STRUCT, 'notFound', [NotFound, None], None, ),  # 1
+    (2, TType.STRUCT, 'invalidArgument', [InvalidArgument, None], None, ),  # 2
+    (3, TType.STRUCT, 'notReady', [NotReady, None], None, ),  # 3
+    (4, TType.STRUCT, 'overloaded', [Overloaded, None], None, ),  # 4
+    (5, TType.STRUCT, 'unauthorized', [Unauthorized, None], None, ),  # 5
+)
+
+
+class changeInstances_args(object):
+    """
+    Attributes:
+     - query
+
+    """
+    thrift_spec = None
+
+
+    def __init__(self, query = None,):
+        self.query = query
+
+    def read(self, iprot):
+        if iprot._fast_decode is not None and isinstance(iprot.trans, TTransport.CReadableTransport) and self.thrift_spec is not None:
+            iprot._fast_decode(self, iprot, [self.__class__, self.thrift_spec])
+            return
+        iprot.readStructBegin()
+        while True:
+            (fname, ftype, fid) = iprot.readFieldBegin()
+            if ftype == TType.STOP:
+                break
+            if fid == 1:
+                if ftype == TType.STRUCT:
+                    self.query = ChangeInstancesQuery()
+                    self.query.read(iprot)
+                else:
+                    iprot.skip(ftype)
+            else:
+                iprot.skip(ftype)
+            iprot.readFieldEnd()
+        iprot.readStructEnd()
+
+    def write(self, oprot):
+        self.validate()
+        if oprot._fast_encode is not None and self.thrift_spec is not None:
+            oprot.trans.write(oprot._fast_encode(self, [self.__class__, self.thrift_spec]))
+            return
+        oprot.writeStructBegin('changeInstances_args')
+        if self.query is not None:
+            oprot.writeFieldBegin('query', TType.STRUCT, 1)
+            self.query.write(oprot)
+            oprot.writeFieldEnd()
+        oprot.writeFieldStop()
+        oprot.writeStructEnd()
+
+    def validate(self):
+        if self.query is None:
+            raise TProtocolException(message='Required field query is unset!')
+        return
+
+    def __repr__(self):
+        L = ['%s=%r' % (key, value)
+             for key, value in self.__dict__.items()]
+        return '%s(%s)' % (self.__class__.__name__, ', '.join(L))
+
+    def __eq__(self, other):
+        return isinstance(other, self.__class__) and self.__dict__ == other.__dict__
+
+    def __ne__(self, other):
+        return not (self == other)
+all_structs.append(changeInstances_args)
+changeInstances_args.thrift_spec = (
+    None,  # 0
+    (1, TType.STRUCT, 'query', [ChangeInstancesQuery, None], None, ),  # 1
+)
+
+
+class changeInstances_result(object):
+    """
+    Attributes:
+     - success
+     - notFound
+     - invalidArgument
+     - notReady
+     - overloaded
+     - unauthorized
+
+    """
+    thrift_spec = None
+
+
+    def __init__(self, success = None, notFound = None, invalidArgument = None, notReady = None, overloaded = None, unauthorized = None,):
+        self.success = success
+        self.notFound = notFound
+        self.invalidArgument = invalidArgument
+        self.notReady = notReady
+        self.overloaded = overloaded
+        self.unauthorized = unauthorized
+
+    def read(self, iprot):
+        if iprot._fast_decode is not None and isinstance(iprot.trans, TTransport.CReadableTransport) and self.thrift_spec is not None:
+            iprot._fast_decode(self, iprot, [self.__class__, self.thrift_spec])
+            return
+        iprot.readStructBegin()
+        while True:
+            (fname, ftype, fid) = iprot.readFieldBegin()
+            if ftype == TType.STOP:
+                break
+            if fid == 0:
+                if ftype == TType.STRUCT:
+                    self.success = ChangeInstancesResult()
+                    self.success.read(iprot)
+                else:
+                    iprot.skip(ftype)
+            elif fid == 1:
+                if ftype == TType.STRUCT:
+                    self.notFound = NotFound.read(iprot)
+                else:
+                    iprot.skip(ftype)
+            elif fid == 2:
+                if ftype == TType.STRUCT:
+                    self.invalidArgument = InvalidArgument.read(iprot)
+                else:
+                    iprot.skip(ftype)
+            elif fid == 3:
+                if ftype == TType.STRUCT:
+                    self.notReady = NotReady.read(iprot)
+                else:
+                    iprot.skip(ftype)
+            elif fid == 4:
+                if ftype == TType.STRUCT:
+                    self.overloaded = Overloaded.read(iprot)
+                else:
+                    iprot.skip(ftype)
+            elif fid == 5:
+                if ftype == TType.STRUCT:
+                    self.unauthorized = Unauthorized.read(iprot)
+                else:
+                    iprot.skip(ftype)
+            else:
+                iprot.skip(ftype)
+            iprot.readFieldEnd()
+        iprot.readStructEnd()
+
+    def write(self, oprot):
+        self.validate()
+        if oprot._fast_encode is not None and self.thrift_spec is not None:
+            oprot.trans.write(oprot._fast_encode(self, [self.__class__, self.thrift_spec]))
+            return
+        oprot.writeStructBegin('changeInstances_result')
+        if self.success is not None:
+            oprot.writeFieldBegin('success', TType.STRUCT, 0)
+            self.success.write(oprot)
+            oprot.writeFieldEnd()
+        if self.notFound is not None:
+            oprot.writeFieldBegin('notFound', TType.STRUCT, 1)
+            self.notFound.write(oprot)
+            oprot.writeFieldEnd()
+        if self.invalidArgument is not None:
+            oprot.writeFieldBegin('invalidArgument', TType.STRUCT, 2)
+            self.invalidArgument.write(oprot)
+            oprot.writeFieldEnd()
+        if self.notReady is not None:
+            oprot.writeFieldBegin('notReady', TType.STRUCT, 3)
+            self.notReady.write(oprot)
+            oprot.writeFieldEnd()
+        if self.overloaded is not None:
+            oprot.writeFieldBegin('overloaded', TType.STRUCT, 4)
+            self.overloaded.write(oprot)
+            oprot.writeFieldEnd()
+        if self.unauthorized is not None:
+            oprot.writeFieldBegin('unauthorized', TType.STRUCT, 5)
+            self.unauthorized.write(oprot)
+            oprot.writeFieldEnd()
+        oprot.writeFieldStop()
+        oprot.writeStructEnd()
+
+    def validate(self):
+        return
+
+    def __repr__(self):
+        L = ['%s=%r' % (key, value)
+             for key, value in self.__dict__.items()]
+        return '%s(%s)' % (self.__class__.__name__, ', '.join(L))
+
+    def __eq__(self, other):
+        return isinstance(other, self.__class__) and self.__dict__ == other.__dict__
+
+    def __ne__(self, other):
+        return not (self == other)
+all_structs.append(changeInstances_result)
+changeInstances_result.thrift_spec = (
+    (0, TType.STRUCT, 'success', [ChangeInstancesResult, None], None, ),  # 0
+    (1, TType.STRUCT, 'notFound', [NotFound, None], None, ),  # 1
+    (2, TType.STRUCT, 'invalidArgument', [InvalidArgument, None], None, ),  # 2
+    (3, TType.STRUCT, 'notReady', [NotReady, None], None, ),  # 3
+    (4, TType.STRUCT, 'overloaded', [Overloaded, None], None, ),  # 4
+    (5, TType.STRUCT, 'unauthorized', [Unauthorized, None], None, ),  # 5
+)
+
+
 class discover_args(object):
     """
     Attributes:
@@ -5108,10 +5662,10 @@ class findWithdrawn_result(object):
             if fid == 0:
                 if ftype == TType.LIST:
                     self.success = []
-                    (_etype515, _size512) = iprot.readListBegin()
-                    for _i516 in range(_size512):
-                        _elem517 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.success.append(_elem517)
+                    (_etype564, _size561) = iprot.readListBegin()
+                    for _i565 in range(_size561):
+                        _elem566 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.success.append(_elem566)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -5149,8 +5703,8 @@ class findWithdrawn_result(object):
         if self.success is not None:
             oprot.writeFieldBegin('success', TType.LIST, 0)
             oprot.writeListBegin(TType.STRING, len(self.success))
-            for iter518 in self.success:
-                oprot.writeString(iter518.encode('utf-8') if sys.version_info[0] == 2 else iter518)
+            for iter567 in self.success:
+                oprot.writeString(iter567.encode('utf-8') if sys.version_info[0] == 2 else iter567)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.invalidArgument is not None:
@@ -5835,10 +6389,10 @@ class explain_result(object):
             if fid == 0:
                 if ftype == TType.LIST:
                     self.success = []
-                    (_etype522, _size519) = iprot.readListBegin()
-                    for _i523 in range(_size519):
-                        _elem524 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.success.append(_elem524)
+                    (_etype571, _size568) = iprot.readListBegin()
+                    for _i572 in range(_size568):
+                        _elem573 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.success.append(_elem573)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -5876,8 +6430,8 @@ class explain_result(object):
         if self.success is not None:
             oprot.writeFieldBegin('success', TType.LIST, 0)
             oprot.writeListBegin(TType.STRING, len(self.success))
-            for iter525 in self.success:
-                oprot.writeString(iter525.encode('utf-8') if sys.version_info[0] == 2 else iter525)
+            for iter574 in self.success:
+                oprot.writeString(iter574.encode('utf-8') if sys.version_info[0] == 2 else iter574)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.invalidArgument is not None:
@@ -6738,11 +7292,11 @@ class listOntologies_result(object):
             if fid == 0:
                 if ftype == TType.LIST:
                     self.success = []
-                    (_etype529, _size526) = iprot.readListBegin()
-                    for _i530 in range(_size526):
-                        _elem531 = OntologyInfo()
-                        _elem531.read(iprot)
-                        self.success.append(_elem531)
+                    (_etype578, _size575) = iprot.readListBegin()
+                    for _i579 in range(_size575):
+                        _elem580 = OntologyInfo()
+                        _elem580.read(iprot)
+                        self.success.append(_elem580)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -6775,8 +7329,8 @@ class listOntologies_result(object):
         if self.success is not None:
             oprot.writeFieldBegin('success', TType.LIST, 0)
             oprot.writeListBegin(TType.STRUCT, len(self.success))
-            for iter532 in self.success:
-                iter532.write(oprot)
+            for iter581 in self.success:
+                iter581.write(oprot)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.notReady is not None:
@@ -7452,11 +8006,11 @@ class members_result(object):
             if fid == 0:
                 if ftype == TType.LIST:
                     self.success = []
-                    (_etype536, _size533) = iprot.readListBegin()
-                    for _i537 in range(_size533):
-                        _elem538 = MemberInfo()
-                        _elem538.read(iprot)
-                        self.success.append(_elem538)
+                    (_etype585, _size582) = iprot.readListBegin()
+                    for _i586 in range(_size582):
+                        _elem587 = MemberInfo()
+                        _elem587.read(iprot)
+                        self.success.append(_elem587)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -7489,8 +8043,8 @@ class members_result(object):
         if self.success is not None:
             oprot.writeFieldBegin('success', TType.LIST, 0)
             oprot.writeListBegin(TType.STRUCT, len(self.success))
-            for iter539 in self.success:
-                iter539.write(oprot)
+            for iter588 in self.success:
+                iter588.write(oprot)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.notReady is not None:
@@ -7643,10 +8197,10 @@ class owners_result(object):
             if fid == 0:
                 if ftype == TType.LIST:
                     self.success = []
-                    (_etype543, _size540) = iprot.readListBegin()
-                    for _i544 in range(_size540):
-                        _elem545 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.success.append(_elem545)
+                    (_etype592, _size589) = iprot.readListBegin()
+                    for _i593 in range(_size589):
+                        _elem594 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.success.append(_elem594)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -7684,8 +8238,8 @@ class owners_result(object):
         if self.success is not None:
             oprot.writeFieldBegin('success', TType.LIST, 0)
             oprot.writeListBegin(TType.STRING, len(self.success))
-            for iter546 in self.success:
-                oprot.writeString(iter546.encode('utf-8') if sys.version_info[0] == 2 else iter546)
+            for iter595 in self.success:
+                oprot.writeString(iter595.encode('utf-8') if sys.version_info[0] == 2 else iter595)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.invalidArgument is not None:
@@ -8678,10 +9232,10 @@ class importConceptHistory_result(object):
             if fid == 0:
                 if ftype == TType.LIST:
                     self.success = []
-                    (_etype550, _size547) = iprot.readListBegin()
-                    for _i551 in range(_size547):
-                        _elem552 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.success.append(_elem552)
+                    (_etype599, _size596) = iprot.readListBegin()
+                    for _i600 in range(_size596):
+                        _elem601 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.success.append(_elem601)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -8719,8 +9273,8 @@ class importConceptHistory_result(object):
         if self.success is not None:
             oprot.writeFieldBegin('success', TType.LIST, 0)
             oprot.writeListBegin(TType.STRING, len(self.success))
-            for iter553 in self.success:
-                oprot.writeString(iter553.encode('utf-8') if sys.version_info[0] == 2 else iter553)
+            for iter602 in self.success:
+                oprot.writeString(iter602.encode('utf-8') if sys.version_info[0] == 2 else iter602)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.invalidArgument is not None:
@@ -8865,11 +9419,11 @@ class listNamespaces_result(object):
             if fid == 0:
                 if ftype == TType.LIST:
                     self.success = []
-                    (_etype557, _size554) = iprot.readListBegin()
-                    for _i558 in range(_size554):
-                        _elem559 = NamespaceStatus()
-                        _elem559.read(iprot)
-                        self.success.append(_elem559)
+                    (_etype606, _size603) = iprot.readListBegin()
+                    for _i607 in range(_size603):
+                        _elem608 = NamespaceStatus()
+                        _elem608.read(iprot)
+                        self.success.append(_elem608)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -8907,8 +9461,8 @@ class listNamespaces_result(object):
         if self.success is not None:
             oprot.writeFieldBegin('success', TType.LIST, 0)
             oprot.writeListBegin(TType.STRUCT, len(self.success))
-            for iter560 in self.success:
-                iter560.write(oprot)
+            for iter609 in self.success:
+                iter609.write(oprot)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.invalidArgument is not None:
@@ -9161,11 +9715,11 @@ class putNamespaces_args(object):
             if fid == 1:
                 if ftype == TType.LIST:
                     self.definitions = []
-                    (_etype564, _size561) = iprot.readListBegin()
-                    for _i565 in range(_size561):
-                        _elem566 = NamespaceDefinition()
-                        _elem566.read(iprot)
-                        self.definitions.append(_elem566)
+                    (_etype613, _size610) = iprot.readListBegin()
+                    for _i614 in range(_size610):
+                        _elem615 = NamespaceDefinition()
+                        _elem615.read(iprot)
+                        self.definitions.append(_elem615)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -9189,8 +9743,8 @@ class putNamespaces_args(object):
         if self.definitions is not None:
             oprot.writeFieldBegin('definitions', TType.LIST, 1)
             oprot.writeListBegin(TType.STRUCT, len(self.definitions))
-            for iter567 in self.definitions:
-                iter567.write(oprot)
+            for iter616 in self.definitions:
+                iter616.write(oprot)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.context is not None:
@@ -9778,11 +10332,11 @@ class listTokens_result(object):
             if fid == 0:
                 if ftype == TType.LIST:
                     self.success = []
-                    (_etype571, _size568) = iprot.readListBegin()
-                    for _i572 in range(_size568):
-                        _elem573 = TokenInfo()
-                        _elem573.read(iprot)
-                        self.success.append(_elem573)
+                    (_etype620, _size617) = iprot.readListBegin()
+                    for _i621 in range(_size617):
+                        _elem622 = TokenInfo()
+                        _elem622.read(iprot)
+                        self.success.append(_elem622)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -9815,8 +10369,8 @@ class listTokens_result(object):
         if self.success is not None:
             oprot.writeFieldBegin('success', TType.LIST, 0)
             oprot.writeListBegin(TType.STRUCT, len(self.success))
-            for iter574 in self.success:
-                iter574.write(oprot)
+            for iter623 in self.success:
+                iter623.write(oprot)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.notReady is not None:
@@ -9959,10 +10513,10 @@ class revokeToken_result(object):
             if fid == 0:
                 if ftype == TType.LIST:
                     self.success = []
-                    (_etype578, _size575) = iprot.readListBegin()
-                    for _i579 in range(_size575):
-                        _elem580 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.success.append(_elem580)
+                    (_etype627, _size624) = iprot.readListBegin()
+                    for _i628 in range(_size624):
+                        _elem629 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.success.append(_elem629)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -10005,8 +10559,8 @@ class revokeToken_result(object):
         if self.success is not None:
             oprot.writeFieldBegin('success', TType.LIST, 0)
             oprot.writeListBegin(TType.STRING, len(self.success))
-            for iter581 in self.success:
-                oprot.writeString(iter581.encode('utf-8') if sys.version_info[0] == 2 else iter581)
+            for iter630 in self.success:
+                oprot.writeString(iter630.encode('utf-8') if sys.version_info[0] == 2 else iter630)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.notFound is not None:

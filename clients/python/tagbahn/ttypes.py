@@ -291,12 +291,13 @@ class CallContext(object):
      - fallback: False to keep a lookup from using the namespace's fallback list. Default true.
      - stale: True to let a lookup or query return a cached result that was current within the last second. Default false.
      - callerKind: Default CONFIGURED.
+     - background: True for a read by which a library only keeps its copy current. The record of callers leaves it out.
 
     """
     thrift_spec = None
 
 
-    def __init__(self, deadlineMillis = None, criticality = None, caller = None, traceParent = None, token = None, attempt = None, ns = None, fallback = None, stale = None, callerKind = None,):
+    def __init__(self, deadlineMillis = None, criticality = None, caller = None, traceParent = None, token = None, attempt = None, ns = None, fallback = None, stale = None, callerKind = None, background = None,):
         self.deadlineMillis = deadlineMillis
         self.criticality = criticality
         self.caller = caller
@@ -307,6 +308,7 @@ class CallContext(object):
         self.fallback = fallback
         self.stale = stale
         self.callerKind = callerKind
+        self.background = background
 
     def read(self, iprot):
         if iprot._fast_decode is not None and isinstance(iprot.trans, TTransport.CReadableTransport) and self.thrift_spec is not None:
@@ -367,6 +369,11 @@ class CallContext(object):
                     self.callerKind = iprot.readI32()
                 else:
                     iprot.skip(ftype)
+            elif fid == 11:
+                if ftype == TType.BOOL:
+                    self.background = iprot.readBool()
+                else:
+                    iprot.skip(ftype)
             else:
                 iprot.skip(ftype)
             iprot.readFieldEnd()
@@ -417,6 +424,10 @@ class CallContext(object):
         if self.callerKind is not None:
             oprot.writeFieldBegin('callerKind', TType.I32, 10)
             oprot.writeI32(self.callerKind)
+            oprot.writeFieldEnd()
+        if self.background is not None:
+            oprot.writeFieldBegin('background', TType.BOOL, 11)
+            oprot.writeBool(self.background)
             oprot.writeFieldEnd()
         oprot.writeFieldStop()
         oprot.writeStructEnd()
@@ -2409,6 +2420,103 @@ class StatusQuery(object):
             raise TProtocolException(message='Required field instanceId is unset!')
         if self.status is None:
             raise TProtocolException(message='Required field status is unset!')
+        return
+
+    def __repr__(self):
+        L = ['%s=%r' % (key, value)
+             for key, value in self.__dict__.items()]
+        return '%s(%s)' % (self.__class__.__name__, ', '.join(L))
+
+    def __eq__(self, other):
+        return isinstance(other, self.__class__) and self.__dict__ == other.__dict__
+
+    def __ne__(self, other):
+        return not (self == other)
+
+
+class WeightQuery(object):
+    """
+    A weight override. Lookups return it in place of the instance's own weight, and it survives re-registration.
+
+    Attributes:
+     - instanceId
+     - weight: 0 to 65535. If absent, the override is cleared.
+     - reason
+     - context
+
+    """
+    thrift_spec = None
+
+
+    def __init__(self, instanceId = None, weight = None, reason = None, context = None,):
+        self.instanceId = instanceId
+        self.weight = weight
+        self.reason = reason
+        self.context = context
+
+    def read(self, iprot):
+        if iprot._fast_decode is not None and isinstance(iprot.trans, TTransport.CReadableTransport) and self.thrift_spec is not None:
+            iprot._fast_decode(self, iprot, [self.__class__, self.thrift_spec])
+            return
+        iprot.readStructBegin()
+        while True:
+            (fname, ftype, fid) = iprot.readFieldBegin()
+            if ftype == TType.STOP:
+                break
+            if fid == 1:
+                if ftype == TType.STRING:
+                    self.instanceId = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                else:
+                    iprot.skip(ftype)
+            elif fid == 2:
+                if ftype == TType.I32:
+                    self.weight = iprot.readI32()
+                else:
+                    iprot.skip(ftype)
+            elif fid == 3:
+                if ftype == TType.STRING:
+                    self.reason = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                else:
+                    iprot.skip(ftype)
+            elif fid == 10:
+                if ftype == TType.STRUCT:
+                    self.context = CallContext()
+                    self.context.read(iprot)
+                else:
+                    iprot.skip(ftype)
+            else:
+                iprot.skip(ftype)
+            iprot.readFieldEnd()
+        iprot.readStructEnd()
+
+    def write(self, oprot):
+        self.validate()
+        if oprot._fast_encode is not None and self.thrift_spec is not None:
+            oprot.trans.write(oprot._fast_encode(self, [self.__class__, self.thrift_spec]))
+            return
+        oprot.writeStructBegin('WeightQuery')
+        if self.instanceId is not None:
+            oprot.writeFieldBegin('instanceId', TType.STRING, 1)
+            oprot.writeString(self.instanceId.encode('utf-8') if sys.version_info[0] == 2 else self.instanceId)
+            oprot.writeFieldEnd()
+        if self.weight is not None:
+            oprot.writeFieldBegin('weight', TType.I32, 2)
+            oprot.writeI32(self.weight)
+            oprot.writeFieldEnd()
+        if self.reason is not None:
+            oprot.writeFieldBegin('reason', TType.STRING, 3)
+            oprot.writeString(self.reason.encode('utf-8') if sys.version_info[0] == 2 else self.reason)
+            oprot.writeFieldEnd()
+        if self.context is not None:
+            oprot.writeFieldBegin('context', TType.STRUCT, 10)
+            self.context.write(oprot)
+            oprot.writeFieldEnd()
+        oprot.writeFieldStop()
+        oprot.writeStructEnd()
+
+    def validate(self):
+        if self.instanceId is None:
+            raise TProtocolException(message='Required field instanceId is unset!')
         return
 
     def __repr__(self):
@@ -5139,10 +5247,106 @@ class OverrideInfo(object):
         return not (self == other)
 
 
+class WeightInfo(object):
+    """
+    An operator's override of an instance's weight. The last three fields are as in OverrideInfo.
+
+    Attributes:
+     - ownWeight: The weight with which the instance registered. It applies again once the override is cleared.
+     - reason
+     - changedBy
+     - changedAtMillis
+
+    """
+    thrift_spec = None
+
+
+    def __init__(self, ownWeight = None, reason = None, changedBy = None, changedAtMillis = None,):
+        self.ownWeight = ownWeight
+        self.reason = reason
+        self.changedBy = changedBy
+        self.changedAtMillis = changedAtMillis
+
+    def read(self, iprot):
+        if iprot._fast_decode is not None and isinstance(iprot.trans, TTransport.CReadableTransport) and self.thrift_spec is not None:
+            iprot._fast_decode(self, iprot, [self.__class__, self.thrift_spec])
+            return
+        iprot.readStructBegin()
+        while True:
+            (fname, ftype, fid) = iprot.readFieldBegin()
+            if ftype == TType.STOP:
+                break
+            if fid == 1:
+                if ftype == TType.I32:
+                    self.ownWeight = iprot.readI32()
+                else:
+                    iprot.skip(ftype)
+            elif fid == 2:
+                if ftype == TType.STRING:
+                    self.reason = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                else:
+                    iprot.skip(ftype)
+            elif fid == 3:
+                if ftype == TType.STRING:
+                    self.changedBy = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                else:
+                    iprot.skip(ftype)
+            elif fid == 4:
+                if ftype == TType.I64:
+                    self.changedAtMillis = iprot.readI64()
+                else:
+                    iprot.skip(ftype)
+            else:
+                iprot.skip(ftype)
+            iprot.readFieldEnd()
+        iprot.readStructEnd()
+
+    def write(self, oprot):
+        self.validate()
+        if oprot._fast_encode is not None and self.thrift_spec is not None:
+            oprot.trans.write(oprot._fast_encode(self, [self.__class__, self.thrift_spec]))
+            return
+        oprot.writeStructBegin('WeightInfo')
+        if self.ownWeight is not None:
+            oprot.writeFieldBegin('ownWeight', TType.I32, 1)
+            oprot.writeI32(self.ownWeight)
+            oprot.writeFieldEnd()
+        if self.reason is not None:
+            oprot.writeFieldBegin('reason', TType.STRING, 2)
+            oprot.writeString(self.reason.encode('utf-8') if sys.version_info[0] == 2 else self.reason)
+            oprot.writeFieldEnd()
+        if self.changedBy is not None:
+            oprot.writeFieldBegin('changedBy', TType.STRING, 3)
+            oprot.writeString(self.changedBy.encode('utf-8') if sys.version_info[0] == 2 else self.changedBy)
+            oprot.writeFieldEnd()
+        if self.changedAtMillis is not None:
+            oprot.writeFieldBegin('changedAtMillis', TType.I64, 4)
+            oprot.writeI64(self.changedAtMillis)
+            oprot.writeFieldEnd()
+        oprot.writeFieldStop()
+        oprot.writeStructEnd()
+
+    def validate(self):
+        if self.ownWeight is None:
+            raise TProtocolException(message='Required field ownWeight is unset!')
+        return
+
+    def __repr__(self):
+        L = ['%s=%r' % (key, value)
+             for key, value in self.__dict__.items()]
+        return '%s(%s)' % (self.__class__.__name__, ', '.join(L))
+
+    def __eq__(self, other):
+        return isinstance(other, self.__class__) and self.__dict__ == other.__dict__
+
+    def __ne__(self, other):
+        return not (self == other)
+
+
 class InstanceInfo(object):
     """
     Attributes:
-     - instance: With its effective status.
+     - instance: With its effective status and weight.
      - tags
      - failing: Whether a failing health check keeps the instance out of lookups.
      - reason: Why the health check does not pass, or else why the status is overridden.
@@ -5150,12 +5354,13 @@ class InstanceInfo(object):
      - statusOverride: The status override, if there is one. A node of an earlier release sets neither this field nor the next two.
      - failingSinceMillis: Since when the health check has kept the instance out of lookups, in milliseconds since 1970.
      - leaseMillis: The length of the lease, or 0 for a persistent registration.
+     - weightOverride: Set if the weight of `instance` is an operator's.
 
     """
     thrift_spec = None
 
 
-    def __init__(self, instance = None, tags = None, failing = None, reason = None, generation = None, statusOverride = None, failingSinceMillis = None, leaseMillis = None,):
+    def __init__(self, instance = None, tags = None, failing = None, reason = None, generation = None, statusOverride = None, failingSinceMillis = None, leaseMillis = None, weightOverride = None,):
         self.instance = instance
         self.tags = tags
         self.failing = failing
@@ -5164,6 +5369,7 @@ class InstanceInfo(object):
         self.statusOverride = statusOverride
         self.failingSinceMillis = failingSinceMillis
         self.leaseMillis = leaseMillis
+        self.weightOverride = weightOverride
 
     def read(self, iprot):
         if iprot._fast_decode is not None and isinstance(iprot.trans, TTransport.CReadableTransport) and self.thrift_spec is not None:
@@ -5221,6 +5427,12 @@ class InstanceInfo(object):
                     self.leaseMillis = iprot.readI64()
                 else:
                     iprot.skip(ftype)
+            elif fid == 9:
+                if ftype == TType.STRUCT:
+                    self.weightOverride = WeightInfo()
+                    self.weightOverride.read(iprot)
+                else:
+                    iprot.skip(ftype)
             else:
                 iprot.skip(ftype)
             iprot.readFieldEnd()
@@ -5266,6 +5478,10 @@ class InstanceInfo(object):
         if self.leaseMillis is not None:
             oprot.writeFieldBegin('leaseMillis', TType.I64, 8)
             oprot.writeI64(self.leaseMillis)
+            oprot.writeFieldEnd()
+        if self.weightOverride is not None:
+            oprot.writeFieldBegin('weightOverride', TType.STRUCT, 9)
+            self.weightOverride.write(oprot)
             oprot.writeFieldEnd()
         oprot.writeFieldStop()
         oprot.writeStructEnd()
@@ -5544,14 +5760,15 @@ class CallerInfo(object):
      - servicesOmitted: The number of names that the two lists lack, because each has at most 100.
      - lastSeenMillis
      - watching
-     - unmet: The query has found instances before, and finds none now.
+     - unmet: The caller has found instances before, and has asked since they went or holds a watch.
      - interactive: A person asked.
+     - monitor: The caller only observes instances, so it blocks no change and is never unmet.
 
     """
     thrift_spec = None
 
 
-    def __init__(self, caller = None, ns = None, api = None, query = None, services = None, unavailableServices = None, servicesOmitted = None, lastSeenMillis = None, watching = None, unmet = None, interactive = None,):
+    def __init__(self, caller = None, ns = None, api = None, query = None, services = None, unavailableServices = None, servicesOmitted = None, lastSeenMillis = None, watching = None, unmet = None, interactive = None, monitor = None,):
         self.caller = caller
         self.ns = ns
         self.api = api
@@ -5563,6 +5780,7 @@ class CallerInfo(object):
         self.watching = watching
         self.unmet = unmet
         self.interactive = interactive
+        self.monitor = monitor
 
     def read(self, iprot):
         if iprot._fast_decode is not None and isinstance(iprot.trans, TTransport.CReadableTransport) and self.thrift_spec is not None:
@@ -5638,6 +5856,11 @@ class CallerInfo(object):
                     self.interactive = iprot.readBool()
                 else:
                     iprot.skip(ftype)
+            elif fid == 12:
+                if ftype == TType.BOOL:
+                    self.monitor = iprot.readBool()
+                else:
+                    iprot.skip(ftype)
             else:
                 iprot.skip(ftype)
             iprot.readFieldEnd()
@@ -5698,6 +5921,10 @@ class CallerInfo(object):
         if self.interactive is not None:
             oprot.writeFieldBegin('interactive', TType.BOOL, 11)
             oprot.writeBool(self.interactive)
+            oprot.writeFieldEnd()
+        if self.monitor is not None:
+            oprot.writeFieldBegin('monitor', TType.BOOL, 12)
+            oprot.writeBool(self.monitor)
             oprot.writeFieldEnd()
         oprot.writeFieldStop()
         oprot.writeStructEnd()
@@ -5856,6 +6083,396 @@ class CallersResult(object):
         return not (self == other)
 
 
+class ChangeInstancesQuery(object):
+    """
+    Set exactly one of `status`, `weight`, `clearWeight` and `deregister`. The other options are those of ChangeOntologyQuery.
+
+    Attributes:
+     - instanceIds: At most 100000.
+     - status
+     - weight
+     - clearWeight
+     - deregister
+     - reason: For a status or a weight.
+     - dryRun
+     - callersSinceMillis
+     - context
+     - ignoreCallers
+     - allowIncomplete
+
+    """
+    thrift_spec = None
+
+
+    def __init__(self, instanceIds = None, status = None, weight = None, clearWeight = None, deregister = None, reason = None, dryRun = None, callersSinceMillis = None, context = None, ignoreCallers = None, allowIncomplete = None,):
+        self.instanceIds = instanceIds
+        self.status = status
+        self.weight = weight
+        self.clearWeight = clearWeight
+        self.deregister = deregister
+        self.reason = reason
+        self.dryRun = dryRun
+        self.callersSinceMillis = callersSinceMillis
+        self.context = context
+        self.ignoreCallers = ignoreCallers
+        self.allowIncomplete = allowIncomplete
+
+    def read(self, iprot):
+        if iprot._fast_decode is not None and isinstance(iprot.trans, TTransport.CReadableTransport) and self.thrift_spec is not None:
+            iprot._fast_decode(self, iprot, [self.__class__, self.thrift_spec])
+            return
+        iprot.readStructBegin()
+        while True:
+            (fname, ftype, fid) = iprot.readFieldBegin()
+            if ftype == TType.STOP:
+                break
+            if fid == 1:
+                if ftype == TType.LIST:
+                    self.instanceIds = []
+                    (_etype256, _size253) = iprot.readListBegin()
+                    for _i257 in range(_size253):
+                        _elem258 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.instanceIds.append(_elem258)
+                    iprot.readListEnd()
+                else:
+                    iprot.skip(ftype)
+            elif fid == 2:
+                if ftype == TType.I32:
+                    self.status = iprot.readI32()
+                else:
+                    iprot.skip(ftype)
+            elif fid == 3:
+                if ftype == TType.I32:
+                    self.weight = iprot.readI32()
+                else:
+                    iprot.skip(ftype)
+            elif fid == 4:
+                if ftype == TType.BOOL:
+                    self.clearWeight = iprot.readBool()
+                else:
+                    iprot.skip(ftype)
+            elif fid == 5:
+                if ftype == TType.BOOL:
+                    self.deregister = iprot.readBool()
+                else:
+                    iprot.skip(ftype)
+            elif fid == 6:
+                if ftype == TType.STRING:
+                    self.reason = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                else:
+                    iprot.skip(ftype)
+            elif fid == 7:
+                if ftype == TType.BOOL:
+                    self.dryRun = iprot.readBool()
+                else:
+                    iprot.skip(ftype)
+            elif fid == 8:
+                if ftype == TType.I64:
+                    self.callersSinceMillis = iprot.readI64()
+                else:
+                    iprot.skip(ftype)
+            elif fid == 10:
+                if ftype == TType.STRUCT:
+                    self.context = CallContext()
+                    self.context.read(iprot)
+                else:
+                    iprot.skip(ftype)
+            elif fid == 11:
+                if ftype == TType.LIST:
+                    self.ignoreCallers = []
+                    (_etype262, _size259) = iprot.readListBegin()
+                    for _i263 in range(_size259):
+                        _elem264 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.ignoreCallers.append(_elem264)
+                    iprot.readListEnd()
+                else:
+                    iprot.skip(ftype)
+            elif fid == 12:
+                if ftype == TType.BOOL:
+                    self.allowIncomplete = iprot.readBool()
+                else:
+                    iprot.skip(ftype)
+            else:
+                iprot.skip(ftype)
+            iprot.readFieldEnd()
+        iprot.readStructEnd()
+
+    def write(self, oprot):
+        self.validate()
+        if oprot._fast_encode is not None and self.thrift_spec is not None:
+            oprot.trans.write(oprot._fast_encode(self, [self.__class__, self.thrift_spec]))
+            return
+        oprot.writeStructBegin('ChangeInstancesQuery')
+        if self.instanceIds is not None:
+            oprot.writeFieldBegin('instanceIds', TType.LIST, 1)
+            oprot.writeListBegin(TType.STRING, len(self.instanceIds))
+            for iter265 in self.instanceIds:
+                oprot.writeString(iter265.encode('utf-8') if sys.version_info[0] == 2 else iter265)
+            oprot.writeListEnd()
+            oprot.writeFieldEnd()
+        if self.status is not None:
+            oprot.writeFieldBegin('status', TType.I32, 2)
+            oprot.writeI32(self.status)
+            oprot.writeFieldEnd()
+        if self.weight is not None:
+            oprot.writeFieldBegin('weight', TType.I32, 3)
+            oprot.writeI32(self.weight)
+            oprot.writeFieldEnd()
+        if self.clearWeight is not None:
+            oprot.writeFieldBegin('clearWeight', TType.BOOL, 4)
+            oprot.writeBool(self.clearWeight)
+            oprot.writeFieldEnd()
+        if self.deregister is not None:
+            oprot.writeFieldBegin('deregister', TType.BOOL, 5)
+            oprot.writeBool(self.deregister)
+            oprot.writeFieldEnd()
+        if self.reason is not None:
+            oprot.writeFieldBegin('reason', TType.STRING, 6)
+            oprot.writeString(self.reason.encode('utf-8') if sys.version_info[0] == 2 else self.reason)
+            oprot.writeFieldEnd()
+        if self.dryRun is not None:
+            oprot.writeFieldBegin('dryRun', TType.BOOL, 7)
+            oprot.writeBool(self.dryRun)
+            oprot.writeFieldEnd()
+        if self.callersSinceMillis is not None:
+            oprot.writeFieldBegin('callersSinceMillis', TType.I64, 8)
+            oprot.writeI64(self.callersSinceMillis)
+            oprot.writeFieldEnd()
+        if self.context is not None:
+            oprot.writeFieldBegin('context', TType.STRUCT, 10)
+            self.context.write(oprot)
+            oprot.writeFieldEnd()
+        if self.ignoreCallers is not None:
+            oprot.writeFieldBegin('ignoreCallers', TType.LIST, 11)
+            oprot.writeListBegin(TType.STRING, len(self.ignoreCallers))
+            for iter266 in self.ignoreCallers:
+                oprot.writeString(iter266.encode('utf-8') if sys.version_info[0] == 2 else iter266)
+            oprot.writeListEnd()
+            oprot.writeFieldEnd()
+        if self.allowIncomplete is not None:
+            oprot.writeFieldBegin('allowIncomplete', TType.BOOL, 12)
+            oprot.writeBool(self.allowIncomplete)
+            oprot.writeFieldEnd()
+        oprot.writeFieldStop()
+        oprot.writeStructEnd()
+
+    def validate(self):
+        if self.instanceIds is None:
+            raise TProtocolException(message='Required field instanceIds is unset!')
+        return
+
+    def __repr__(self):
+        L = ['%s=%r' % (key, value)
+             for key, value in self.__dict__.items()]
+        return '%s(%s)' % (self.__class__.__name__, ', '.join(L))
+
+    def __eq__(self, other):
+        return isinstance(other, self.__class__) and self.__dict__ == other.__dict__
+
+    def __ne__(self, other):
+        return not (self == other)
+
+
+class ChangeDoubt(object):
+    """
+    Attributes:
+     - summary
+     - caller: The name that waives this doubt in `ignoreCallers`. If absent, `allowIncomplete` waives it.
+
+    """
+    thrift_spec = None
+
+
+    def __init__(self, summary = None, caller = None,):
+        self.summary = summary
+        self.caller = caller
+
+    def read(self, iprot):
+        if iprot._fast_decode is not None and isinstance(iprot.trans, TTransport.CReadableTransport) and self.thrift_spec is not None:
+            iprot._fast_decode(self, iprot, [self.__class__, self.thrift_spec])
+            return
+        iprot.readStructBegin()
+        while True:
+            (fname, ftype, fid) = iprot.readFieldBegin()
+            if ftype == TType.STOP:
+                break
+            if fid == 1:
+                if ftype == TType.STRING:
+                    self.summary = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                else:
+                    iprot.skip(ftype)
+            elif fid == 2:
+                if ftype == TType.STRING:
+                    self.caller = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                else:
+                    iprot.skip(ftype)
+            else:
+                iprot.skip(ftype)
+            iprot.readFieldEnd()
+        iprot.readStructEnd()
+
+    def write(self, oprot):
+        self.validate()
+        if oprot._fast_encode is not None and self.thrift_spec is not None:
+            oprot.trans.write(oprot._fast_encode(self, [self.__class__, self.thrift_spec]))
+            return
+        oprot.writeStructBegin('ChangeDoubt')
+        if self.summary is not None:
+            oprot.writeFieldBegin('summary', TType.STRING, 1)
+            oprot.writeString(self.summary.encode('utf-8') if sys.version_info[0] == 2 else self.summary)
+            oprot.writeFieldEnd()
+        if self.caller is not None:
+            oprot.writeFieldBegin('caller', TType.STRING, 2)
+            oprot.writeString(self.caller.encode('utf-8') if sys.version_info[0] == 2 else self.caller)
+            oprot.writeFieldEnd()
+        oprot.writeFieldStop()
+        oprot.writeStructEnd()
+
+    def validate(self):
+        if self.summary is None:
+            raise TProtocolException(message='Required field summary is unset!')
+        return
+
+    def __repr__(self):
+        L = ['%s=%r' % (key, value)
+             for key, value in self.__dict__.items()]
+        return '%s(%s)' % (self.__class__.__name__, ', '.join(L))
+
+    def __eq__(self, other):
+        return isinstance(other, self.__class__) and self.__dict__ == other.__dict__
+
+    def __ne__(self, other):
+        return not (self == other)
+
+
+class ChangeInstancesResult(object):
+    """
+    A change is safe if it has neither stranded callers nor doubts.
+
+    Attributes:
+     - strandedCallers
+     - doubts
+     - omitted: The number of callers and doubts that were left out to bound the size.
+     - changedIds: The instances that were changed. Those that are not registered are skipped.
+
+    """
+    thrift_spec = None
+
+
+    def __init__(self, strandedCallers = None, doubts = None, omitted = None, changedIds = None,):
+        self.strandedCallers = strandedCallers
+        self.doubts = doubts
+        self.omitted = omitted
+        self.changedIds = changedIds
+
+    def read(self, iprot):
+        if iprot._fast_decode is not None and isinstance(iprot.trans, TTransport.CReadableTransport) and self.thrift_spec is not None:
+            iprot._fast_decode(self, iprot, [self.__class__, self.thrift_spec])
+            return
+        iprot.readStructBegin()
+        while True:
+            (fname, ftype, fid) = iprot.readFieldBegin()
+            if ftype == TType.STOP:
+                break
+            if fid == 1:
+                if ftype == TType.LIST:
+                    self.strandedCallers = []
+                    (_etype270, _size267) = iprot.readListBegin()
+                    for _i271 in range(_size267):
+                        _elem272 = CallerInfo()
+                        _elem272.read(iprot)
+                        self.strandedCallers.append(_elem272)
+                    iprot.readListEnd()
+                else:
+                    iprot.skip(ftype)
+            elif fid == 2:
+                if ftype == TType.LIST:
+                    self.doubts = []
+                    (_etype276, _size273) = iprot.readListBegin()
+                    for _i277 in range(_size273):
+                        _elem278 = ChangeDoubt()
+                        _elem278.read(iprot)
+                        self.doubts.append(_elem278)
+                    iprot.readListEnd()
+                else:
+                    iprot.skip(ftype)
+            elif fid == 3:
+                if ftype == TType.I32:
+                    self.omitted = iprot.readI32()
+                else:
+                    iprot.skip(ftype)
+            elif fid == 4:
+                if ftype == TType.LIST:
+                    self.changedIds = []
+                    (_etype282, _size279) = iprot.readListBegin()
+                    for _i283 in range(_size279):
+                        _elem284 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.changedIds.append(_elem284)
+                    iprot.readListEnd()
+                else:
+                    iprot.skip(ftype)
+            else:
+                iprot.skip(ftype)
+            iprot.readFieldEnd()
+        iprot.readStructEnd()
+
+    def write(self, oprot):
+        self.validate()
+        if oprot._fast_encode is not None and self.thrift_spec is not None:
+            oprot.trans.write(oprot._fast_encode(self, [self.__class__, self.thrift_spec]))
+            return
+        oprot.writeStructBegin('ChangeInstancesResult')
+        if self.strandedCallers is not None:
+            oprot.writeFieldBegin('strandedCallers', TType.LIST, 1)
+            oprot.writeListBegin(TType.STRUCT, len(self.strandedCallers))
+            for iter285 in self.strandedCallers:
+                iter285.write(oprot)
+            oprot.writeListEnd()
+            oprot.writeFieldEnd()
+        if self.doubts is not None:
+            oprot.writeFieldBegin('doubts', TType.LIST, 2)
+            oprot.writeListBegin(TType.STRUCT, len(self.doubts))
+            for iter286 in self.doubts:
+                iter286.write(oprot)
+            oprot.writeListEnd()
+            oprot.writeFieldEnd()
+        if self.omitted is not None:
+            oprot.writeFieldBegin('omitted', TType.I32, 3)
+            oprot.writeI32(self.omitted)
+            oprot.writeFieldEnd()
+        if self.changedIds is not None:
+            oprot.writeFieldBegin('changedIds', TType.LIST, 4)
+            oprot.writeListBegin(TType.STRING, len(self.changedIds))
+            for iter287 in self.changedIds:
+                oprot.writeString(iter287.encode('utf-8') if sys.version_info[0] == 2 else iter287)
+            oprot.writeListEnd()
+            oprot.writeFieldEnd()
+        oprot.writeFieldStop()
+        oprot.writeStructEnd()
+
+    def validate(self):
+        if self.strandedCallers is None:
+            raise TProtocolException(message='Required field strandedCallers is unset!')
+        if self.doubts is None:
+            raise TProtocolException(message='Required field doubts is unset!')
+        if self.omitted is None:
+            raise TProtocolException(message='Required field omitted is unset!')
+        if self.changedIds is None:
+            raise TProtocolException(message='Required field changedIds is unset!')
+        return
+
+    def __repr__(self):
+        L = ['%s=%r' % (key, value)
+             for key, value in self.__dict__.items()]
+        return '%s(%s)' % (self.__class__.__name__, ', '.join(L))
+
+    def __eq__(self, other):
+        return isinstance(other, self.__class__) and self.__dict__ == other.__dict__
+
+    def __ne__(self, other):
+        return not (self == other)
+
+
 class WithdrawnQuery(object):
     """
     Attributes:
@@ -5882,10 +6499,10 @@ class WithdrawnQuery(object):
             if fid == 1:
                 if ftype == TType.LIST:
                     self.instanceIds = []
-                    (_etype256, _size253) = iprot.readListBegin()
-                    for _i257 in range(_size253):
-                        _elem258 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.instanceIds.append(_elem258)
+                    (_etype291, _size288) = iprot.readListBegin()
+                    for _i292 in range(_size288):
+                        _elem293 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.instanceIds.append(_elem293)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -5909,8 +6526,8 @@ class WithdrawnQuery(object):
         if self.instanceIds is not None:
             oprot.writeFieldBegin('instanceIds', TType.LIST, 1)
             oprot.writeListBegin(TType.STRING, len(self.instanceIds))
-            for iter259 in self.instanceIds:
-                oprot.writeString(iter259.encode('utf-8') if sys.version_info[0] == 2 else iter259)
+            for iter294 in self.instanceIds:
+                oprot.writeString(iter294.encode('utf-8') if sys.version_info[0] == 2 else iter294)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.context is not None:
@@ -6064,20 +6681,20 @@ class CatalogPage(object):
             if fid == 1:
                 if ftype == TType.LIST:
                     self.added = []
-                    (_etype263, _size260) = iprot.readListBegin()
-                    for _i264 in range(_size260):
-                        _elem265 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.added.append(_elem265)
+                    (_etype298, _size295) = iprot.readListBegin()
+                    for _i299 in range(_size295):
+                        _elem300 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.added.append(_elem300)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
             elif fid == 2:
                 if ftype == TType.LIST:
                     self.removed = []
-                    (_etype269, _size266) = iprot.readListBegin()
-                    for _i270 in range(_size266):
-                        _elem271 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.removed.append(_elem271)
+                    (_etype304, _size301) = iprot.readListBegin()
+                    for _i305 in range(_size301):
+                        _elem306 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.removed.append(_elem306)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -6110,15 +6727,15 @@ class CatalogPage(object):
         if self.added is not None:
             oprot.writeFieldBegin('added', TType.LIST, 1)
             oprot.writeListBegin(TType.STRING, len(self.added))
-            for iter272 in self.added:
-                oprot.writeString(iter272.encode('utf-8') if sys.version_info[0] == 2 else iter272)
+            for iter307 in self.added:
+                oprot.writeString(iter307.encode('utf-8') if sys.version_info[0] == 2 else iter307)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.removed is not None:
             oprot.writeFieldBegin('removed', TType.LIST, 2)
             oprot.writeListBegin(TType.STRING, len(self.removed))
-            for iter273 in self.removed:
-                oprot.writeString(iter273.encode('utf-8') if sys.version_info[0] == 2 else iter273)
+            for iter308 in self.removed:
+                oprot.writeString(iter308.encode('utf-8') if sys.version_info[0] == 2 else iter308)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.token is not None:
@@ -6189,10 +6806,10 @@ class WatchTarget(object):
             if fid == 1:
                 if ftype == TType.LIST:
                     self.serviceTags = []
-                    (_etype277, _size274) = iprot.readListBegin()
-                    for _i278 in range(_size274):
-                        _elem279 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.serviceTags.append(_elem279)
+                    (_etype312, _size309) = iprot.readListBegin()
+                    for _i313 in range(_size309):
+                        _elem314 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.serviceTags.append(_elem314)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -6222,8 +6839,8 @@ class WatchTarget(object):
         if self.serviceTags is not None:
             oprot.writeFieldBegin('serviceTags', TType.LIST, 1)
             oprot.writeListBegin(TType.STRING, len(self.serviceTags))
-            for iter280 in self.serviceTags:
-                oprot.writeString(iter280.encode('utf-8') if sys.version_info[0] == 2 else iter280)
+            for iter315 in self.serviceTags:
+                oprot.writeString(iter315.encode('utf-8') if sys.version_info[0] == 2 else iter315)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.semantic is not None:
@@ -6482,21 +7099,21 @@ class WatchDelta(object):
             elif fid == 3:
                 if ftype == TType.LIST:
                     self.ranges = []
-                    (_etype284, _size281) = iprot.readListBegin()
-                    for _i285 in range(_size281):
-                        _elem286 = RowRange()
-                        _elem286.read(iprot)
-                        self.ranges.append(_elem286)
+                    (_etype319, _size316) = iprot.readListBegin()
+                    for _i320 in range(_size316):
+                        _elem321 = RowRange()
+                        _elem321.read(iprot)
+                        self.ranges.append(_elem321)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
             elif fid == 4:
                 if ftype == TType.LIST:
                     self.removed = []
-                    (_etype290, _size287) = iprot.readListBegin()
-                    for _i291 in range(_size287):
-                        _elem292 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.removed.append(_elem292)
+                    (_etype325, _size322) = iprot.readListBegin()
+                    for _i326 in range(_size322):
+                        _elem327 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.removed.append(_elem327)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -6522,15 +7139,15 @@ class WatchDelta(object):
         if self.ranges is not None:
             oprot.writeFieldBegin('ranges', TType.LIST, 3)
             oprot.writeListBegin(TType.STRUCT, len(self.ranges))
-            for iter293 in self.ranges:
-                iter293.write(oprot)
+            for iter328 in self.ranges:
+                iter328.write(oprot)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.removed is not None:
             oprot.writeFieldBegin('removed', TType.LIST, 4)
             oprot.writeListBegin(TType.STRING, len(self.removed))
-            for iter294 in self.removed:
-                oprot.writeString(iter294.encode('utf-8') if sys.version_info[0] == 2 else iter294)
+            for iter329 in self.removed:
+                oprot.writeString(iter329.encode('utf-8') if sys.version_info[0] == 2 else iter329)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         oprot.writeFieldStop()
@@ -6990,10 +7607,10 @@ class OntologyEffect(object):
             elif fid == 3:
                 if ftype == TType.LIST:
                     self.examples = []
-                    (_etype298, _size295) = iprot.readListBegin()
-                    for _i299 in range(_size295):
-                        _elem300 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.examples.append(_elem300)
+                    (_etype333, _size330) = iprot.readListBegin()
+                    for _i334 in range(_size330):
+                        _elem335 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.examples.append(_elem335)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -7019,8 +7636,8 @@ class OntologyEffect(object):
         if self.examples is not None:
             oprot.writeFieldBegin('examples', TType.LIST, 3)
             oprot.writeListBegin(TType.STRING, len(self.examples))
-            for iter301 in self.examples:
-                oprot.writeString(iter301.encode('utf-8') if sys.version_info[0] == 2 else iter301)
+            for iter336 in self.examples:
+                oprot.writeString(iter336.encode('utf-8') if sys.version_info[0] == 2 else iter336)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         oprot.writeFieldStop()
@@ -7122,40 +7739,40 @@ class ImpactChange(object):
             elif fid == 6:
                 if ftype == TType.LIST:
                     self.services = []
-                    (_etype305, _size302) = iprot.readListBegin()
-                    for _i306 in range(_size302):
-                        _elem307 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.services.append(_elem307)
+                    (_etype340, _size337) = iprot.readListBegin()
+                    for _i341 in range(_size337):
+                        _elem342 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.services.append(_elem342)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
             elif fid == 7:
                 if ftype == TType.LIST:
                     self.tokens = []
-                    (_etype311, _size308) = iprot.readListBegin()
-                    for _i312 in range(_size308):
-                        _elem313 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.tokens.append(_elem313)
+                    (_etype346, _size343) = iprot.readListBegin()
+                    for _i347 in range(_size343):
+                        _elem348 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.tokens.append(_elem348)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
             elif fid == 8:
                 if ftype == TType.LIST:
                     self.watches = []
-                    (_etype317, _size314) = iprot.readListBegin()
-                    for _i318 in range(_size314):
-                        _elem319 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.watches.append(_elem319)
+                    (_etype352, _size349) = iprot.readListBegin()
+                    for _i353 in range(_size349):
+                        _elem354 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.watches.append(_elem354)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
             elif fid == 9:
                 if ftype == TType.LIST:
                     self.callers = []
-                    (_etype323, _size320) = iprot.readListBegin()
-                    for _i324 in range(_size320):
-                        _elem325 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.callers.append(_elem325)
+                    (_etype358, _size355) = iprot.readListBegin()
+                    for _i359 in range(_size355):
+                        _elem360 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.callers.append(_elem360)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -7213,29 +7830,29 @@ class ImpactChange(object):
         if self.services is not None:
             oprot.writeFieldBegin('services', TType.LIST, 6)
             oprot.writeListBegin(TType.STRING, len(self.services))
-            for iter326 in self.services:
-                oprot.writeString(iter326.encode('utf-8') if sys.version_info[0] == 2 else iter326)
+            for iter361 in self.services:
+                oprot.writeString(iter361.encode('utf-8') if sys.version_info[0] == 2 else iter361)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.tokens is not None:
             oprot.writeFieldBegin('tokens', TType.LIST, 7)
             oprot.writeListBegin(TType.STRING, len(self.tokens))
-            for iter327 in self.tokens:
-                oprot.writeString(iter327.encode('utf-8') if sys.version_info[0] == 2 else iter327)
+            for iter362 in self.tokens:
+                oprot.writeString(iter362.encode('utf-8') if sys.version_info[0] == 2 else iter362)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.watches is not None:
             oprot.writeFieldBegin('watches', TType.LIST, 8)
             oprot.writeListBegin(TType.STRING, len(self.watches))
-            for iter328 in self.watches:
-                oprot.writeString(iter328.encode('utf-8') if sys.version_info[0] == 2 else iter328)
+            for iter363 in self.watches:
+                oprot.writeString(iter363.encode('utf-8') if sys.version_info[0] == 2 else iter363)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.callers is not None:
             oprot.writeFieldBegin('callers', TType.LIST, 9)
             oprot.writeListBegin(TType.STRING, len(self.callers))
-            for iter329 in self.callers:
-                oprot.writeString(iter329.encode('utf-8') if sys.version_info[0] == 2 else iter329)
+            for iter364 in self.callers:
+                oprot.writeString(iter364.encode('utf-8') if sys.version_info[0] == 2 else iter364)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.omitted is not None:
@@ -7325,11 +7942,11 @@ class OntologyImpact(object):
             elif fid == 2:
                 if ftype == TType.LIST:
                     self.changes = []
-                    (_etype333, _size330) = iprot.readListBegin()
-                    for _i334 in range(_size330):
-                        _elem335 = ImpactChange()
-                        _elem335.read(iprot)
-                        self.changes.append(_elem335)
+                    (_etype368, _size365) = iprot.readListBegin()
+                    for _i369 in range(_size365):
+                        _elem370 = ImpactChange()
+                        _elem370.read(iprot)
+                        self.changes.append(_elem370)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -7346,10 +7963,10 @@ class OntologyImpact(object):
             elif fid == 5:
                 if ftype == TType.LIST:
                     self.incomplete = []
-                    (_etype339, _size336) = iprot.readListBegin()
-                    for _i340 in range(_size336):
-                        _elem341 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.incomplete.append(_elem341)
+                    (_etype374, _size371) = iprot.readListBegin()
+                    for _i375 in range(_size371):
+                        _elem376 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.incomplete.append(_elem376)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -7371,8 +7988,8 @@ class OntologyImpact(object):
         if self.changes is not None:
             oprot.writeFieldBegin('changes', TType.LIST, 2)
             oprot.writeListBegin(TType.STRUCT, len(self.changes))
-            for iter342 in self.changes:
-                iter342.write(oprot)
+            for iter377 in self.changes:
+                iter377.write(oprot)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.omitted is not None:
@@ -7386,8 +8003,8 @@ class OntologyImpact(object):
         if self.incomplete is not None:
             oprot.writeFieldBegin('incomplete', TType.LIST, 5)
             oprot.writeListBegin(TType.STRING, len(self.incomplete))
-            for iter343 in self.incomplete:
-                oprot.writeString(iter343.encode('utf-8') if sys.version_info[0] == 2 else iter343)
+            for iter378 in self.incomplete:
+                oprot.writeString(iter378.encode('utf-8') if sys.version_info[0] == 2 else iter378)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         oprot.writeFieldStop()
@@ -7456,10 +8073,10 @@ class OntologyReceipt(object):
             elif fid == 2:
                 if ftype == TType.LIST:
                     self.warnings = []
-                    (_etype347, _size344) = iprot.readListBegin()
-                    for _i348 in range(_size344):
-                        _elem349 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.warnings.append(_elem349)
+                    (_etype382, _size379) = iprot.readListBegin()
+                    for _i383 in range(_size379):
+                        _elem384 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.warnings.append(_elem384)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -7498,8 +8115,8 @@ class OntologyReceipt(object):
         if self.warnings is not None:
             oprot.writeFieldBegin('warnings', TType.LIST, 2)
             oprot.writeListBegin(TType.STRING, len(self.warnings))
-            for iter350 in self.warnings:
-                oprot.writeString(iter350.encode('utf-8') if sys.version_info[0] == 2 else iter350)
+            for iter385 in self.warnings:
+                oprot.writeString(iter385.encode('utf-8') if sys.version_info[0] == 2 else iter385)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.effect is not None:
@@ -7550,12 +8167,14 @@ class ChangeOntologyQuery(object):
      - ifSafe: Refuse the change if its impact is breaking or incomplete.
      - callersSinceMillis: How far back recorded lookups count in the impact. The default is one day.
      - context
+     - ignoreCallers: The callers whose lookups and watches do not count. At most 1000.
+     - allowIncomplete: Accept gaps in the record of callers.
 
     """
     thrift_spec = None
 
 
-    def __init__(self, iri = None, document = None, mediaType = None, dryRun = None, contentEncoding = None, remove = None, ifSafe = None, callersSinceMillis = None, context = None,):
+    def __init__(self, iri = None, document = None, mediaType = None, dryRun = None, contentEncoding = None, remove = None, ifSafe = None, callersSinceMillis = None, context = None, ignoreCallers = None, allowIncomplete = None,):
         self.iri = iri
         self.document = document
         self.mediaType = mediaType
@@ -7565,6 +8184,8 @@ class ChangeOntologyQuery(object):
         self.ifSafe = ifSafe
         self.callersSinceMillis = callersSinceMillis
         self.context = context
+        self.ignoreCallers = ignoreCallers
+        self.allowIncomplete = allowIncomplete
 
     def read(self, iprot):
         if iprot._fast_decode is not None and isinstance(iprot.trans, TTransport.CReadableTransport) and self.thrift_spec is not None:
@@ -7621,6 +8242,21 @@ class ChangeOntologyQuery(object):
                     self.context.read(iprot)
                 else:
                     iprot.skip(ftype)
+            elif fid == 11:
+                if ftype == TType.LIST:
+                    self.ignoreCallers = []
+                    (_etype389, _size386) = iprot.readListBegin()
+                    for _i390 in range(_size386):
+                        _elem391 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.ignoreCallers.append(_elem391)
+                    iprot.readListEnd()
+                else:
+                    iprot.skip(ftype)
+            elif fid == 12:
+                if ftype == TType.BOOL:
+                    self.allowIncomplete = iprot.readBool()
+                else:
+                    iprot.skip(ftype)
             else:
                 iprot.skip(ftype)
             iprot.readFieldEnd()
@@ -7667,6 +8303,17 @@ class ChangeOntologyQuery(object):
         if self.context is not None:
             oprot.writeFieldBegin('context', TType.STRUCT, 10)
             self.context.write(oprot)
+            oprot.writeFieldEnd()
+        if self.ignoreCallers is not None:
+            oprot.writeFieldBegin('ignoreCallers', TType.LIST, 11)
+            oprot.writeListBegin(TType.STRING, len(self.ignoreCallers))
+            for iter392 in self.ignoreCallers:
+                oprot.writeString(iter392.encode('utf-8') if sys.version_info[0] == 2 else iter392)
+            oprot.writeListEnd()
+            oprot.writeFieldEnd()
+        if self.allowIncomplete is not None:
+            oprot.writeFieldBegin('allowIncomplete', TType.BOOL, 12)
+            oprot.writeBool(self.allowIncomplete)
             oprot.writeFieldEnd()
         oprot.writeFieldStop()
         oprot.writeStructEnd()
@@ -7944,10 +8591,10 @@ class FormerName(object):
             elif fid == 2:
                 if ftype == TType.LIST:
                     self.services = []
-                    (_etype354, _size351) = iprot.readListBegin()
-                    for _i355 in range(_size351):
-                        _elem356 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.services.append(_elem356)
+                    (_etype396, _size393) = iprot.readListBegin()
+                    for _i397 in range(_size393):
+                        _elem398 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.services.append(_elem398)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -7969,8 +8616,8 @@ class FormerName(object):
         if self.services is not None:
             oprot.writeFieldBegin('services', TType.LIST, 2)
             oprot.writeListBegin(TType.STRING, len(self.services))
-            for iter357 in self.services:
-                oprot.writeString(iter357.encode('utf-8') if sys.version_info[0] == 2 else iter357)
+            for iter399 in self.services:
+                oprot.writeString(iter399.encode('utf-8') if sys.version_info[0] == 2 else iter399)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         oprot.writeFieldStop()
@@ -8045,30 +8692,30 @@ class ConceptSummary(object):
             elif fid == 3:
                 if ftype == TType.LIST:
                     self.synonyms = []
-                    (_etype361, _size358) = iprot.readListBegin()
-                    for _i362 in range(_size358):
-                        _elem363 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.synonyms.append(_elem363)
+                    (_etype403, _size400) = iprot.readListBegin()
+                    for _i404 in range(_size400):
+                        _elem405 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.synonyms.append(_elem405)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
             elif fid == 4:
                 if ftype == TType.LIST:
                     self.parents = []
-                    (_etype367, _size364) = iprot.readListBegin()
-                    for _i368 in range(_size364):
-                        _elem369 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.parents.append(_elem369)
+                    (_etype409, _size406) = iprot.readListBegin()
+                    for _i410 in range(_size406):
+                        _elem411 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.parents.append(_elem411)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
             elif fid == 5:
                 if ftype == TType.LIST:
                     self.children = []
-                    (_etype373, _size370) = iprot.readListBegin()
-                    for _i374 in range(_size370):
-                        _elem375 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.children.append(_elem375)
+                    (_etype415, _size412) = iprot.readListBegin()
+                    for _i416 in range(_size412):
+                        _elem417 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.children.append(_elem417)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -8090,11 +8737,11 @@ class ConceptSummary(object):
             elif fid == 9:
                 if ftype == TType.LIST:
                     self.was = []
-                    (_etype379, _size376) = iprot.readListBegin()
-                    for _i380 in range(_size376):
-                        _elem381 = FormerName()
-                        _elem381.read(iprot)
-                        self.was.append(_elem381)
+                    (_etype421, _size418) = iprot.readListBegin()
+                    for _i422 in range(_size418):
+                        _elem423 = FormerName()
+                        _elem423.read(iprot)
+                        self.was.append(_elem423)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -8120,22 +8767,22 @@ class ConceptSummary(object):
         if self.synonyms is not None:
             oprot.writeFieldBegin('synonyms', TType.LIST, 3)
             oprot.writeListBegin(TType.STRING, len(self.synonyms))
-            for iter382 in self.synonyms:
-                oprot.writeString(iter382.encode('utf-8') if sys.version_info[0] == 2 else iter382)
+            for iter424 in self.synonyms:
+                oprot.writeString(iter424.encode('utf-8') if sys.version_info[0] == 2 else iter424)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.parents is not None:
             oprot.writeFieldBegin('parents', TType.LIST, 4)
             oprot.writeListBegin(TType.STRING, len(self.parents))
-            for iter383 in self.parents:
-                oprot.writeString(iter383.encode('utf-8') if sys.version_info[0] == 2 else iter383)
+            for iter425 in self.parents:
+                oprot.writeString(iter425.encode('utf-8') if sys.version_info[0] == 2 else iter425)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.children is not None:
             oprot.writeFieldBegin('children', TType.LIST, 5)
             oprot.writeListBegin(TType.STRING, len(self.children))
-            for iter384 in self.children:
-                oprot.writeString(iter384.encode('utf-8') if sys.version_info[0] == 2 else iter384)
+            for iter426 in self.children:
+                oprot.writeString(iter426.encode('utf-8') if sys.version_info[0] == 2 else iter426)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.childCount is not None:
@@ -8153,8 +8800,8 @@ class ConceptSummary(object):
         if self.was is not None:
             oprot.writeFieldBegin('was', TType.LIST, 9)
             oprot.writeListBegin(TType.STRUCT, len(self.was))
-            for iter385 in self.was:
-                iter385.write(oprot)
+            for iter427 in self.was:
+                iter427.write(oprot)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         oprot.writeFieldStop()
@@ -8217,11 +8864,11 @@ class ConceptList(object):
             if fid == 1:
                 if ftype == TType.LIST:
                     self.concepts = []
-                    (_etype389, _size386) = iprot.readListBegin()
-                    for _i390 in range(_size386):
-                        _elem391 = ConceptSummary()
-                        _elem391.read(iprot)
-                        self.concepts.append(_elem391)
+                    (_etype431, _size428) = iprot.readListBegin()
+                    for _i432 in range(_size428):
+                        _elem433 = ConceptSummary()
+                        _elem433.read(iprot)
+                        self.concepts.append(_elem433)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -8254,8 +8901,8 @@ class ConceptList(object):
         if self.concepts is not None:
             oprot.writeFieldBegin('concepts', TType.LIST, 1)
             oprot.writeListBegin(TType.STRUCT, len(self.concepts))
-            for iter392 in self.concepts:
-                iter392.write(oprot)
+            for iter434 in self.concepts:
+                iter434.write(oprot)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.total is not None:
@@ -8423,40 +9070,40 @@ class TokenLimits(object):
             if fid == 1:
                 if ftype == TType.LIST:
                     self.names = []
-                    (_etype396, _size393) = iprot.readListBegin()
-                    for _i397 in range(_size393):
-                        _elem398 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.names.append(_elem398)
+                    (_etype438, _size435) = iprot.readListBegin()
+                    for _i439 in range(_size435):
+                        _elem440 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.names.append(_elem440)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
             elif fid == 2:
                 if ftype == TType.LIST:
                     self.namePrefixes = []
-                    (_etype402, _size399) = iprot.readListBegin()
-                    for _i403 in range(_size399):
-                        _elem404 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.namePrefixes.append(_elem404)
+                    (_etype444, _size441) = iprot.readListBegin()
+                    for _i445 in range(_size441):
+                        _elem446 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.namePrefixes.append(_elem446)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
             elif fid == 3:
                 if ftype == TType.LIST:
                     self.tagPrefixes = []
-                    (_etype408, _size405) = iprot.readListBegin()
-                    for _i409 in range(_size405):
-                        _elem410 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.tagPrefixes.append(_elem410)
+                    (_etype450, _size447) = iprot.readListBegin()
+                    for _i451 in range(_size447):
+                        _elem452 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.tagPrefixes.append(_elem452)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
             elif fid == 4:
                 if ftype == TType.LIST:
                     self.concepts = []
-                    (_etype414, _size411) = iprot.readListBegin()
-                    for _i415 in range(_size411):
-                        _elem416 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.concepts.append(_elem416)
+                    (_etype456, _size453) = iprot.readListBegin()
+                    for _i457 in range(_size453):
+                        _elem458 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.concepts.append(_elem458)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -8474,29 +9121,29 @@ class TokenLimits(object):
         if self.names is not None:
             oprot.writeFieldBegin('names', TType.LIST, 1)
             oprot.writeListBegin(TType.STRING, len(self.names))
-            for iter417 in self.names:
-                oprot.writeString(iter417.encode('utf-8') if sys.version_info[0] == 2 else iter417)
+            for iter459 in self.names:
+                oprot.writeString(iter459.encode('utf-8') if sys.version_info[0] == 2 else iter459)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.namePrefixes is not None:
             oprot.writeFieldBegin('namePrefixes', TType.LIST, 2)
             oprot.writeListBegin(TType.STRING, len(self.namePrefixes))
-            for iter418 in self.namePrefixes:
-                oprot.writeString(iter418.encode('utf-8') if sys.version_info[0] == 2 else iter418)
+            for iter460 in self.namePrefixes:
+                oprot.writeString(iter460.encode('utf-8') if sys.version_info[0] == 2 else iter460)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.tagPrefixes is not None:
             oprot.writeFieldBegin('tagPrefixes', TType.LIST, 3)
             oprot.writeListBegin(TType.STRING, len(self.tagPrefixes))
-            for iter419 in self.tagPrefixes:
-                oprot.writeString(iter419.encode('utf-8') if sys.version_info[0] == 2 else iter419)
+            for iter461 in self.tagPrefixes:
+                oprot.writeString(iter461.encode('utf-8') if sys.version_info[0] == 2 else iter461)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.concepts is not None:
             oprot.writeFieldBegin('concepts', TType.LIST, 4)
             oprot.writeListBegin(TType.STRING, len(self.concepts))
-            for iter420 in self.concepts:
-                oprot.writeString(iter420.encode('utf-8') if sys.version_info[0] == 2 else iter420)
+            for iter462 in self.concepts:
+                oprot.writeString(iter462.encode('utf-8') if sys.version_info[0] == 2 else iter462)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         oprot.writeFieldStop()
@@ -8549,10 +9196,10 @@ class TokenRule(object):
             if fid == 1:
                 if ftype == TType.LIST:
                     self.scopes = []
-                    (_etype424, _size421) = iprot.readListBegin()
-                    for _i425 in range(_size421):
-                        _elem426 = iprot.readI32()
-                        self.scopes.append(_elem426)
+                    (_etype466, _size463) = iprot.readListBegin()
+                    for _i467 in range(_size463):
+                        _elem468 = iprot.readI32()
+                        self.scopes.append(_elem468)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -8565,20 +9212,20 @@ class TokenRule(object):
             elif fid == 3:
                 if ftype == TType.LIST:
                     self.namespaces = []
-                    (_etype430, _size427) = iprot.readListBegin()
-                    for _i431 in range(_size427):
-                        _elem432 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.namespaces.append(_elem432)
+                    (_etype472, _size469) = iprot.readListBegin()
+                    for _i473 in range(_size469):
+                        _elem474 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.namespaces.append(_elem474)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
             elif fid == 4:
                 if ftype == TType.LIST:
                     self.tags = []
-                    (_etype436, _size433) = iprot.readListBegin()
-                    for _i437 in range(_size433):
-                        _elem438 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.tags.append(_elem438)
+                    (_etype478, _size475) = iprot.readListBegin()
+                    for _i479 in range(_size475):
+                        _elem480 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.tags.append(_elem480)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -8596,8 +9243,8 @@ class TokenRule(object):
         if self.scopes is not None:
             oprot.writeFieldBegin('scopes', TType.LIST, 1)
             oprot.writeListBegin(TType.I32, len(self.scopes))
-            for iter439 in self.scopes:
-                oprot.writeI32(iter439)
+            for iter481 in self.scopes:
+                oprot.writeI32(iter481)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.limits is not None:
@@ -8607,15 +9254,15 @@ class TokenRule(object):
         if self.namespaces is not None:
             oprot.writeFieldBegin('namespaces', TType.LIST, 3)
             oprot.writeListBegin(TType.STRING, len(self.namespaces))
-            for iter440 in self.namespaces:
-                oprot.writeString(iter440.encode('utf-8') if sys.version_info[0] == 2 else iter440)
+            for iter482 in self.namespaces:
+                oprot.writeString(iter482.encode('utf-8') if sys.version_info[0] == 2 else iter482)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.tags is not None:
             oprot.writeFieldBegin('tags', TType.LIST, 4)
             oprot.writeListBegin(TType.STRING, len(self.tags))
-            for iter441 in self.tags:
-                oprot.writeString(iter441.encode('utf-8') if sys.version_info[0] == 2 else iter441)
+            for iter483 in self.tags:
+                oprot.writeString(iter483.encode('utf-8') if sys.version_info[0] == 2 else iter483)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         oprot.writeFieldStop()
@@ -8672,10 +9319,10 @@ class TokenQuery(object):
             if fid == 1:
                 if ftype == TType.LIST:
                     self.scopes = []
-                    (_etype445, _size442) = iprot.readListBegin()
-                    for _i446 in range(_size442):
-                        _elem447 = iprot.readI32()
-                        self.scopes.append(_elem447)
+                    (_etype487, _size484) = iprot.readListBegin()
+                    for _i488 in range(_size484):
+                        _elem489 = iprot.readI32()
+                        self.scopes.append(_elem489)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -8698,11 +9345,11 @@ class TokenQuery(object):
             elif fid == 5:
                 if ftype == TType.LIST:
                     self.rules = []
-                    (_etype451, _size448) = iprot.readListBegin()
-                    for _i452 in range(_size448):
-                        _elem453 = TokenRule()
-                        _elem453.read(iprot)
-                        self.rules.append(_elem453)
+                    (_etype493, _size490) = iprot.readListBegin()
+                    for _i494 in range(_size490):
+                        _elem495 = TokenRule()
+                        _elem495.read(iprot)
+                        self.rules.append(_elem495)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -8726,8 +9373,8 @@ class TokenQuery(object):
         if self.scopes is not None:
             oprot.writeFieldBegin('scopes', TType.LIST, 1)
             oprot.writeListBegin(TType.I32, len(self.scopes))
-            for iter454 in self.scopes:
-                oprot.writeI32(iter454)
+            for iter496 in self.scopes:
+                oprot.writeI32(iter496)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.limits is not None:
@@ -8745,8 +9392,8 @@ class TokenQuery(object):
         if self.rules is not None:
             oprot.writeFieldBegin('rules', TType.LIST, 5)
             oprot.writeListBegin(TType.STRUCT, len(self.rules))
-            for iter455 in self.rules:
-                iter455.write(oprot)
+            for iter497 in self.rules:
+                iter497.write(oprot)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.context is not None:
@@ -8823,10 +9470,10 @@ class TokenInfo(object):
             elif fid == 2:
                 if ftype == TType.LIST:
                     self.scopes = []
-                    (_etype459, _size456) = iprot.readListBegin()
-                    for _i460 in range(_size456):
-                        _elem461 = iprot.readI32()
-                        self.scopes.append(_elem461)
+                    (_etype501, _size498) = iprot.readListBegin()
+                    for _i502 in range(_size498):
+                        _elem503 = iprot.readI32()
+                        self.scopes.append(_elem503)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -8864,11 +9511,11 @@ class TokenInfo(object):
             elif fid == 9:
                 if ftype == TType.LIST:
                     self.rules = []
-                    (_etype465, _size462) = iprot.readListBegin()
-                    for _i466 in range(_size462):
-                        _elem467 = TokenRule()
-                        _elem467.read(iprot)
-                        self.rules.append(_elem467)
+                    (_etype507, _size504) = iprot.readListBegin()
+                    for _i508 in range(_size504):
+                        _elem509 = TokenRule()
+                        _elem509.read(iprot)
+                        self.rules.append(_elem509)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -8900,8 +9547,8 @@ class TokenInfo(object):
         if self.scopes is not None:
             oprot.writeFieldBegin('scopes', TType.LIST, 2)
             oprot.writeListBegin(TType.I32, len(self.scopes))
-            for iter468 in self.scopes:
-                oprot.writeI32(iter468)
+            for iter510 in self.scopes:
+                oprot.writeI32(iter510)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.limits is not None:
@@ -8931,8 +9578,8 @@ class TokenInfo(object):
         if self.rules is not None:
             oprot.writeFieldBegin('rules', TType.LIST, 9)
             oprot.writeListBegin(TType.STRUCT, len(self.rules))
-            for iter469 in self.rules:
-                iter469.write(oprot)
+            for iter511 in self.rules:
+                iter511.write(oprot)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.lastUsedMillis is not None:
@@ -9010,10 +9657,10 @@ class NewToken(object):
             elif fid == 3:
                 if ftype == TType.LIST:
                     self.warnings = []
-                    (_etype473, _size470) = iprot.readListBegin()
-                    for _i474 in range(_size470):
-                        _elem475 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.warnings.append(_elem475)
+                    (_etype515, _size512) = iprot.readListBegin()
+                    for _i516 in range(_size512):
+                        _elem517 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.warnings.append(_elem517)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -9039,8 +9686,8 @@ class NewToken(object):
         if self.warnings is not None:
             oprot.writeFieldBegin('warnings', TType.LIST, 3)
             oprot.writeListBegin(TType.STRING, len(self.warnings))
-            for iter476 in self.warnings:
-                oprot.writeString(iter476.encode('utf-8') if sys.version_info[0] == 2 else iter476)
+            for iter518 in self.warnings:
+                oprot.writeString(iter518.encode('utf-8') if sys.version_info[0] == 2 else iter518)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         oprot.writeFieldStop()
@@ -9173,10 +9820,10 @@ class NamespaceDefinition(object):
             elif fid == 2:
                 if ftype == TType.LIST:
                     self.fallback = []
-                    (_etype480, _size477) = iprot.readListBegin()
-                    for _i481 in range(_size477):
-                        _elem482 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.fallback.append(_elem482)
+                    (_etype522, _size519) = iprot.readListBegin()
+                    for _i523 in range(_size519):
+                        _elem524 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.fallback.append(_elem524)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -9203,8 +9850,8 @@ class NamespaceDefinition(object):
         if self.fallback is not None:
             oprot.writeFieldBegin('fallback', TType.LIST, 2)
             oprot.writeListBegin(TType.STRING, len(self.fallback))
-            for iter483 in self.fallback:
-                oprot.writeString(iter483.encode('utf-8') if sys.version_info[0] == 2 else iter483)
+            for iter525 in self.fallback:
+                oprot.writeString(iter525.encode('utf-8') if sys.version_info[0] == 2 else iter525)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.instancesMax is not None:
@@ -9578,11 +10225,11 @@ class PersistentListing(object):
             if fid == 1:
                 if ftype == TType.LIST:
                     self.registrations = []
-                    (_etype487, _size484) = iprot.readListBegin()
-                    for _i488 in range(_size484):
-                        _elem489 = RegisterQuery()
-                        _elem489.read(iprot)
-                        self.registrations.append(_elem489)
+                    (_etype529, _size526) = iprot.readListBegin()
+                    for _i530 in range(_size526):
+                        _elem531 = RegisterQuery()
+                        _elem531.read(iprot)
+                        self.registrations.append(_elem531)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -9605,8 +10252,8 @@ class PersistentListing(object):
         if self.registrations is not None:
             oprot.writeFieldBegin('registrations', TType.LIST, 1)
             oprot.writeListBegin(TType.STRUCT, len(self.registrations))
-            for iter490 in self.registrations:
-                iter490.write(oprot)
+            for iter532 in self.registrations:
+                iter532.write(oprot)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.nextCursor is not None:
@@ -9635,21 +10282,23 @@ class PersistentListing(object):
 
 class AdminState(object):
     """
-    Up to 100 tokens and status overrides.
+    Up to 100 tokens and overrides.
 
     Attributes:
      - tokens: One opaque line for each token, with the hash of its secret.
      - overrides
      - nextCursor: From exportAdminState; absent on the last page.
+     - weights: A node of an earlier release neither exports nor imports these.
 
     """
     thrift_spec = None
 
 
-    def __init__(self, tokens = None, overrides = None, nextCursor = None,):
+    def __init__(self, tokens = None, overrides = None, nextCursor = None, weights = None,):
         self.tokens = tokens
         self.overrides = overrides
         self.nextCursor = nextCursor
+        self.weights = weights
 
     def read(self, iprot):
         if iprot._fast_decode is not None and isinstance(iprot.trans, TTransport.CReadableTransport) and self.thrift_spec is not None:
@@ -9663,27 +10312,38 @@ class AdminState(object):
             if fid == 1:
                 if ftype == TType.LIST:
                     self.tokens = []
-                    (_etype494, _size491) = iprot.readListBegin()
-                    for _i495 in range(_size491):
-                        _elem496 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.tokens.append(_elem496)
+                    (_etype536, _size533) = iprot.readListBegin()
+                    for _i537 in range(_size533):
+                        _elem538 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.tokens.append(_elem538)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
             elif fid == 2:
                 if ftype == TType.LIST:
                     self.overrides = []
-                    (_etype500, _size497) = iprot.readListBegin()
-                    for _i501 in range(_size497):
-                        _elem502 = StatusQuery()
-                        _elem502.read(iprot)
-                        self.overrides.append(_elem502)
+                    (_etype542, _size539) = iprot.readListBegin()
+                    for _i543 in range(_size539):
+                        _elem544 = StatusQuery()
+                        _elem544.read(iprot)
+                        self.overrides.append(_elem544)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
             elif fid == 3:
                 if ftype == TType.STRING:
                     self.nextCursor = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                else:
+                    iprot.skip(ftype)
+            elif fid == 4:
+                if ftype == TType.LIST:
+                    self.weights = []
+                    (_etype548, _size545) = iprot.readListBegin()
+                    for _i549 in range(_size545):
+                        _elem550 = WeightQuery()
+                        _elem550.read(iprot)
+                        self.weights.append(_elem550)
+                    iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
             else:
@@ -9700,20 +10360,27 @@ class AdminState(object):
         if self.tokens is not None:
             oprot.writeFieldBegin('tokens', TType.LIST, 1)
             oprot.writeListBegin(TType.STRING, len(self.tokens))
-            for iter503 in self.tokens:
-                oprot.writeString(iter503.encode('utf-8') if sys.version_info[0] == 2 else iter503)
+            for iter551 in self.tokens:
+                oprot.writeString(iter551.encode('utf-8') if sys.version_info[0] == 2 else iter551)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.overrides is not None:
             oprot.writeFieldBegin('overrides', TType.LIST, 2)
             oprot.writeListBegin(TType.STRUCT, len(self.overrides))
-            for iter504 in self.overrides:
-                iter504.write(oprot)
+            for iter552 in self.overrides:
+                iter552.write(oprot)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.nextCursor is not None:
             oprot.writeFieldBegin('nextCursor', TType.STRING, 3)
             oprot.writeString(self.nextCursor.encode('utf-8') if sys.version_info[0] == 2 else self.nextCursor)
+            oprot.writeFieldEnd()
+        if self.weights is not None:
+            oprot.writeFieldBegin('weights', TType.LIST, 4)
+            oprot.writeListBegin(TType.STRUCT, len(self.weights))
+            for iter553 in self.weights:
+                iter553.write(oprot)
+            oprot.writeListEnd()
             oprot.writeFieldEnd()
         oprot.writeFieldStop()
         oprot.writeStructEnd()
@@ -9982,10 +10649,10 @@ class NodeStatus(object):
             elif fid == 10:
                 if ftype == TType.LIST:
                     self.voters = []
-                    (_etype508, _size505) = iprot.readListBegin()
-                    for _i509 in range(_size505):
-                        _elem510 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.voters.append(_elem510)
+                    (_etype557, _size554) = iprot.readListBegin()
+                    for _i558 in range(_size554):
+                        _elem559 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.voters.append(_elem559)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -10044,8 +10711,8 @@ class NodeStatus(object):
         if self.voters is not None:
             oprot.writeFieldBegin('voters', TType.LIST, 10)
             oprot.writeListBegin(TType.STRING, len(self.voters))
-            for iter511 in self.voters:
-                oprot.writeString(iter511.encode('utf-8') if sys.version_info[0] == 2 else iter511)
+            for iter560 in self.voters:
+                oprot.writeString(iter560.encode('utf-8') if sys.version_info[0] == 2 else iter560)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.pingMillis is not None:
@@ -10097,6 +10764,7 @@ CallContext.thrift_spec = (
     (8, TType.BOOL, 'fallback', None, None, ),  # 8
     (9, TType.BOOL, 'stale', None, None, ),  # 9
     (10, TType.I32, 'callerKind', None, None, ),  # 10
+    (11, TType.BOOL, 'background', None, None, ),  # 11
 )
 all_structs.append(NoPeersAvailable)
 NoPeersAvailable.thrift_spec = (
@@ -10260,6 +10928,20 @@ StatusQuery.thrift_spec = (
     None,  # 0
     (1, TType.STRING, 'instanceId', 'UTF8', None, ),  # 1
     (2, TType.I32, 'status', None, None, ),  # 2
+    (3, TType.STRING, 'reason', 'UTF8', None, ),  # 3
+    None,  # 4
+    None,  # 5
+    None,  # 6
+    None,  # 7
+    None,  # 8
+    None,  # 9
+    (10, TType.STRUCT, 'context', [CallContext, None], None, ),  # 10
+)
+all_structs.append(WeightQuery)
+WeightQuery.thrift_spec = (
+    None,  # 0
+    (1, TType.STRING, 'instanceId', 'UTF8', None, ),  # 1
+    (2, TType.I32, 'weight', None, None, ),  # 2
     (3, TType.STRING, 'reason', 'UTF8', None, ),  # 3
     None,  # 4
     None,  # 5
@@ -10521,6 +11203,14 @@ OverrideInfo.thrift_spec = (
     (3, TType.STRING, 'changedBy', 'UTF8', None, ),  # 3
     (4, TType.I64, 'changedAtMillis', None, None, ),  # 4
 )
+all_structs.append(WeightInfo)
+WeightInfo.thrift_spec = (
+    None,  # 0
+    (1, TType.I32, 'ownWeight', None, None, ),  # 1
+    (2, TType.STRING, 'reason', 'UTF8', None, ),  # 2
+    (3, TType.STRING, 'changedBy', 'UTF8', None, ),  # 3
+    (4, TType.I64, 'changedAtMillis', None, None, ),  # 4
+)
 all_structs.append(InstanceInfo)
 InstanceInfo.thrift_spec = (
     None,  # 0
@@ -10532,6 +11222,7 @@ InstanceInfo.thrift_spec = (
     (6, TType.STRUCT, 'statusOverride', [OverrideInfo, None], None, ),  # 6
     (7, TType.I64, 'failingSinceMillis', None, None, ),  # 7
     (8, TType.I64, 'leaseMillis', None, None, ),  # 8
+    (9, TType.STRUCT, 'weightOverride', [WeightInfo, None], None, ),  # 9
 )
 all_structs.append(ListInstancesResult)
 ListInstancesResult.thrift_spec = (
@@ -10569,6 +11260,7 @@ CallerInfo.thrift_spec = (
     (9, TType.BOOL, 'watching', None, None, ),  # 9
     (10, TType.BOOL, 'unmet', None, None, ),  # 10
     (11, TType.BOOL, 'interactive', None, None, ),  # 11
+    (12, TType.BOOL, 'monitor', None, None, ),  # 12
 )
 all_structs.append(CallersResult)
 CallersResult.thrift_spec = (
@@ -10577,6 +11269,36 @@ CallersResult.thrift_spec = (
     (2, TType.I32, 'total', None, None, ),  # 2
     (3, TType.I64, 'knownSinceMillis', None, None, ),  # 3
     (4, TType.LIST, 'incomplete', (TType.STRING, 'UTF8', False), None, ),  # 4
+)
+all_structs.append(ChangeInstancesQuery)
+ChangeInstancesQuery.thrift_spec = (
+    None,  # 0
+    (1, TType.LIST, 'instanceIds', (TType.STRING, 'UTF8', False), None, ),  # 1
+    (2, TType.I32, 'status', None, None, ),  # 2
+    (3, TType.I32, 'weight', None, None, ),  # 3
+    (4, TType.BOOL, 'clearWeight', None, None, ),  # 4
+    (5, TType.BOOL, 'deregister', None, None, ),  # 5
+    (6, TType.STRING, 'reason', 'UTF8', None, ),  # 6
+    (7, TType.BOOL, 'dryRun', None, None, ),  # 7
+    (8, TType.I64, 'callersSinceMillis', None, None, ),  # 8
+    None,  # 9
+    (10, TType.STRUCT, 'context', [CallContext, None], None, ),  # 10
+    (11, TType.LIST, 'ignoreCallers', (TType.STRING, 'UTF8', False), None, ),  # 11
+    (12, TType.BOOL, 'allowIncomplete', None, None, ),  # 12
+)
+all_structs.append(ChangeDoubt)
+ChangeDoubt.thrift_spec = (
+    None,  # 0
+    (1, TType.STRING, 'summary', 'UTF8', None, ),  # 1
+    (2, TType.STRING, 'caller', 'UTF8', None, ),  # 2
+)
+all_structs.append(ChangeInstancesResult)
+ChangeInstancesResult.thrift_spec = (
+    None,  # 0
+    (1, TType.LIST, 'strandedCallers', (TType.STRUCT, [CallerInfo, None], False), None, ),  # 1
+    (2, TType.LIST, 'doubts', (TType.STRUCT, [ChangeDoubt, None], False), None, ),  # 2
+    (3, TType.I32, 'omitted', None, None, ),  # 3
+    (4, TType.LIST, 'changedIds', (TType.STRING, 'UTF8', False), None, ),  # 4
 )
 all_structs.append(WithdrawnQuery)
 WithdrawnQuery.thrift_spec = (
@@ -10741,6 +11463,8 @@ ChangeOntologyQuery.thrift_spec = (
     (8, TType.I64, 'callersSinceMillis', None, None, ),  # 8
     None,  # 9
     (10, TType.STRUCT, 'context', [CallContext, None], None, ),  # 10
+    (11, TType.LIST, 'ignoreCallers', (TType.STRING, 'UTF8', False), None, ),  # 11
+    (12, TType.BOOL, 'allowIncomplete', None, None, ),  # 12
 )
 all_structs.append(OntologyQuery)
 OntologyQuery.thrift_spec = (
@@ -10939,6 +11663,7 @@ AdminState.thrift_spec = (
     (1, TType.LIST, 'tokens', (TType.STRING, 'UTF8', False), None, ),  # 1
     (2, TType.LIST, 'overrides', (TType.STRUCT, [StatusQuery, None], False), None, ),  # 2
     (3, TType.STRING, 'nextCursor', 'UTF8', None, ),  # 3
+    (4, TType.LIST, 'weights', (TType.STRUCT, [WeightQuery, None], False), None, ),  # 4
 )
 all_structs.append(MemberInfo)
 MemberInfo.thrift_spec = (

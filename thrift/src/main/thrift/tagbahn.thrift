@@ -702,6 +702,39 @@ struct CallersResult {
   4: required list<string> incomplete
 }
 
+/** Set exactly one of `status`, `weight`, `clearWeight` and `deregister`. The other options are those of ChangeOntologyQuery. */
+struct ChangeInstancesQuery {
+  /** At most 100000. */
+  1: required list<string> instanceIds
+  2: optional InstanceStatus status
+  3: optional i32 weight
+  4: optional bool clearWeight
+  5: optional bool deregister
+  /** For a status or a weight. */
+  6: optional string reason
+  7: optional bool dryRun
+  8: optional i64 callersSinceMillis
+  10: optional CallContext context
+  11: optional list<string> ignoreCallers
+  12: optional bool allowIncomplete
+}
+
+struct ChangeDoubt {
+  1: required string summary
+  /** The name that waives this doubt in `ignoreCallers`. If absent, `allowIncomplete` waives it. */
+  2: optional string caller
+}
+
+/** A change is safe if it has neither stranded callers nor doubts. */
+struct ChangeInstancesResult {
+  1: required list<CallerInfo> strandedCallers
+  2: required list<ChangeDoubt> doubts
+  /** The number of callers and doubts that were left out to bound the size. */
+  3: required i32 omitted
+  /** The instances that were changed. Those that are not registered are skipped. */
+  4: required list<string> changedIds
+}
+
 struct WithdrawnQuery {
   /** At most 1000. */
   1: required list<string> instanceIds
@@ -877,6 +910,10 @@ struct ChangeOntologyQuery {
   /** How far back recorded lookups count in the impact. The default is one day. */
   8: optional i64 callersSinceMillis
   10: optional CallContext context
+  /** The callers whose lookups and watches do not count. At most 1000. */
+  11: optional list<string> ignoreCallers
+  /** Accept gaps in the record of callers. */
+  12: optional bool allowIncomplete
 }
 
 struct OntologyQuery {
@@ -1165,6 +1202,10 @@ service Discovery {
 
   /** Sets or clears the override of an instance's weight. Throws NotReady while a member runs a release without this method. */
   void setWeight(1: required WeightQuery query)
+    throws (1: NotFound notFound, 2: InvalidArgument invalidArgument, 3: NotReady notReady, 4: Overloaded overloaded, 5: Unauthorized unauthorized)
+
+  /** Overrides or deregisters instances only if that is safe for their callers. Such changes are checked and applied one at a time. */
+  ChangeInstancesResult changeInstances(1: required ChangeInstancesQuery query)
     throws (1: NotFound notFound, 2: InvalidArgument invalidArgument, 3: NotReady notReady, 4: Overloaded overloaded, 5: Unauthorized unauthorized)
 
   /** (H) Returns the live instances of a service. */

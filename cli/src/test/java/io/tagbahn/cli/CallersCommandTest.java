@@ -228,12 +228,43 @@ final class CallersCommandTest {
     }
 
     @Test
+    void aDrainedInstanceIsStillAwaitedAndOneNameDoesNotStandInForAnother() {
+        createNamespace("awaited", "cards-1", "wallet-1");
+        lookUp("importer", "awaited", client -> client.tagDiscover("cards", "wallet"));
+        shop.succeed("set-status cards-1 draining -n awaited");
+
+        assertThat(run("deregister cards-1 --if-safe --allow-incomplete -n awaited")
+                        .err())
+                .contains("importer in awaited asks for", "nothing was changed");
+        shop.succeed("deregister cards-1 --if-safe --ignore-caller importer -n awaited");
+        assertThat(run("deregister cards-1 --if-safe -n awaited").exitCode()).isEqualTo(1);
+    }
+
+    @Test
+    void aLimitedTokenIsRefusedForCallersThatItMayNotSee() {
+        createNamespace("lender", "cards-1", "wallet-1");
+        shop.succeed("namespace create secret --fallback lender");
+        lookUp("merger", "secret", client -> client.discover("cards"));
+        String token = shop.token("read,operate namespace=lender name=cards");
+
+        Outcome refused = TestingShop.run(shop.node(), token, "deregister cards-1 --if-safe --ignore-caller merger");
+        Outcome denied = TestingShop.run(shop.node(), token, "deregister wallet-1 --if-safe");
+
+        assertThat(List.of(refused, denied)).map(Outcome::exitCode).containsOnly(2);
+        assertThat(refused.err()).contains("(hidden) in lender asks for cards").doesNotContain("merger", "secret");
+        shop.succeed("discover wallet -n lender");
+    }
+
+    @Test
     void aFallbackCountsInBothDirections() {
         createNamespace("base", "cards-1");
         createNamespace("preview", "cards-2");
         shop.succeed("namespace set preview --fallback base");
         lookUp("checkout", "preview", client -> client.discover("cards"));
 
+        assertThat(run("set-weight cards-2 0 --if-safe -n preview").exitCode())
+                .as("weight 0 keeps the lookup from its fallback")
+                .isEqualTo(2);
         shop.succeed("deregister cards-2 --if-safe -n preview");
         Outcome refused = run("deregister cards-1 --if-safe -n base");
 

@@ -170,6 +170,7 @@ final class ImpactReportTest {
     void breakingChangeIsRefusedConfirmedOrSimplyApplied() throws IOException {
         shop.put("post", "mail: {services: letters}");
         register("default", "letters");
+        admin.semanticDiscover("mail");
         String emptied = file("post", "mail: {label: emptied}");
 
         Outcome refused = run(shop.root(), "ontology put --if-safe --yes", emptied);
@@ -206,8 +207,10 @@ final class ImpactReportTest {
     }
 
     @Test
-    void nameThatStopsResolvingIsBreaking() throws IOException {
+    void nameThatStopsResolvingIsBreakingOnceACallerUsesIt() throws IOException {
         shop.put("north", "search: {synonyms: [finder]}");
+        assertThat(dryRun("south", "search:").isSafe()).isTrue();
+        admin.semanticDiscover("search");
 
         assertThat(changes(dryRun("south", "search:"), Change.NAME_AMBIGUOUS))
                 .singleElement()
@@ -243,9 +246,7 @@ final class ImpactReportTest {
 
             assertThat(admitted).singleElement().matches(Change::breaking).satisfies(change -> {
                 assertThat(change.query()).contains("all[ride] not[shared]");
-                assertThat(change.affected().callers())
-                        .isNotEmpty()
-                        .allMatch(caller -> caller.startsWith("127.0.0.1:"));
+                assertThat(change.affected().callers()).isNotEmpty().allMatch(caller -> caller.startsWith("token "));
                 assertThat(change.summary()).endsWith("gains 1 instance of the service bus, which it excludes today.");
             });
             assertThat(moved).map(Change::breaking).containsExactly(true, false);
@@ -285,6 +286,7 @@ final class ImpactReportTest {
                 IntStream.range(0, 105).mapToObj(i -> "bulk" + i).toList();
         services.forEach(service -> admin.register(service, "127.0.0.1:1"));
         shop.put("bulk", "zone: {services: " + services + "}");
+        admin.semanticDiscover("zone");
 
         OntologyImpact impact = dryRun(
                 "bulk",
@@ -293,7 +295,7 @@ final class ImpactReportTest {
                         .collect(Collectors.joining("", "zone:\n", "")));
 
         assertThat(impact.changes()).hasSize(200);
-        assertThat(impact.omitted()).isEqualTo(51);
+        assertThat(impact.omitted()).isEqualTo(52);
         Change first = impact.changes().get(0);
         assertThat(first.kind()).isEqualTo(Change.SERVICES_LOST);
         assertThat(first.affected().services()).hasSize(100);

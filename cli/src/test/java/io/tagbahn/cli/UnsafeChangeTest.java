@@ -54,6 +54,10 @@ final class UnsafeChangeTest {
                 + " --id " + service);
     }
 
+    private static void ask(String namespace, String term) throws Exception {
+        assertThat(get("/v1/query?ns=" + namespace + "&all=" + term)).startsWith("200");
+    }
+
     private static String get(String path) throws Exception {
         return shop.get("http://127.0.0.1:" + shop.node().httpPort() + path);
     }
@@ -92,31 +96,34 @@ final class UnsafeChangeTest {
     }
 
     @Test
-    void newServiceThatEndsAFallbackIsBreaking() throws IOException {
+    void newServiceThatEndsAFallbackIsBreaking() throws Exception {
         shop.put("pay", "payment: {services: cards}");
         register("base", "cards");
         register("prod", "coupons");
+        ask("prod", "payment");
 
         assertThat(refusal("pay", "payment: {services: [cards, coupons]}"))
                 .contains("[prod] 'payment' no longer finds the service cards.", "uses a fallback only while");
     }
 
     @Test
-    void serviceOfTheSameNameInAnotherNamespaceIsNoReplacement() throws IOException {
+    void serviceOfTheSameNameInAnotherNamespaceIsNoReplacement() throws Exception {
         shop.put("find", "finding:\nindexed: {is-a: finding}\nexperimental:");
         String register = "register --once --ttl 1h --address 127.0.0.1:1 --name search --namespace ";
         shop.succeed(register + "base --concept indexed");
         shop.succeed(register + "prod --concept experimental");
+        ask("prod", "finding");
 
         assertThat(refusal("find", "finding:\nindexed: {is-a: finding}\nexperimental: {is-a: finding}"))
                 .contains("[prod] 'finding' no longer finds the service search of the namespace base.");
     }
 
     @Test
-    void instanceOfWeightZeroIsNoReplacement() throws IOException {
+    void instanceOfWeightZeroIsNoReplacement() throws Exception {
         shop.put("send", "sending:\nsmtp: {is-a: sending}\nrelay: {is-a: sending}");
         shop.succeed("register --once --ttl 1h --address 127.0.0.1:1 --name mailer --concept smtp");
         shop.succeed("register --once --ttl 1h --address 127.0.0.1:2 --name mailer --concept relay --weight 0");
+        ask("default", "sending");
 
         assertThat(refusal("send", "sending:\nsmtp:\nrelay: {is-a: sending}"))
                 .contains("'sending' no longer finds the service mailer.");
@@ -126,10 +133,11 @@ final class UnsafeChangeTest {
     }
 
     @Test
-    void drainedInstancesCount() throws IOException {
+    void drainedInstancesCount() throws Exception {
         shop.put("data", "database: {services: postgres}");
         register("default", "postgres");
         shop.succeed("set-status postgres draining");
+        ask("default", "database");
 
         assertThat(refusal("data", "database: {services: postgress}"))
                 .contains("'database' no longer finds the service postgres.");
@@ -162,10 +170,13 @@ final class UnsafeChangeTest {
     }
 
     @Test
-    void dnsLabelAndRegisteredNameMustKeepTheirMeaning() throws IOException {
-        shop.put("upper", "Stock:");
+    void dnsLabelAndRegisteredNameMustKeepTheirMeaning() throws Exception {
+        shop.put("upper", "Stock: {services: crates}");
+        register("default", "crates");
         shop.put("first", "shelf:");
         register("default", "bins");
+        ask("default", "stock");
+        ask("default", "bins");
 
         assertThat(refusal("lower", "stock:"))
                 .contains("The name 'stock' resolves to the concept lower:stock instead of upper:Stock.");
@@ -184,6 +195,74 @@ final class UnsafeChangeTest {
 
             assertThat(outcome.exitCode()).isEqualTo(2);
             assertThat(outcome.out()).contains("\"breaking\":true", "registrations may be missing");
+        }
+    }
+
+    @Test
+    void nameThatNobodyUsesMayStopResolving(@TempDir Path own) throws IOException {
+        String skos = "http://www.w3.org/2004/02/skos/core#";
+        String subClassOf = "http://www.w3.org/2000/01/rdf-schema#subClassOf";
+        Path prefixed = Files.writeString(
+                folder.resolve("scheme.ttl"),
+                "@prefix skos: <%s> . <urn:scheme#Topic> <%s> skos:Concept .".formatted(skos, subClassOf));
+        Path plain = Files.writeString(
+                folder.resolve("scheme.jsonld"),
+                "{'@id':'urn:scheme#Topic','%s':{'@id':'%sConcept'}}"
+                        .formatted(subClassOf, skos)
+                        .replace('\'', '"'));
+        // The other tests' taxonomies would keep the prefix declared.
+        try (TestingShop alone = new TestingShop(own, Map.of())) {
+            alone.succeed("ontology put --iri urn:scheme " + prefixed);
+
+            Outcome stored = alone.succeed("ontology put --if-safe --iri urn:scheme " + plain);
+
+            assertThat(stored.out()).containsSubsequence("Safe changes:", "'skos:Concept' no longer resolves");
+        }
+    }
+
+    @Test
+    void lastInstanceUnderAEurekaClientNeedsTheWaiverThatTheRefusalNames() {
+        shop.succeed("namespace create zoo");
+        register("zoo", "tickets");
+        await().atMost(PATIENCE).until(() -> get("/ns/zoo/eureka/apps").contains("tickets"));
+        String drain = "set-status tickets draining --if-safe --allow-incomplete --json -n zoo";
+
+        Outcome refused = TestingShop.run(shop.node(), shop.root(), drain);
+
+        assertThat(refused.exitCode()).isEqualTo(2);
+        assertThat(refused.err())
+                .contains("reads the whole registry", "the last instance of tickets", "--ignore-caller");
+        String reader = refused.json()
+                .getAsJsonObject()
+                .getAsJsonArray("doubts")
+                .get(0)
+                .getAsJsonObject()
+                .get("caller")
+                .getAsString();
+        assertThat(TestingShop.run(shop.node(), shop.root(), drain + " --ignore-caller", reader)
+                        .err())
+                .contains("tickets is draining");
+    }
+
+    @Test
+    void timeBeforeARestoreIsADoubt(@TempDir Path source, @TempDir Path target) {
+        Path snapshot = folder.resolve("snapshot");
+        try (TestingShop old = new TestingShop(source, Map.of())) {
+            old.succeed("register --persistent --address 10.0.0.1:1 --name cards --id cards-1");
+            old.succeed("register --persistent --address 10.0.0.2:1 --name cards --id cards-2");
+            old.succeed("snapshot save " + snapshot);
+        }
+        try (TestingShop restored = new TestingShop(target, Map.of())) {
+            restored.succeed("snapshot restore " + snapshot);
+            restored.restart();
+            restored.succeed("deregister cards-1 --if-safe --callers-since 32d");
+            String last = "deregister cards-2 --if-safe --callers-since 32d";
+
+            Outcome refused = TestingShop.run(restored.node(), restored.root(), last);
+
+            assertThat(refused.exitCode()).isEqualTo(2);
+            assertThat(refused.err()).contains("A snapshot was restored", "--allow-incomplete");
+            restored.succeed(last + " --allow-incomplete");
         }
     }
 }

@@ -11,7 +11,7 @@ import java.util.Optional;
  * @param changes breaking changes first
  * @param omitted the number of changes that were left out to bound the report's size
  * @param hidden the number of breaking changes in namespaces that the caller may not read
- * @param incomplete what could not be checked, in sentences; empty if the report covers everything
+ * @param incomplete what could not be checked, in sentences; without the gaps that are waived or cannot matter to this change
  */
 public record OntologyImpact(boolean breaking, List<Change> changes, int omitted, int hidden, List<String> incomplete) {
 
@@ -59,10 +59,10 @@ public record OntologyImpact(boolean breaking, List<Change> changes, int omitted
         /** The concept no longer exists. Breaking if it is in use. */
         public static final String CONCEPT_REMOVED = "concept-removed";
 
-        /** A name no longer resolves to its concept. Always breaking. */
+        /** A name no longer resolves to its concept. Breaking if a caller or a registration uses it. */
         public static final String NAME_AMBIGUOUS = "name-ambiguous";
 
-        /** A lookup of the concept, or of a registered tag, no longer finds some services. Always breaking. */
+        /** A lookup of the concept, or of a registered tag, no longer finds some services. Breaking if a caller asks for it. */
         public static final String SERVICES_LOST = "services-lost";
 
         /** The result of an open watch changes. Breaking if it loses an instance, or gains one that it excludes. */

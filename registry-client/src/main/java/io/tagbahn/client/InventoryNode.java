@@ -4,6 +4,8 @@ package io.tagbahn.client;
 import io.tagbahn.model.CallContext;
 import io.tagbahn.model.CallerList;
 import io.tagbahn.model.CallersQuery;
+import io.tagbahn.model.ChangeVerdict;
+import io.tagbahn.model.InstanceChange;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InstanceSelector;
 import io.tagbahn.model.InstancesPage;
@@ -29,4 +31,6 @@ interface InventoryNode {
     CompletionStage<CallerList> callers(CallersQuery query, CallContext context);
 
     CompletionStage<List<String>> explain(Lookup lookup, Optional<ServiceName> service, CallContext context);
+
+    CompletionStage<ChangeVerdict> change(InstanceChange change, CallContext context);
 }

@@ -4,6 +4,9 @@ package io.tagbahn.client;
 import io.tagbahn.annotation.Internal;
 import io.tagbahn.model.CallerList;
 import io.tagbahn.model.CallersQuery;
+import io.tagbahn.model.ChangeVerdict;
+import io.tagbahn.model.Criticality;
+import io.tagbahn.model.InstanceChange;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InstanceSelector;
 import io.tagbahn.model.InstancesPage;
@@ -15,6 +18,7 @@ import io.tagbahn.model.ServiceName;
 import io.tagbahn.model.ServicesPage;
 import io.tagbahn.model.ServicesQuery;
 import io.tagbahn.semantics.Lookup;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -171,5 +175,22 @@ public final class RegistryInventory {
         boolean fallback = runtime.config().fallback();
         return runtime.awaitRead(runtime.calls()
                 .read((node, context) -> node.inventory().explain(lookup, service, context.withFallback(fallback))));
+    }
+
+    /**
+     * Changes instances only if that is safe for their callers. A node of an earlier release rejects the call.
+     *
+     * @hidden
+     */
+    @Internal
+    @SuppressWarnings("InvalidBlockTag") // Error Prone does not know the tag @hidden
+    public ChangeVerdict change(InstanceChange change, Duration timeout) {
+        return Failures.await(
+                runtime.calls()
+                        .call(
+                                timeout,
+                                Criticality.NORMAL,
+                                (node, context) -> node.inventory().change(change, context)),
+                timeout);
     }
 }

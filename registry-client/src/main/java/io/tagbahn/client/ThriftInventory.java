@@ -4,6 +4,8 @@ package io.tagbahn.client;
 import io.tagbahn.model.CallContext;
 import io.tagbahn.model.CallerList;
 import io.tagbahn.model.CallersQuery;
+import io.tagbahn.model.ChangeVerdict;
+import io.tagbahn.model.InstanceChange;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InstanceSelector;
 import io.tagbahn.model.InstancesPage;
@@ -16,6 +18,7 @@ import io.tagbahn.thrift.ListInstancesQuery;
 import io.tagbahn.thrift.WithdrawnQuery;
 import io.tagbahn.wire.WireCallers;
 import io.tagbahn.wire.WireContext;
+import io.tagbahn.wire.WireInstanceChange;
 import io.tagbahn.wire.WireInventory;
 import io.tagbahn.wire.WireLookup;
 import java.util.List;
@@ -93,5 +96,16 @@ record ThriftInventory(ThriftNode node) implements InventoryNode {
                 Discovery.explain_result::new,
                 context,
                 result -> List.copyOf(ThriftNode.present(result.getSuccess())));
+    }
+
+    @Override
+    public CompletionStage<ChangeVerdict> change(InstanceChange change, CallContext context) {
+        return node.call(
+                "changeInstances",
+                new Discovery.changeInstances_args(
+                        WireInstanceChange.toWire(change).setContext(WireContext.toWire(context))),
+                Discovery.changeInstances_result::new,
+                context,
+                result -> WireInstanceChange.fromWire(ThriftNode.present(result.getSuccess())));
     }
 }

@@ -195,7 +195,7 @@ final class ThriftSemantics implements SemanticNode {
         if (compressed) {
             query.setContentEncoding(GZIP);
         }
-        if (options.ifSafe() || options.callersSince().isPresent()) {
+        if (options.ifSafe() || options.adjustsCheck()) {
             ChangeOntologyQuery change = new ChangeOntologyQuery(query.getIri())
                     .setDocument(query.bufferForDocument())
                     .setMediaType(query.getMediaType())
@@ -271,6 +271,7 @@ final class ThriftSemantics implements SemanticNode {
     private CompletionStage<OntologyReceipt> change(
             ChangeOntologyQuery query, ChangeOptions options, CallContext context) {
         options.callersSince().ifPresent(period -> query.setCallersSinceMillis(period.toMillis()));
+        query.setIgnoreCallers(List.copyOf(options.ignoredCallers())).setAllowIncomplete(options.allowIncomplete());
         query.setDryRun(options.dryRun()).setIfSafe(options.ifSafe()).setContext(WireContext.toWire(context));
         return node.call(
                 "changeOntology",

@@ -59,7 +59,7 @@ public final class WireCallers {
                 wire.getIncomplete());
     }
 
-    private static CallerInfo toWire(CallerRow row) {
+    static CallerInfo toWire(CallerRow row) {
         return new CallerInfo(
                         row.caller(),
                         row.namespace().name(),
@@ -75,7 +75,7 @@ public final class WireCallers {
                 .setMonitor(row.monitor());
     }
 
-    private static CallerRow fromWire(CallerInfo wire) {
+    static CallerRow fromWire(CallerInfo wire) {
         return new CallerRow(
                 wire.getCaller(),
                 new Namespace(wire.getNs()),

@@ -4,14 +4,12 @@ package io.tagbahn.cli.command;
 import io.tagbahn.cli.console.Environment;
 import io.tagbahn.cli.console.ExitCode;
 import io.tagbahn.model.ChangeOptions;
-import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.OntologyImpact;
 import io.tagbahn.model.OntologyReceipt;
 import io.tagbahn.model.RegistryFault;
-import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** The options that decide whether an upload or removal of an ontology is applied. */
@@ -30,11 +28,8 @@ final class ChangeFlags {
             description = "Apply a breaking change without asking. Only a terminal asks.")
     private boolean yes;
 
-    @Option(
-            names = "--callers-since",
-            paramLabel = "DURATION",
-            description = "How far back lookups count in the impact report. Default: one day.")
-    private @Nullable Duration callersSince;
+    @Mixin
+    private CallerOptions callers = new CallerOptions();
 
     /** The impact that a question has already shown. */
     private Optional<OntologyImpact> shown = Optional.empty();
@@ -45,17 +40,17 @@ final class ChangeFlags {
 
     /** Returns true if a registry that cannot report the impact may simply apply the change. */
     boolean needsNoReport() {
-        return !dryRun && !ifSafe && callersSince == null;
+        return callers.options(dryRun, ifSafe).equals(ChangeOptions.APPLY);
     }
 
     /** Sends a change. On a terminal, one that is not safe is sent again once the user has confirmed it. */
     OntologyReceipt send(Environment environment, Function<ChangeOptions, OntologyReceipt> change) {
         if (dryRun || ifSafe || yes || !environment.out().isInteractive()) {
-            return change.apply(options(dryRun, ifSafe));
+            return change.apply(callers.options(dryRun, ifSafe));
         }
         OntologyReceipt attempt;
         try {
-            attempt = change.apply(options(false, true));
+            attempt = change.apply(callers.options(false, true));
         } catch (RegistryFault e) {
             if (!e.isUnknownMethod()) {
                 throw e;
@@ -67,15 +62,7 @@ final class ChangeFlags {
         }
         shown = attempt.impact();
         shown.ifPresent(impact -> ImpactOutput.print(environment.out(), impact));
-        return environment.confirm("Apply this change?") ? change.apply(options(false, false)) : attempt;
-    }
-
-    private ChangeOptions options(boolean isDryRun, boolean isIfSafe) {
-        try {
-            return new ChangeOptions(isDryRun, isIfSafe, Optional.ofNullable(callersSince));
-        } catch (InvalidArgument e) {
-            throw e.at("--callers-since");
-        }
+        return environment.confirm("Apply this change?") ? change.apply(callers.options(false, false)) : attempt;
     }
 
     /** Returns what became of the change, for the first line of the output. */
@@ -107,9 +94,7 @@ final class ChangeFlags {
         environment.printStatus(
                 receipt.impact().map(OntologyImpact::refusalReason).orElse("the change is refused")
                         + "; nothing was changed");
-        if (receipt.impact().filter(impact -> !impact.incomplete().isEmpty()).isPresent()) {
-            HarmCheck.adviseOnIncompleteReport(environment);
-        }
+
         return ExitCode.USAGE;
     }
 }

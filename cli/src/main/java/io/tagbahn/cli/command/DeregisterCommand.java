@@ -7,10 +7,12 @@ import io.tagbahn.cli.console.ExitCode;
 import io.tagbahn.cli.console.JsonOption;
 import io.tagbahn.cli.console.UsageError;
 import io.tagbahn.client.RegistryClient;
+import io.tagbahn.model.InstanceChange;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.LeaseRef;
 import io.tagbahn.model.Unauthorized;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -45,7 +47,7 @@ public final class DeregisterCommand implements Callable<Integer> {
     private NamespaceOption namespace = new NamespaceOption();
 
     @Mixin
-    private HarmCheck harm = new HarmCheck();
+    private SafetyOptions safety = new SafetyOptions();
 
     @Mixin
     private JsonOption json = new JsonOption();
@@ -67,26 +69,38 @@ public final class DeregisterCommand implements Callable<Integer> {
         int exitCode;
         try (RegistryClient client =
                 registry.asTarget(environment).connect(environment, namespace.target(environment))) {
-            exitCode = harm.allows(environment, client, instance) ? deregister(client, instance) : ExitCode.USAGE;
+            exitCode = deregister(client, instance);
         }
         JsonObject result = new JsonObject();
         result.addProperty("instanceId", instance.value());
         result.addProperty("deregistered", exitCode == ExitCode.DONE);
-        harm.addTo(result);
+        safety.addTo(result);
         json.printIfEnabled(environment, result);
         return exitCode;
     }
 
     private int deregister(RegistryClient client, InstanceId instance) {
-        boolean known = mayBeRegistered(client, instance);
-        client.deregister(new LeaseRef(instance, GENERATION_PRESENT));
+        InstanceChange.Action action = new InstanceChange.Deregister(GENERATION_PRESENT);
+        boolean known;
+        if (safety.isConditional()) {
+            Optional<List<InstanceId>> removed =
+                    safety.applyIfSafe(environment, client, registry.timeout(), List.of(instance), action);
+            if (removed.isEmpty()) {
+                return ExitCode.USAGE;
+            }
+            known = removed.get().contains(instance);
+        } else {
+            safety.warn(environment, client, registry.timeout(), List.of(instance), action);
+            known = mayBeRegistered(client, instance);
+            client.deregister(new LeaseRef(instance, GENERATION_PRESENT));
+        }
         if (!known) {
             environment.printStatus("not registered: " + instance.value());
             OtherNamespaces.printHint(environment, client, instance);
             return ExitCode.NOTHING_FOUND;
         }
         environment.printStatus("deregistered " + instance.value());
-        harm.warnIfIncomplete(environment);
+        safety.warnOfDoubts(environment);
         return ExitCode.DONE;
     }
 

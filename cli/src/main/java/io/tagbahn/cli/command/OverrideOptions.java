@@ -9,13 +9,13 @@ import io.tagbahn.cli.console.JsonOption;
 import io.tagbahn.cli.console.UsageError;
 import io.tagbahn.client.RegistryClient;
 import io.tagbahn.model.DegradedReason;
+import io.tagbahn.model.InstanceChange;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InstanceSelector;
 import io.tagbahn.model.InstancesPage;
 import io.tagbahn.model.NotFound;
 import io.tagbahn.model.ServiceName;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -24,17 +24,19 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Selects the instances for {@code set-status} and {@code set-weight}, checks the harm to their callers, and changes them. */
+/** Selects the instances for {@code set-status} and {@code set-weight}, and changes them. */
 final class OverrideOptions {
 
     /** What a command does to each selected instance. */
     interface Change {
 
-        /** Returns those of the instances that will get no calls after the change. */
-        Collection<InstanceId> withdrawn(RegistryClient client, List<InstanceId> instances);
+        InstanceChange.Action action(Optional<String> reason);
 
-        /** Changes one instance, and returns its new state in words, such as "is draining". */
-        String apply(RegistryClient client, InstanceId instance, Optional<String> reason);
+        /** Changes one instance unconditionally. */
+        void apply(RegistryClient client, InstanceId instance, Optional<String> reason);
+
+        /** Returns the new state in words, such as "is draining". */
+        String state();
     }
 
     private final Environment environment;
@@ -65,7 +67,7 @@ final class OverrideOptions {
     private @Nullable String reason;
 
     @Mixin
-    private HarmCheck harm = new HarmCheck();
+    private SafetyOptions safety = new SafetyOptions();
 
     @Mixin
     private JsonOption json = new JsonOption();
@@ -94,35 +96,24 @@ final class OverrideOptions {
                 : overrideOne(
                         new InstanceId(target.orElseThrow(() -> new UsageError("missing --id or --service"))), change);
         if (!changed.isEmpty()) {
-            harm.warnIfIncomplete(environment);
+            safety.warnOfDoubts(environment);
         }
         result.add("instanceIds", JsonOutput.strings(changed));
-        harm.addTo(result);
+        safety.addTo(result);
         json.printIfEnabled(environment, result);
         return exitCode;
     }
 
-    /** Returns true if the user wants a harmful change to be refused. */
-    boolean isConditional() {
-        return harm.isRequired();
-    }
-
     private int overrideOne(InstanceId instance, Change change) {
         try (RegistryClient client = connect()) {
-            if (!change.withdrawn(client, List.of(instance)).isEmpty() && !harm.allows(environment, client, instance)) {
+            if (!override(client, List.of(instance), change)) {
                 return ExitCode.USAGE;
             }
-            try {
-                override(client, instance, change);
-                return ExitCode.DONE;
-            } catch (NotFound e) {
-                if (Failure.of(e).exitCode() != ExitCode.NOTHING_FOUND) {
-                    throw e; // an unknown namespace
-                }
-                environment.printStatus(Failure.of(e).message());
+            if (changed.isEmpty()) {
                 OtherNamespaces.printHint(environment, client, instance);
                 return ExitCode.NOTHING_FOUND;
             }
+            return ExitCode.DONE;
         }
     }
 
@@ -144,16 +135,13 @@ final class OverrideOptions {
                 reportNone(client, name);
                 return ExitCode.NOTHING_FOUND;
             }
-            Collection<InstanceId> withdrawn = change.withdrawn(client, List.copyOf(instances));
-            if (!withdrawn.isEmpty() && !harm.allows(environment, client, name, withdrawn, isComplete)) {
+            if (!isComplete && isConditional(change)) {
+                environment.printStatus(
+                        "some nodes did not list the instances, so nothing was changed; run the command again");
                 return ExitCode.USAGE;
             }
-            for (InstanceId instance : instances) {
-                try {
-                    override(client, instance, change);
-                } catch (NotFound e) {
-                    environment.printStatus(instance.value() + " is no longer registered");
-                }
+            if (!override(client, List.copyOf(instances), change)) {
+                return ExitCode.USAGE;
             }
         }
         if (!isComplete) {
@@ -176,9 +164,48 @@ final class OverrideOptions {
         return registry.asTarget(environment).connect(environment, namespace.target(environment));
     }
 
-    private void override(RegistryClient client, InstanceId instance, Change change) {
-        String state = change.apply(client, instance, Optional.ofNullable(reason));
+    private boolean isConditional(Change change) {
+        return safety.isConditional() && change.action(Optional.empty()).mayWithdraw();
+    }
+
+    /** Returns false if the change was refused. */
+    private boolean override(RegistryClient client, List<InstanceId> instances, Change change) {
+        InstanceChange.Action action = change.action(Optional.ofNullable(reason));
+        if (!isConditional(change)) {
+            safety.warn(environment, client, registry.timeout(), instances, action);
+            instances.forEach(instance -> overrideUnchecked(client, instance, change));
+            return true;
+        }
+        Optional<Set<InstanceId>> applied = safety.applyIfSafe(
+                        environment, client, registry.timeout(), instances, action)
+                .map(Set::copyOf);
+        if (applied.isEmpty()) {
+            return false;
+        }
+        for (InstanceId instance : instances) {
+            if (applied.get().contains(instance)) {
+                reportChanged(instance, change);
+            } else {
+                environment.printStatus("instance " + instance.value() + " is not registered");
+            }
+        }
+        return true;
+    }
+
+    private void overrideUnchecked(RegistryClient client, InstanceId instance, Change change) {
+        try {
+            change.apply(client, instance, Optional.ofNullable(reason));
+            reportChanged(instance, change);
+        } catch (NotFound e) {
+            if (Failure.of(e).exitCode() != ExitCode.NOTHING_FOUND) {
+                throw e; // an unknown namespace
+            }
+            environment.printStatus(Failure.of(e).message());
+        }
+    }
+
+    private void reportChanged(InstanceId instance, Change change) {
         changed.add(instance.value());
-        environment.printStatus(instance.value() + " " + state);
+        environment.printStatus(instance.value() + " " + change.state());
     }
 }

@@ -5,10 +5,9 @@ import com.google.gson.JsonObject;
 import io.tagbahn.cli.console.Environment;
 import io.tagbahn.cli.console.UsageError;
 import io.tagbahn.client.RegistryClient;
+import io.tagbahn.model.InstanceChange;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InstanceStatus;
-import java.util.Collection;
-import java.util.List;
 import java.util.Optional;
 import java.util.Stack;
 import java.util.concurrent.Callable;
@@ -110,13 +109,17 @@ public final class SetStatusCommand implements Callable<Integer> {
 
     private record StatusChange(Status wanted) implements OverrideOptions.Change {
         @Override
-        public Collection<InstanceId> withdrawn(RegistryClient client, List<InstanceId> instances) {
-            return wanted == Status.UP ? List.of() : instances;
+        public InstanceChange.Action action(Optional<String> reason) {
+            return new InstanceChange.SetStatus(wanted.status, reason);
         }
 
         @Override
-        public String apply(RegistryClient client, InstanceId instance, Optional<String> reason) {
+        public void apply(RegistryClient client, InstanceId instance, Optional<String> reason) {
             client.setStatus(instance, wanted.status, reason);
+        }
+
+        @Override
+        public String state() {
             return "is " + wanted;
         }
     }

@@ -7,10 +7,9 @@ import io.tagbahn.cli.console.Environment;
 import io.tagbahn.cli.console.UsageError;
 import io.tagbahn.client.RegistryClient;
 import io.tagbahn.model.Instance;
+import io.tagbahn.model.InstanceChange;
 import io.tagbahn.model.InstanceId;
-import io.tagbahn.model.RegistryException;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -67,11 +66,12 @@ public final class SetWeightCommand implements Callable<Integer> {
             }
             result.add("weight", JsonNull.INSTANCE);
             return options.run(
-                    arguments.isEmpty() ? null : arguments.get(0), new Clearing(options.isConditional()), result);
+                    arguments.isEmpty() ? null : arguments.get(0), new NewWeight(OptionalInt.empty()), result);
         }
         int weight = weight();
         result.addProperty("weight", weight);
-        return options.run(arguments.size() > 1 ? arguments.get(0) : null, new NewWeight(weight), result);
+        return options.run(
+                arguments.size() > 1 ? arguments.get(0) : null, new NewWeight(OptionalInt.of(weight)), result);
     }
 
     private int weight() {
@@ -86,40 +86,20 @@ public final class SetWeightCommand implements Callable<Integer> {
         return Integer.parseInt(text);
     }
 
-    private record NewWeight(int weight) implements OverrideOptions.Change {
+    private record NewWeight(OptionalInt weight) implements OverrideOptions.Change {
         @Override
-        public Collection<InstanceId> withdrawn(RegistryClient client, List<InstanceId> instances) {
-            return weight == 0 ? instances : List.of();
+        public InstanceChange.Action action(Optional<String> reason) {
+            return new InstanceChange.SetWeight(weight, reason);
         }
 
         @Override
-        public String apply(RegistryClient client, InstanceId instance, Optional<String> reason) {
-            client.setWeight(instance, OptionalInt.of(weight), reason);
-            return "has weight " + weight;
-        }
-    }
-
-    /** Clearing an override withdraws an instance that registered with weight 0. */
-    private record Clearing(boolean isConditional) implements OverrideOptions.Change {
-        @Override
-        public Collection<InstanceId> withdrawn(RegistryClient client, List<InstanceId> instances) {
-            try {
-                return client.inventory().find(instances).stream()
-                        .filter(listed -> listed.ownWeight() == 0)
-                        .map(listed -> listed.instance().id())
-                        .toList();
-            } catch (RegistryException e) {
-                if (isConditional) {
-                    throw e;
-                }
-                return List.of(); // An operator needs neither the read scope nor a registry that serves listings.
-            }
+        public void apply(RegistryClient client, InstanceId instance, Optional<String> reason) {
+            client.setWeight(instance, weight, reason);
         }
 
         @Override
-        public String apply(RegistryClient client, InstanceId instance, Optional<String> reason) {
-            client.setWeight(instance, OptionalInt.empty(), reason);
-            return "has its own weight";
+        public String state() {
+            return weight.isPresent() ? "has weight " + weight.getAsInt() : "has its own weight";
         }
     }
 }

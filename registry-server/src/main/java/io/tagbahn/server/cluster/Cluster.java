@@ -24,6 +24,7 @@ import io.tagbahn.server.cluster.read.ImportSampler;
 import io.tagbahn.server.cluster.read.LogFollower;
 import io.tagbahn.server.cluster.read.LookupResult;
 import io.tagbahn.server.cluster.read.LostInstances;
+import io.tagbahn.server.cluster.read.RecordBatch;
 import io.tagbahn.server.cluster.read.RecordList;
 import io.tagbahn.server.cluster.read.RecordMirror;
 import io.tagbahn.server.cluster.read.RecordReader;
@@ -325,6 +326,16 @@ public final class Cluster implements AutoCloseable {
     public CompletionStage<RecordList> select(
             Namespace namespace, InstanceSelector selector, ScanCursor from, int limit, long deadlineNanos) {
         return new RecordReader(ownership, peers).select(namespace, selector, from, limit, deadlineNanos);
+    }
+
+    /** Returns true if the lease of an instance may come from a checkpoint, without a heartbeat since. */
+    public boolean isRestored(InstanceId id) {
+        return context.local().restored().all().includes(id);
+    }
+
+    /** Reads instances from all their homes. */
+    public CompletionStage<RecordBatch> newestRecords(List<InstanceId> ids, long deadlineNanos) {
+        return RecordBatch.read(ids, view(), peers, context.readDeadline(deadlineNanos));
     }
 
     /** Like {@link #select}, for all records of all namespaces. */

@@ -40,6 +40,7 @@ public enum Operation {
     PUT_ONTOLOGY("putOntology", Criticality.NORMAL, false),
     REMOVE_ONTOLOGY("removeOntology", Criticality.NORMAL, false),
     CHANGE_ONTOLOGY("changeOntology", Criticality.NORMAL, false),
+    CHANGE_INSTANCES("changeInstances", Criticality.NORMAL, false),
 
     SERVICE_NAMES("serviceNames", Criticality.SHEDDABLE, false),
     LIST_SERVICES("listServices", Criticality.SHEDDABLE, false),

@@ -27,6 +27,8 @@ final class ChangedTerms {
     /** The query terms that those match, before or after, in N-Triples syntax. */
     private final Set<String> affectedTerms = new HashSet<>();
 
+    private boolean losesAnswers;
+
     /** @param entries the registered tags and service names of all namespaces */
     ChangedTerms(Comparison comparison, Set<String> entries) {
         this.before = comparison.before();
@@ -41,8 +43,11 @@ final class ChangedTerms {
                             .allMatch(
                                     term -> agreeing.computeIfAbsent(term, first -> before.agreesWith(after, term)))) {
                 changedEntries.add(entry);
-                affectedTerms.addAll(before.termsAnswered(tag));
-                affectedTerms.addAll(after.termsAnswered(tag));
+                Set<String> old = before.termsAnswered(tag);
+                Set<String> next = after.termsAnswered(tag);
+                affectedTerms.addAll(old);
+                affectedTerms.addAll(next);
+                losesAnswers |= tag instanceof Statement && !next.containsAll(old);
             }
         }
     }
@@ -63,6 +68,11 @@ final class ChangedTerms {
             }
         }
         return terms;
+    }
+
+    /** Returns true if a registered statement stops matching some pattern, which no concept of the report would show. */
+    boolean losesAnswers() {
+        return losesAnswers;
     }
 
     boolean mayChangeMeaningOf(Replay.Group group) {

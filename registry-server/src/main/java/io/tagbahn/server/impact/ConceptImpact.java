@@ -35,6 +35,7 @@ final class ConceptImpact {
     private final Comparison comparison;
     private final Set<Iri> existing = new TreeSet<>(BY_IRI);
     private final Set<Iri> removed;
+    private final Set<String> registeredTags = new HashSet<>();
 
     ConceptImpact(Comparison comparison, ConceptUsers users, Findings findings) {
         this.comparison = comparison;
@@ -45,6 +46,7 @@ final class ConceptImpact {
         this.users = users;
         this.findings = findings;
         existing.addAll(before.allNamed());
+        comparison.replay().groups().forEach(group -> registeredTags.addAll(group.tags()));
         Set<Iri> remaining = after.allNamed();
         this.removed = existing.stream()
                 .filter(concept -> !remaining.contains(concept))
@@ -193,15 +195,17 @@ final class ConceptImpact {
         String remedy = meant.isEmpty()
                 ? "Keep the name until its callers have moved to '" + after.nameOf(concept) + "'."
                 : "Give the other concept a different name, or declare it 'same-as: " + qualifiedName(concept) + "'.";
+        // A service that is registered under the concept may need this name to register again.
+        boolean isUsed = users.isAsked(name) || registeredTags.contains(concept.spelling());
         findings.add(new Change(
                 Change.NAME_AMBIGUOUS,
-                true,
+                isUsed,
                 Optional.empty(),
                 Optional.of(name),
                 Optional.empty(),
                 Affected.NOBODY,
                 "The name '" + name + "' " + outcome + ".",
-                Optional.of(remedy),
+                isUsed ? Optional.of(remedy) : Optional.empty(),
                 Optional.empty()));
     }
 

@@ -10,6 +10,7 @@ import io.tagbahn.server.watch.OpenWatch;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
@@ -68,6 +69,19 @@ final class ConceptUsers {
                         .filter(lookup -> lookup.namespace().equals(namespace))
                         .flatMap(lookup -> lookup.callers().stream())
                         .toList()));
+    }
+
+    /** Returns true if a lookup that the change breaks has this term, or another name of its concept. */
+    boolean breaksLookupOf(String term, Namespace namespace) {
+        return lookupsByIri.getOrDefault(term, List.of()).stream()
+                .map(LookupImpact.Broken::namespace)
+                .anyMatch(namespace::equals);
+    }
+
+    /** Returns true if an open watch, or a lookup that the change breaks, has this very name. Such a watch could not be opened again. */
+    boolean isAsked(String name) {
+        return Stream.of(name, name.toLowerCase(Locale.ROOT))
+                .anyMatch(term -> lookupsByIri.containsKey(term) || watchesByIri.containsKey(term));
     }
 
     List<Namespace> askingNamespaces(Iri concept) {

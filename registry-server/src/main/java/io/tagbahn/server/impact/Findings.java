@@ -32,6 +32,9 @@ final class Findings {
             Change.LOOKUP_CHANGED,
             Change.SERVICES_GAINED);
 
+    private static final Set<String> LOSSES =
+            Set.of(Change.CONCEPT_REMOVED, Change.NAME_AMBIGUOUS, Change.SERVICES_LOST);
+
     private record Section(boolean breaking, String kind) {}
 
     private final Predicate<Namespace> isReadable;
@@ -40,6 +43,7 @@ final class Findings {
                     .thenComparing(section -> KINDS.indexOf(section.kind())));
     private final Set<String> gaps = new LinkedHashSet<>();
     private boolean breaking;
+    private boolean hasLosses;
     private int visible;
     private int hidden;
 
@@ -53,6 +57,7 @@ final class Findings {
 
     void add(Change change) {
         breaking |= change.breaking();
+        hasLosses |= LOSSES.contains(change.kind());
         if (!change.namespace().map(Namespace::new).map(this::shows).orElse(true)) {
             // A count of safe changes would tell the caller which services run in the other namespaces.
             hidden += change.breaking() ? 1 : 0;
@@ -64,6 +69,11 @@ final class Findings {
         if (section.size() < CHANGES_MAX) {
             section.add(change);
         }
+    }
+
+    /** Returns true if a name no longer gives an answer that it gives today, whether or not a caller is known to ask. */
+    boolean hasLosses() {
+        return hasLosses;
     }
 
     /** Notes, as a sentence, something that could not be checked. */

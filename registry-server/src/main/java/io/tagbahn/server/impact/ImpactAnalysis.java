@@ -14,6 +14,7 @@ import io.tagbahn.server.watch.ClusterWatches;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /** Builds one impact report: pass it every registration, and then ask for the report. Not thread-safe. */
 public final class ImpactAnalysis {
@@ -28,6 +29,7 @@ public final class ImpactAnalysis {
     private final Findings findings;
     private final LookupImpact lookups;
     private final Replay replay;
+    private final List<String> callerGaps;
 
     /** @param checkDeadline is called between steps, and ends the analysis by throwing {@link Overloaded} */
     public ImpactAnalysis(
@@ -46,8 +48,8 @@ public final class ImpactAnalysis {
                 new Findings(namespace -> reviewer.caller().in(namespace).isUnlimited(Scope.READ));
         this.lookups = new LookupImpact(open.watches(), recorded.lookups(), reviewer);
         this.replay = new Replay(lookups.questions());
-        open.gaps().forEach(findings::addGap);
-        recorded.incomplete().forEach(findings::addGap);
+        this.callerGaps = Stream.concat(open.gaps().stream(), recorded.incomplete().stream())
+                .toList();
     }
 
     /**
@@ -76,12 +78,15 @@ public final class ImpactAnalysis {
                     .distinct()
                     .forEach(namespace -> entries.addAll(replay.entries(namespace)));
             Comparison comparison = new Comparison(replay, before, withHistory(entries), checkDeadline);
-            ConceptUsers users =
-                    new ConceptUsers(before.concepts(), open.watches(), lookups.report(comparison, findings), reviewer);
+            ConceptUsers users = new ConceptUsers(
+                    before.concepts(), lookups.countedWatches(), lookups.report(comparison, findings), reviewer);
             new ConceptImpact(comparison, users, findings).report();
             ChangedTerms changed = new ChangedTerms(comparison, entries);
             new ServiceImpact(comparison, changed, users, reviewer, findings).report();
             new RegistrationImpact(comparison, changed, reviewer).report(findings);
+            reviewer.rule()
+                    .doubts(callerGaps, findings.hasLosses() || changed.losesAnswers())
+                    .forEach(gap -> findings.addGap(gap + " To accept this gap, pass --allow-incomplete."));
         } catch (Overloaded e) {
             findings.addGap("The check ran out of time; repeat it with a longer timeout.");
         }

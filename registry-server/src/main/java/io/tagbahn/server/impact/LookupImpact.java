@@ -61,24 +61,24 @@ final class LookupImpact {
 
     private final Map<Key, Callers> watches = new LinkedHashMap<>();
     private final Map<Key, Callers> lookups = new LinkedHashMap<>();
+    private final List<OpenWatch> countedWatches = new ArrayList<>();
 
     LookupImpact(List<OpenWatch> open, List<RecordedLookup> recorded, Reviewer reviewer) {
-        Map<Watched, List<String>> recordedNames = recorded.stream()
+        Map<Watched, List<Asker>> watchers = recorded.stream()
                 .filter(RecordedLookup::watching)
                 .collect(Collectors.groupingBy(
                         lookup -> new Watched(lookup.asker().namespace(), lookup.question()),
-                        Collectors.mapping(lookup -> lookup.asker().label(), Collectors.toList())));
+                        Collectors.mapping(RecordedLookup::asker, Collectors.toList())));
         Set<Watched> watched = new HashSet<>();
         for (OpenWatch watch : open) {
             Question question = WatchText.question(watch.target());
             Watched key = new Watched(watch.namespace(), question);
+            List<String> names = countedCallers(watch, watchers.getOrDefault(key, List.of()), reviewer);
+            if (names.isEmpty()) {
+                continue;
+            }
             watched.add(key);
-            // Event streams share their polls, so only the record knows their callers.
-            List<String> names = watch.callers().stream()
-                    .flatMap(name -> name.equals(Watcher.UNKNOWN.name())
-                            ? recordedNames.getOrDefault(key, List.of(name)).stream()
-                            : Stream.of(name))
-                    .toList();
+            countedWatches.add(new OpenWatch(watch.target(), watch.namespaces(), watch.tokenId(), names));
             // A watch ends with its token.
             reviewer.holders()
                     .apply(watch.tokenId())
@@ -96,7 +96,10 @@ final class LookupImpact {
             Asker asker = lookup.asker();
             boolean isOpenWatch =
                     lookup.watching() && watched.contains(new Watched(asker.namespace(), lookup.question()));
-            if (!asker.interactive() && !isOpenWatch && reviewer.fallbacks().containsKey(asker.namespace())) {
+            if (reviewer.rule().protects(asker)
+                    && !reviewer.ignores(asker.label(), asker.namespace())
+                    && !isOpenWatch
+                    && reviewer.fallbacks().containsKey(asker.namespace())) {
                 // A caller outlives its token, and nothing is known about the limits of the next one.
                 Principal holder = reviewer.holders().apply(asker.tokenId()).orElse(Principal.OPEN);
                 List<Namespace> namespaces =
@@ -109,6 +112,38 @@ final class LookupImpact {
                         List.of(asker.label()));
             }
         }
+    }
+
+    /** Only the record knows the callers of event streams, and which callers are people or monitors. It also has the names that waive them. */
+    private static List<String> countedCallers(OpenWatch watch, List<Asker> recorded, Reviewer reviewer) {
+        Stream<String> names = watch.callers().stream().flatMap(name -> {
+            List<Asker> askers = askersBehind(name, recorded);
+            return askers.isEmpty()
+                    ? Stream.of(name)
+                    : askers.stream().filter(reviewer.rule()::protects).map(Asker::label);
+        });
+        return names.filter(name -> !reviewer.ignores(name, watch.namespace()))
+                .distinct()
+                .toList();
+    }
+
+    /** A watch knows a caller by its name, by its address and port, or not at all. */
+    private static List<Asker> askersBehind(String name, List<Asker> recorded) {
+        if (name.equals(Watcher.UNKNOWN.name())) {
+            return recorded;
+        }
+        List<Asker> named =
+                recorded.stream().filter(asker -> asker.name().equals(name)).toList();
+        return named.isEmpty()
+                ? recorded.stream()
+                        .filter(asker -> asker.name().isEmpty() || asker.isInferred())
+                        .toList()
+                : named;
+    }
+
+    /** Returns the open watches that have a caller who counts. */
+    List<OpenWatch> countedWatches() {
+        return countedWatches;
     }
 
     private static void add(Map<Key, Callers> all, Comparison.Request request, String label, List<String> names) {
@@ -218,7 +253,7 @@ final class LookupImpact {
         }
         String remedy = dropped.isEmpty()
                 ? "Change the callers first, and wait until 'tagbahn callers' no longer lists the lookup."
-                : "The registry cannot see which names the reader of a listing uses. Check the callers yourself.";
+                : "The registry cannot see which names the reader of a listing uses. Check each caller yourself, and then pass its name to --ignore-caller.";
         String query = new QuestionText(comparison.before().concepts()).of(request.question());
         return Optional.of(change(
                 Change.LOOKUP_CHANGED,

@@ -2,8 +2,10 @@
 package io.tagbahn.server.impact;
 
 import io.tagbahn.model.Namespace;
+import io.tagbahn.model.Scope;
 import io.tagbahn.model.TokenInfo;
 import io.tagbahn.server.access.Grants;
+import io.tagbahn.server.access.Permissions;
 import io.tagbahn.server.access.Principal;
 import java.util.Comparator;
 import java.util.List;
@@ -23,7 +25,15 @@ public record Reviewer(
         Principal caller,
         List<TokenInfo> tokens,
         Function<String, Optional<Principal>> holders,
-        Map<Namespace, List<Namespace>> fallbacks) {
+        Map<Namespace, List<Namespace>> fallbacks,
+        SafetyRule rule) {
+    /** A reader cannot ignore callers in a namespace that is hidden from it, because its dry runs could then guess their names. */
+    boolean ignores(String name, Namespace namespace) {
+        return rule.ignores(name)
+                && (Permissions.mayChangeOntologies(caller)
+                        || caller.in(namespace).isUnlimited(Scope.READ));
+    }
+
     /** Returns a namespace, followed by its fallback list. */
     List<Namespace> lookupOrder(Namespace namespace) {
         return Stream.concat(Stream.of(namespace), fallbacks.getOrDefault(namespace, List.of()).stream())

@@ -134,7 +134,12 @@ final class ServiceImpact {
         Question question = new Question.Semantic(MatchQuery.of(pattern), Selector.NONE);
         differences(question, changing).forEach((namespace, difference) -> {
             if (existing.contains(concept)) { // otherwise only a registered tag resolves today
-                reportLost(namespace, before.nameOf(concept), difference, users.tokens(concept, namespace));
+                reportLost(
+                        namespace,
+                        concept.value(),
+                        before.nameOf(concept),
+                        difference,
+                        users.tokens(concept, namespace));
             }
             reportGained(namespace, after.nameOf(concept), difference);
         });
@@ -181,7 +186,7 @@ final class ServiceImpact {
             if (difference.failure().isPresent()) {
                 findings.add(new Change(
                         Change.NAME_AMBIGUOUS,
-                        true,
+                        users.breaksLookupOf(entry, namespace),
                         Optional.of(namespace.name()),
                         Optional.of(entry),
                         Optional.empty(),
@@ -191,21 +196,22 @@ final class ServiceImpact {
                         Optional.of("Give one of the new concepts a different name."),
                         Optional.empty()));
             } else {
-                reportLost(namespace, entry, difference, new Names());
+                reportLost(namespace, entry, entry, difference, new Names());
             }
         });
     }
 
     // ------------------------------------------------------------ changes
 
-    private void reportLost(Namespace namespace, String name, Difference difference, Names tokens) {
+    private void reportLost(Namespace namespace, String term, String name, Difference difference, Names tokens) {
         Names lost = Names.of(difference.lostServices());
         if (lost.isEmpty()) {
             return;
         }
+        boolean isAsked = users.breaksLookupOf(term, namespace);
         findings.add(new Change(
                 Change.SERVICES_LOST,
-                true,
+                isAsked,
                 Optional.of(namespace.name()),
                 Optional.of(name),
                 Optional.empty(),
@@ -216,10 +222,11 @@ final class ServiceImpact {
                                 ? ""
                                 : " That narrows the reach of " + tokens.phrase("token", "tokens") + "."),
                 Optional.of(
-                        isDisplaced(namespace, difference)
-                                ? "A lookup uses a fallback only while the namespaces before it have no match. Move the callers that need the fallback first."
-                                : "Keep " + (lost.count() == 1 ? "the service" : "the services") + " under '" + name
-                                        + "' until no caller looks there."),
+                                isDisplaced(namespace, difference)
+                                        ? "A lookup uses a fallback only while the namespaces before it have no match. Move the callers that need the fallback first."
+                                        : "Keep " + (lost.count() == 1 ? "the service" : "the services") + " under '"
+                                                + name + "' until no caller looks there.")
+                        .filter(remedy -> isAsked),
                 Optional.empty()));
     }
 

@@ -13,6 +13,7 @@ import io.tagbahn.server.service.lookup.RegistrationsService;
 import io.tagbahn.server.service.lookup.WatchService;
 import io.tagbahn.server.service.ontology.OntologyService;
 import io.tagbahn.server.service.registration.RegistryService;
+import io.tagbahn.server.service.registration.SafeChangeService;
 
 /** The services of one node. Every edge (Thrift, HTTP, DNS, SPARQL) calls the same instances, behind the same guard. */
 public record Services(
@@ -31,5 +32,10 @@ public record Services(
     /** Returns the service that explains lookups, which has no state of its own. */
     public ExplanationService explanations() {
         return new ExplanationService(guard, discovery, queries);
+    }
+
+    /** Returns the service for conditional changes of instances, which has no state of its own. */
+    public SafeChangeService safeChanges() {
+        return new SafeChangeService(guard, registry);
     }
 }

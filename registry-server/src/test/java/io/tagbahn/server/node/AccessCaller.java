@@ -7,6 +7,7 @@ import io.tagbahn.thrift.AdminState;
 import io.tagbahn.thrift.CallContext;
 import io.tagbahn.thrift.CallersQuery;
 import io.tagbahn.thrift.CatalogQuery;
+import io.tagbahn.thrift.ChangeInstancesQuery;
 import io.tagbahn.thrift.ChangeOntologyQuery;
 import io.tagbahn.thrift.ConceptSearch;
 import io.tagbahn.thrift.DeleteNamespaceQuery;
@@ -43,6 +44,7 @@ import io.tagbahn.thrift.TokenInfo;
 import io.tagbahn.thrift.TokenQuery;
 import io.tagbahn.thrift.WatchQuery;
 import io.tagbahn.thrift.WatchTarget;
+import io.tagbahn.thrift.WeightQuery;
 import io.tagbahn.thrift.WithdrawnQuery;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -71,6 +73,22 @@ final class AccessCaller implements AutoCloseable {
         all.put("heartbeat", caller -> caller.heartbeat(new LeaseRef("known", 1)));
         all.put("deregister", caller -> caller.deregister("known", 0));
         all.put("setStatus", caller -> caller.setStatus("known"));
+        all.put(
+                "setWeight",
+                caller -> caller.calls.call(
+                        "setWeight",
+                        new Discovery.setWeight_args(new WeightQuery("known").setContext(caller.context())),
+                        Discovery.setWeight_result::new,
+                        result -> "done"));
+        all.put(
+                "changeInstances",
+                caller -> caller.calls.call(
+                        "changeInstances",
+                        new Discovery.changeInstances_args(new ChangeInstancesQuery(List.of("known"))
+                                .setStatus(InstanceStatus.UP)
+                                .setContext(caller.context())),
+                        Discovery.changeInstances_result::new,
+                        Discovery.changeInstances_result::getSuccess));
         all.put("discover", caller -> caller.discover("svc"));
         all.put("tagDiscover", caller -> caller.tagDiscover("svc"));
         all.put("listServices", AccessCaller::listServices);

@@ -186,6 +186,7 @@ final class AccessReads {
                     "deregister",
                     "setStatus",
                     "setWeight",
+                    "changeInstances",
                     "createToken",
                     "revokeToken",
                     "putNamespace",

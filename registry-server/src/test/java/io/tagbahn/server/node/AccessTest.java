@@ -268,7 +268,14 @@ class AccessTest {
                 Scope.REGISTER,
                 List.of("advertise", "heartbeat", "deregister"),
                 Scope.OPERATE,
-                List.of("setStatus", "deregister", "createToken", "listTokens", "revokeToken"),
+                List.of(
+                        "setStatus",
+                        "setWeight",
+                        "changeInstances",
+                        "deregister",
+                        "createToken",
+                        "listTokens",
+                        "revokeToken"),
                 Scope.ONTOLOGY,
                 List.of("putOntology", "changeOntology", "removeOntology", "getOntology", "listOntologies"));
         allowed.forEach((scope, methods) -> {

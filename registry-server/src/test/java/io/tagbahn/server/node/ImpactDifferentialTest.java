@@ -99,18 +99,23 @@ final class ImpactDifferentialTest {
     }
 
     @Test
-    void silentNodeMakesTheReportIncompleteAndTheChangeUnsafe() {
+    void silentNodeMakesOnlyALossUnsafe() {
         cluster.silence("n2");
-        String yaml = new RandomTaxonomy(random).yaml();
+        String added = new RandomTaxonomy(random).yaml();
+        Answer accepted = await().atMost(PATIENCE)
+                .until(() -> first.send(put("?ifSafe&dryRun", added)), answer -> answer.status() != 503);
+        assertThat(accepted.status()).as(accepted.response().body()).isEqualTo(200);
+        await().atMost(PATIENCE).until(() -> first.send(put("", added)).status() == 200);
+        String yaml = "ontology: " + RandomTaxonomy.IRI + "\nconcepts:\n  other:";
 
         Answer refused = await().atMost(PATIENCE)
-                .until(() -> first.send(put("?ifSafe", yaml)), answer -> answer.status() != 503);
+                .until(() -> first.send(put("?ifSafe&dryRun", yaml)), answer -> answer.status() != 503);
 
         assertThat(refused.status()).isEqualTo(409);
         assertThat(refused.problem()).isEqualTo("unsafe-change");
         assertThat(refused.json().at("/impact/breaking").asBoolean()).isTrue();
-        assertThat(refused.json().at("/impact/incomplete").toString()).contains("watches on node n2");
-        assertThat(cluster.at("n1").listOntologies()).isEmpty();
+        assertThat(refused.json().at("/impact/incomplete").toString())
+                .contains("watches on node n2", "--allow-incomplete");
     }
 
     // ------------------------------------------------------------ requests

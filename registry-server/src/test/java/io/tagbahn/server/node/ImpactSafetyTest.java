@@ -136,7 +136,12 @@ final class ImpactSafetyTest {
             Set<Attempt> denied = new HashSet<>(allowedBefore);
             denied.removeAll(allowedAfter);
             if (!isBreaking) {
-                assertThat(harmed).as(context).isEmpty();
+                assertThat(harmed).as(context).allMatch(caller -> caller.api().equals("person"));
+                if (!harmed.isEmpty()) {
+                    assertThat(impact.findValuesAsText("kind"))
+                            .as(context)
+                            .containsAnyOf("services-lost", "name-ambiguous");
+                }
                 assertThat(denied).as(context).isEmpty();
             }
             assertThat(impact.findValuesAsText("query").contains("*"))

@@ -95,6 +95,8 @@ final class RacingUploadsTest {
                                 "{'service':'cards','host':'10.0.0.1','port':1,'leaseMillis':3600000}")
                         .status())
                 .isIn(200, 201);
+        await().atMost(PATIENCE)
+                .until(() -> nodes.get(0).get("/v1/query?all=payment").status() == 200);
         int safeWinners = 0;
         int matchWinners = 0;
         for (int round = 0; round < rounds; round++) {

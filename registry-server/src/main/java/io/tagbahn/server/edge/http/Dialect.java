@@ -29,7 +29,11 @@ public interface Dialect {
 
     /** Returns the operation as which admission control treats a request to a route. */
     default Operation operation(Route route, Map<String, List<String>> parameters) {
-        return route.operation();
+        // A conditional write waits for its turn, so its latency must not lower the concurrency limit.
+        boolean isChecked = route.operation().feedsConcurrencyLimit()
+                && route.parameters().contains("ifSafe")
+                && (parameters.containsKey("ifSafe") || parameters.containsKey("dryRun"));
+        return isChecked ? Operation.CHANGE_INSTANCES : route.operation();
     }
 
     /** Returns the interface under which lookups are recorded. */

@@ -64,7 +64,7 @@ final class CallerRoutes {
         }
     }
 
-    private static void row(JsonGenerator json, CallerRow row) throws IOException {
+    static void row(JsonGenerator json, CallerRow row) throws IOException {
         json.writeStartObject();
         json.writeStringField("caller", row.caller());
         json.writeStringField("namespace", row.namespace().name());

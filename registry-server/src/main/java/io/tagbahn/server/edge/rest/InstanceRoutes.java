@@ -3,7 +3,9 @@ package io.tagbahn.server.edge.rest;
 
 import io.tagbahn.concurrent.Futures;
 import io.tagbahn.model.CallContext;
+import io.tagbahn.model.ChangeOptions;
 import io.tagbahn.model.Degradable;
+import io.tagbahn.model.InstanceChange;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InstanceSelector;
 import io.tagbahn.model.InstanceStatus;
@@ -32,6 +34,7 @@ import io.tagbahn.server.service.lookup.ExplanationService;
 import io.tagbahn.server.service.lookup.RegistrationsService;
 import io.tagbahn.server.service.ontology.OntologyService;
 import io.tagbahn.server.service.registration.RegistryService;
+import io.tagbahn.server.service.registration.SafeChangeService;
 import io.tagbahn.server.store.InstanceView;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -55,6 +58,7 @@ final class InstanceRoutes {
     private static final String INSTANCE = INSTANCES + "/{id}";
 
     private final RegistryService registry;
+    private final SafeChangeService safeChanges;
     private final OntologyService ontologies;
     private final InstanceSearch search;
     private final RegistrationsService registrations;
@@ -62,6 +66,7 @@ final class InstanceRoutes {
 
     InstanceRoutes(Services services) {
         this.registry = services.registry();
+        this.safeChanges = services.safeChanges();
         this.ontologies = services.ontologies();
         this.search = new InstanceSearch(services.discovery(), services.registrations());
         this.registrations = services.registrations();
@@ -79,11 +84,17 @@ final class InstanceRoutes {
                 new Route("POST", INSTANCES, Set.of(), Operation.REGISTER, this::registerNew),
                 new Route("GET", INSTANCE, Set.of(ACTIONS), Operation.GET_INSTANCE, this::instance),
                 new Route("PUT", INSTANCE, Set.of(), Operation.REGISTER, this::register),
-                new Route("DELETE", INSTANCE, Set.of("generation"), Operation.DEREGISTER, this::deregister),
+                new Route(
+                        "DELETE", INSTANCE, ChangeParameters.and("generation"), Operation.DEREGISTER, this::deregister),
                 new Route("PUT", INSTANCE + "/lease", Set.of("generation"), Operation.HEARTBEAT, this::renew),
-                new Route("PUT", INSTANCE + "/status", Set.of(), Operation.SET_STATUS, this::setStatus),
-                new Route("PUT", INSTANCE + "/weight", Set.of(), Operation.SET_WEIGHT, this::setWeight),
-                new Route("DELETE", INSTANCE + "/weight", Set.of(), Operation.SET_WEIGHT, this::clearWeight),
+                new Route("PUT", INSTANCE + "/status", ChangeParameters.NAMES, Operation.SET_STATUS, this::setStatus),
+                new Route("PUT", INSTANCE + "/weight", ChangeParameters.NAMES, Operation.SET_WEIGHT, this::setWeight),
+                new Route(
+                        "DELETE",
+                        INSTANCE + "/weight",
+                        ChangeParameters.NAMES,
+                        Operation.SET_WEIGHT,
+                        this::clearWeight),
                 new Route("POST", "/v1/heartbeats", Set.of(), Operation.HEARTBEAT, this::heartbeat),
                 new Route(
                                 "GET",
@@ -139,26 +150,32 @@ final class InstanceRoutes {
 
     private CompletionStage<HttpReply> deregister(HttpCall call) {
         LeaseRef lease = new LeaseRef(id(call), call.number("generation"));
-        return registry.deregisterExisting(lease, call.context()).thenApply(done -> HttpReply.noContent());
+        return change(call, new InstanceChange.Deregister(lease.generation()));
     }
 
     private CompletionStage<HttpReply> setStatus(HttpCall call) {
         call.requireJson();
         InstanceBody.StatusChange change = InstanceBody.status(call.request().body());
-        return registry.setStatus(id(call), change.status(), change.reason(), call.context())
-                .thenApply(done -> HttpReply.noContent());
+        return change(call, new InstanceChange.SetStatus(change.status(), change.reason()));
     }
 
     private CompletionStage<HttpReply> setWeight(HttpCall call) {
         call.requireJson();
         InstanceBody.WeightChange change = InstanceBody.weight(call.request().body());
-        return registry.setWeight(id(call), OptionalInt.of(change.weight()), change.reason(), call.context())
-                .thenApply(done -> HttpReply.noContent());
+        return change(call, new InstanceChange.SetWeight(OptionalInt.of(change.weight()), change.reason()));
     }
 
     private CompletionStage<HttpReply> clearWeight(HttpCall call) {
-        return registry.setWeight(id(call), OptionalInt.empty(), Optional.empty(), call.context())
-                .thenApply(done -> HttpReply.noContent());
+        return change(call, new InstanceChange.SetWeight(OptionalInt.empty(), Optional.empty()));
+    }
+
+    private CompletionStage<HttpReply> change(HttpCall call, InstanceChange.Action action) {
+        ChangeOptions options = ChangeParameters.of(call);
+        if (options.equals(ChangeOptions.APPLY)) {
+            return registry.change(id(call), action, call.context()).thenApply(done -> HttpReply.noContent());
+        }
+        InstanceChange change = new InstanceChange(List.of(id(call)), action, options);
+        return safeChanges.change(change, call.context()).thenApply(verdict -> VerdictView.reply(change, verdict));
     }
 
     // ------------------------------------------------------------ leases

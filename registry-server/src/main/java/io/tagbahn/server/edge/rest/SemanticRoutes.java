@@ -2,7 +2,6 @@
 package io.tagbahn.server.edge.rest;
 
 import io.tagbahn.concurrent.Futures;
-import io.tagbahn.model.ChangeOptions;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Iri;
 import io.tagbahn.model.MatchMode;
@@ -44,8 +43,6 @@ final class SemanticRoutes {
     /** The parameters of a semantic query. */
     static final Set<String> QUERY = Set.of("concept", "statement", "mode", "subjects", "explain", "limit", "near");
 
-    private static final Set<String> CHANGE = Set.of("dryRun", "ifSafe", "callersSinceMillis");
-
     private final QueryService queries;
     private final ExplanationService explanations;
     private final OntologyService ontologies;
@@ -68,8 +65,8 @@ final class SemanticRoutes {
                 new ConceptRoute(ontologies).route(),
                 new Route("GET", ONTOLOGIES, Set.of(), Operation.LIST_ONTOLOGIES, this::list),
                 new Route("GET", ONTOLOGY, Set.of("format"), Operation.GET_ONTOLOGY, this::get),
-                new Route("PUT", ONTOLOGY, CHANGE, Operation.PUT_ONTOLOGY, this::put),
-                new Route("DELETE", ONTOLOGY, CHANGE, Operation.REMOVE_ONTOLOGY, this::remove));
+                new Route("PUT", ONTOLOGY, ChangeParameters.NAMES, Operation.PUT_ONTOLOGY, this::put),
+                new Route("DELETE", ONTOLOGY, ChangeParameters.NAMES, Operation.REMOVE_ONTOLOGY, this::remove));
     }
 
     /** Builds a semantic query from the request's parameters. */
@@ -165,23 +162,20 @@ final class SemanticRoutes {
                 .header("content-encoding")
                 .map(text -> text.strip().toLowerCase(Locale.ROOT))
                 .filter(text -> !text.isEmpty() && !text.equals("identity"));
-        OntologyPut put =
-                new OntologyPut(iri(call), call.request().body(), call.contentType(), encoding, options(call));
+        OntologyPut put = new OntologyPut(
+                iri(call), call.request().body(), call.contentType(), encoding, ChangeParameters.of(call));
         return ontologies
                 .put(put, condition(call), call.context())
                 .exceptionallyCompose(SemanticRoutes::preconditionFailed)
                 .thenApply(ReceiptView::reply);
     }
 
-    private static ChangeOptions options(HttpCall call) {
-        return new ChangeOptions(call.flag("dryRun"), call.flag("ifSafe"), call.millis("callersSinceMillis"));
-    }
-
     /** A request without parameters gets no receipt, because its clients expect the status 204. */
     private CompletionStage<HttpReply> remove(HttpCall call) {
-        if (CHANGE.stream().anyMatch(name -> call.parameter(name).isPresent())) {
+        if (ChangeParameters.NAMES.stream()
+                .anyMatch(name -> !call.parameters(name).isEmpty())) {
             return ontologies
-                    .remove(iri(call), options(call), condition(call), call.context())
+                    .remove(iri(call), ChangeParameters.of(call), condition(call), call.context())
                     .exceptionallyCompose(SemanticRoutes::preconditionFailed)
                     .thenApply(ReceiptView::reply);
         }

@@ -32,6 +32,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
@@ -149,7 +150,9 @@ final class SemanticEdge {
                 query.isIfSafe(),
                 query.isSetCallersSinceMillis()
                         ? Optional.of(Duration.ofMillis(query.getCallersSinceMillis()))
-                        : Optional.empty());
+                        : Optional.empty(),
+                query.isSetIgnoreCallers() ? Set.copyOf(query.getIgnoreCallers()) : Set.of(),
+                query.isAllowIncomplete());
         CallContext context = admission.admittedWithAddress(query.getContext(), call);
         if (query.isRemove()) {
             if (query.isSetDocument() || query.isSetMediaType() || query.isSetContentEncoding()) {

@@ -17,6 +17,7 @@ import io.tagbahn.server.service.lookup.ExplanationService;
 import io.tagbahn.server.service.lookup.NamesQuery;
 import io.tagbahn.server.service.lookup.PeersByTag;
 import io.tagbahn.server.service.registration.RegistryService;
+import io.tagbahn.server.service.registration.SafeChangeService;
 import io.tagbahn.server.store.InstanceView;
 import io.tagbahn.thrift.Discovery;
 import io.tagbahn.thrift.DiscoveryResult;
@@ -33,6 +34,7 @@ import io.tagbahn.wire.WireCluster;
 import io.tagbahn.wire.WireContext;
 import io.tagbahn.wire.WireDiscovery;
 import io.tagbahn.wire.WireInstance;
+import io.tagbahn.wire.WireInstanceChange;
 import io.tagbahn.wire.WireLease;
 import io.tagbahn.wire.WireLookup;
 import io.tagbahn.wire.WireQuery;
@@ -72,11 +74,25 @@ public final class ThriftEdge {
         edge.addCluster(service);
         service.all(BackupEdge.serviceOf(services.backup(), admission));
         service.all(NamespaceEdge.serviceOf(services.namespaces(), admission));
+        edge.addSafeChanges(service, services.safeChanges());
         service.all(InventoryEdge.serviceOf(services.registrations(), services.callers(), admission));
         return service.all(SemanticEdge.serviceOf(services.queries(), services.ontologies(), admission))
                 .all(WatchEdge.serviceOf(services.watches(), admission))
                 .all(AccessEdge.serviceOf(services.access(), admission))
                 .build();
+    }
+
+    private void addSafeChanges(ThriftMethods service, SafeChangeService changes) {
+        service.method(
+                "changeInstances",
+                Discovery.changeInstances_args::new,
+                Discovery.changeInstances_result::new,
+                Discovery.changeInstances_result::setSuccess,
+                (arguments, call) -> changes.change(
+                                WireInstanceChange.fromWire(arguments.getQuery()),
+                                admission.admittedWithAddress(
+                                        arguments.getQuery().getContext(), call))
+                        .thenApply(WireInstanceChange::toWire));
     }
 
     private void addWrites(ThriftMethods service) {

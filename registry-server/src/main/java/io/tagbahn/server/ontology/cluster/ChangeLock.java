@@ -6,11 +6,13 @@ import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.NotReady;
 import io.tagbahn.model.StaleGeneration;
 import io.tagbahn.server.cluster.ownership.ClusterContext;
+import io.tagbahn.server.cluster.replica.BroadcastResult;
 import io.tagbahn.server.cluster.table.MajorityWrite;
 import io.tagbahn.server.cluster.write.ClaimRound;
 import io.tagbahn.server.protocol.GenerationClaim;
 import io.tagbahn.server.store.ContentHash;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -18,14 +20,15 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
- * A lease on the right to change the ontologies, which a majority of the voters grants to one change at a time. Thread-safe.
+ * A lease on the right to make a conditional change of ontologies or instances, which a majority of the voters grants to one change at a time. Thread-safe.
  *
  * <p>It is a {@link GenerationClaim} on a fixed id, so nodes of earlier releases vote too. The holder renews the claim while it works, and
  * releases it by claiming it for no time. A lease can lapse, so a change counts only if it reached a majority while the lease was held.
  */
-final class ChangeLock {
+public final class ChangeLock {
     /** Also the longest time for which a crashed holder blocks the others. */
     private static final Duration HOLD = Duration.ofSeconds(15);
 
@@ -79,7 +82,7 @@ final class ChangeLock {
                     }
                     if (context.nowNanos() - untilNanos >= 0) {
                         throw new NotReady(
-                                "another change to the ontologies is in progress, so this one was not made; retry the call",
+                                "another conditional change is in progress, so this one was not made; retry the call",
                                 Optional.of(MajorityWrite.RETRY_AFTER));
                     }
                     CompletableFuture<Boolean> paused = new CompletableFuture<>();
@@ -129,7 +132,7 @@ final class ChangeLock {
     }
 
     /** @throws NotReady if the lease has lapsed; call this before anything has changed */
-    void checkHeld() {
+    public void checkHeld() {
         if (!isHeld()) {
             throw new NotReady(
                     "this node lost its majority, so the change was not made; retry the call",
@@ -137,11 +140,23 @@ final class ChangeLock {
         }
     }
 
+    /** Runs the broadcast of a change to the ontologies, and fails with {@link NotReady} unless the next holder is certain to see it. */
+    public CompletionStage<BroadcastResult> broadcast(Supplier<CompletionStage<BroadcastResult>> change) {
+        checkHeld();
+        Set<String> nodes = new HashSet<>(context.view().reachable().keySet());
+        return change.get().thenApply(result -> {
+            nodes.retainAll(context.view().reachable().keySet());
+            result.missing().forEach(nodes::remove);
+            checkReached(nodes);
+            return result;
+        });
+    }
+
     /**
      * @param nodes those on which the change is in effect
      * @throws NotReady unless the next holder is certain to see the change
      */
-    void checkReached(Set<String> nodes) {
+    private void checkReached(Set<String> nodes) {
         if (!isHeld() || !context.quorum().allowsWrite(nodes)) {
             throw new NotReady(
                     "the change is in effect on " + String.join(", ", new TreeSet<>(nodes))

@@ -27,7 +27,6 @@ import io.tagbahn.server.protocol.ReplicaStatus;
 import io.tagbahn.text.Causes;
 import java.time.Duration;
 import java.util.Arrays;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -36,7 +35,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.Supplier;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -242,24 +241,16 @@ public final class OntologyReplicator implements OntologyPeer {
      * Makes a change that depends on the current ontologies. It runs under the {@link ChangeLock}, once this node has every
      * change that a majority has. Two such changes therefore never succeed without one having seen the other.
      *
-     * @param change checks its condition, and calls {@link #replicate}
+     * @param change checks its condition, and then writes
      * @return fails with {@link NotReady} without a majority
      */
-    public CompletionStage<BroadcastResult> exclusively(
-            Supplier<CompletionStage<BroadcastResult>> change, long deadlineNanos) {
+    public <T> CompletionStage<T> exclusively(Function<ChangeLock, CompletionStage<T>> change, long deadlineNanos) {
         return ChangeLock.holding(
                 context,
                 deadlineNanos,
                 lock -> sync.pullFromMajority().thenCompose(pulled -> {
                     checkAcceptsChanges();
-                    lock.checkHeld();
-                    Set<String> nodes = new HashSet<>(context.view().reachable().keySet());
-                    return change.get().thenApply(result -> {
-                        nodes.retainAll(context.view().reachable().keySet());
-                        result.missing().forEach(nodes::remove);
-                        lock.checkReached(nodes);
-                        return result;
-                    });
+                    return change.apply(lock);
                 }));
     }
 

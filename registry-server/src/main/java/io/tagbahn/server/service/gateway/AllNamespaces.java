@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.service.gateway;
 
+import io.tagbahn.model.ChangeOptions;
 import io.tagbahn.model.DegradedReason;
 import io.tagbahn.model.Namespace;
 import io.tagbahn.model.NamespaceInfo;
@@ -13,6 +14,7 @@ import io.tagbahn.server.access.Principal;
 import io.tagbahn.server.callers.ClusterLookups;
 import io.tagbahn.server.impact.ImpactAnalysis;
 import io.tagbahn.server.impact.Reviewer;
+import io.tagbahn.server.impact.SafetyRule;
 import io.tagbahn.server.watch.ClusterWatches;
 import io.tagbahn.text.Causes;
 import java.time.Duration;
@@ -88,11 +90,11 @@ public final class AllNamespaces {
      * Reports the impact of replacing the active closure, as the caller may see it. What cannot be read by the deadline
      * makes the report incomplete.
      *
-     * @param callersSince how far back recorded lookups count
+     * @param options say which callers and gaps count
      * @param executor does the analysis, which must not run on an event loop
      */
     public CompletionStage<OntologyImpact> impact(
-            Closure before, Closure after, Duration callersSince, Executor executor, long deadlineNanos) {
+            Closure before, Closure after, ChangeOptions options, Executor executor, long deadlineNanos) {
         if (before.version().equals(after.version())) {
             return CompletableFuture.completedFuture(OntologyImpact.NONE);
         }
@@ -102,10 +104,18 @@ public final class AllNamespaces {
                 .collect(Collectors.toMap(NamespaceInfo::name, NamespaceInfo::fallback));
         boolean areFallbacksCurrent =
                 !guard.namespaces().areInUse() || guard.namespaces().isCurrent();
-        Reviewer reviewer = new Reviewer(caller, guard.access().validTokens(), guard.access()::byId, fallbacks);
+        Reviewer reviewer = new Reviewer(
+                caller,
+                guard.access().validTokens(),
+                guard.access()::byId,
+                fallbacks,
+                new SafetyRule(options, guard.callers()::isMonitor));
         CompletionStage<ClusterLookups> recorded = guard.callers()
                 .collect(
-                        Set.of(), OptionalLong.of(guard.epochMillis() - callersSince.toMillis()), watchesDeadlineNanos);
+                        Set.of(),
+                        OptionalLong.of(
+                                guard.epochMillis() - options.callersWindow().toMillis()),
+                        watchesDeadlineNanos);
         return ClusterWatches.collect(
                         guard.data().cluster().view(), guard.data().watchPeers(), watchesDeadlineNanos)
                 .thenCombineAsync(

@@ -2,6 +2,7 @@
 package io.tagbahn.server.service.gateway;
 
 import io.tagbahn.model.CallContext;
+import io.tagbahn.model.ChangeOptions;
 import io.tagbahn.model.Unauthorized;
 import io.tagbahn.server.access.Access;
 import io.tagbahn.server.access.Principal;
@@ -11,6 +12,7 @@ import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeSet;
 
 /**
  * An operator action, or an attempt at one.
@@ -123,5 +125,15 @@ public record AuditEntry(
         return Authors.checked(context.caller()
                 .map(name -> who.isEmpty() ? name : name + " (" + who + ")")
                 .orElse(who));
+    }
+
+    /** Adds what a conditional change has waived. */
+    public static void addWaivers(Map<String, String> details, ChangeOptions options) {
+        if (!options.ignoredCallers().isEmpty()) {
+            details.put("ignoredCallers", String.join(", ", new TreeSet<>(options.ignoredCallers())));
+        }
+        if (options.allowIncomplete()) {
+            details.put("allowIncomplete", "true");
+        }
     }
 }

@@ -3,6 +3,7 @@ package io.tagbahn.server.service.gateway;
 
 import io.tagbahn.model.CallContext;
 import io.tagbahn.model.Instance;
+import io.tagbahn.model.InstanceChange;
 import io.tagbahn.model.InstanceQuery;
 import io.tagbahn.model.StoreKeys;
 import io.tagbahn.server.access.Permissions;
@@ -75,6 +76,11 @@ public final class Gateway {
     /** Returns the reads of the record of lookups. */
     public Callers callers() {
         return new Callers(guard, caller);
+    }
+
+    /** Returns the check of what a change does to callers. The token also needs the read scope. */
+    public WithdrawalCheck withdrawalCheck(InstanceChange change, long deadlineNanos) {
+        return new WithdrawalCheck(guard, caller, guard.caller(context, Permissions.READ), change, deadlineNanos);
     }
 
     /** Returns the explanations of the results of lookups. */

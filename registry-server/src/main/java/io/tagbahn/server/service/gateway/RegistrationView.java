@@ -120,6 +120,34 @@ public record RegistrationView(
                 operatorWeight);
     }
 
+    /** Returns the registration as it would be if nothing kept calls from it. */
+    RegistrationView asIfAvailable() {
+        return new RegistrationView(
+                instance.withStatus(InstanceStatus.UP).withWeight(weight() > 0 ? weight() : Instance.WEIGHT_DEFAULT),
+                tags,
+                generation,
+                lease,
+                remaining,
+                Optional.empty(),
+                Optional.empty(),
+                HealthVerdict.NONE);
+    }
+
+    /** Returns the registration as it would be with another effective weight. */
+    RegistrationView withWeight(int newWeight) {
+        return newWeight == weight()
+                ? this
+                : new RegistrationView(
+                        instance.withWeight(newWeight),
+                        tags,
+                        generation,
+                        lease,
+                        remaining,
+                        operatorStatus,
+                        operatorReason,
+                        health);
+    }
+
     /** Returns true if the registration has no lease and lasts until it is deregistered. */
     public boolean persistent() {
         return lease.isZero();

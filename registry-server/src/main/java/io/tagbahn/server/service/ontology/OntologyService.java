@@ -26,7 +26,6 @@ import io.tagbahn.semantics.SourceFormat;
 import io.tagbahn.semantics.TaxonomySource;
 import io.tagbahn.server.access.Permission;
 import io.tagbahn.server.access.Permissions;
-import io.tagbahn.server.cluster.replica.BroadcastResult;
 import io.tagbahn.server.ontology.OntologyDraft;
 import io.tagbahn.server.ontology.OntologyRepository;
 import io.tagbahn.server.ontology.OntologySet;
@@ -48,6 +47,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
+import java.util.function.Function;
 import java.util.function.LongFunction;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -63,7 +63,6 @@ public final class OntologyService {
      */
     static final int DRAFTS_MAX = 2;
 
-    private static final Duration CALLERS_SINCE_DEFAULT = Duration.ofDays(1);
     private static final Duration DRAFTS_RETRY = Duration.ofMillis(500);
 
     /** The maximum number of warnings in a receipt. */
@@ -158,9 +157,14 @@ public final class OntologyService {
             return ontologies.repository();
         }
 
-        /** Returns true if the change may be made only on top of the ontologies that it was checked against. */
-        boolean isConditional() {
-            return options.ifSafe() || !condition.equals(Condition.NONE);
+        /** Runs the check and the write of a conditional change under the lock, so that no other one comes between them. */
+        <T> CompletionStage<T> inTurn(Function<Change, CompletionStage<T>> steps) {
+            if (options.dryRun() || (!options.ifSafe() && condition.equals(Condition.NONE))) {
+                return steps.apply(this);
+            }
+            return ontologies.exclusively(
+                    locked -> steps.apply(new Change(locked, iri, version, options, condition, details, deadlineNanos)),
+                    deadlineNanos);
         }
 
         boolean isApplied(OntologyImpact impact) {
@@ -181,6 +185,7 @@ public final class OntologyService {
         if (options.dryRun()) {
             details.put("dryRun", "true");
         }
+        AuditEntry.addWaivers(details, options);
         return guard.audited(operation, details, context, done, receipt -> {
             if (options.dryRun()) {
                 return "previewed";
@@ -235,8 +240,9 @@ public final class OntologyService {
                 .thenCompose(draft -> new OntologyReview(
                                 allNamespaces, repository, draft, guard, change.deadlineNanos())
                         .review(change.options().dryRun())
-                        .thenCompose(review -> impact(change, draft.before(), draft.after(), allNamespaces)
-                                .thenCompose(impact -> conclude(change, draft, review, impact))));
+                        .thenCompose(review ->
+                                change.inTurn(locked -> impact(locked, draft.before(), draft.after(), allNamespaces)
+                                        .thenCompose(impact -> conclude(locked, draft, review, impact)))));
     }
 
     /** The report gets half of the remaining time, so that a slow one is incomplete and does not fail the change. */
@@ -246,7 +252,7 @@ public final class OntologyService {
         return allNamespaces.impact(
                 before,
                 after,
-                change.options().callersSince().orElse(CALLERS_SINCE_DEFAULT),
+                change.options(),
                 change.repository()::execute,
                 nowNanos + (change.deadlineNanos() - nowNanos) / 2);
     }
@@ -304,9 +310,8 @@ public final class OntologyService {
                         "the ontologies changed while the impact was computed; retry", Optional.of(DRAFTS_RETRY));
             }
         };
-        Supplier<CompletionStage<BroadcastResult>> write =
-                () -> change.ontologies().replicate(head, document, draft, admission, change.deadlineNanos());
-        return (change.isConditional() ? change.ontologies().exclusively(write, change.deadlineNanos()) : write.get())
+        return change.ontologies()
+                .replicate(head, document, draft, admission, change.deadlineNanos())
                 .thenApply(result -> {
                     change.details().put("version", Long.toString(head.version()));
                     AuditEntry.addNodes(change.details(), result);
@@ -405,16 +410,15 @@ public final class OntologyService {
                     return withVersion(
                             ontologies.repository(),
                             iri,
-                            version -> remove(
-                                            new Change(
-                                                    ontologies,
-                                                    iri,
-                                                    version,
-                                                    ChangeOptions.APPLY,
-                                                    condition,
-                                                    details,
-                                                    deadlineNanos),
-                                            active)
+                            version -> new Change(
+                                            ontologies,
+                                            iri,
+                                            version,
+                                            ChangeOptions.APPLY,
+                                            condition,
+                                            details,
+                                            deadlineNanos)
+                                    .inTurn(change -> remove(change, active))
                                     .thenAccept(warnings -> {}));
                 });
         return guard.audited("removeOntology", details, context, done);
@@ -433,9 +437,8 @@ public final class OntologyService {
                             ontologies.repository(),
                             iri,
                             gateway,
-                            version -> reviewAndRemove(
-                                    new Change(ontologies, iri, version, options, condition, details, deadlineNanos),
-                                    gateway.allNamespaces()));
+                            version -> new Change(ontologies, iri, version, options, condition, details, deadlineNanos)
+                                    .inTurn(change -> reviewAndRemove(change, gateway.allNamespaces())));
                 });
         return audited("removeOntology", options, details, context, done);
     }

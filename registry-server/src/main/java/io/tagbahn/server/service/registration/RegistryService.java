@@ -4,6 +4,7 @@ package io.tagbahn.server.service.registration;
 import io.tagbahn.model.CallContext;
 import io.tagbahn.model.HeartbeatResult;
 import io.tagbahn.model.Instance;
+import io.tagbahn.model.InstanceChange;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InstanceStatus;
 import io.tagbahn.model.InvalidArgument;
@@ -294,6 +295,17 @@ public final class RegistryService {
                 permission,
                 (deadlineNanos, gateway) ->
                         gateway.writes().endOverrideOfPredecessor(request, endsWithLease, deadlineNanos));
+    }
+
+    /** Calls {@link #setStatus}, {@link #setWeight} or {@link #deregisterExisting}. */
+    public CompletionStage<Void> change(InstanceId id, InstanceChange.Action action, CallContext context) {
+        if (action instanceof InstanceChange.SetStatus override) {
+            return setStatus(id, override.status(), override.reason(), context);
+        }
+        if (action instanceof InstanceChange.SetWeight override) {
+            return setWeight(id, override.weight(), override.reason(), context);
+        }
+        return deregisterExisting(new LeaseRef(id, ((InstanceChange.Deregister) action).generation()), context);
     }
 
     /** Counts the overrides requested through this node. A cached snapshot is stale once this changes. */

@@ -1,0 +1,282 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.server.service.gateway;
+
+import io.tagbahn.model.CallerRow;
+import io.tagbahn.model.ChangeVerdict;
+import io.tagbahn.model.ChangeVerdict.Doubt;
+import io.tagbahn.model.ImportMetadata;
+import io.tagbahn.model.Instance;
+import io.tagbahn.model.InstanceChange;
+import io.tagbahn.model.InstanceId;
+import io.tagbahn.model.InstanceStatus;
+import io.tagbahn.model.Namespace;
+import io.tagbahn.model.Scope;
+import io.tagbahn.model.StoreKeys;
+import io.tagbahn.semantics.Closure;
+import io.tagbahn.server.access.Permissions;
+import io.tagbahn.server.access.Principal;
+import io.tagbahn.server.callers.Asker;
+import io.tagbahn.server.callers.ClusterLookups;
+import io.tagbahn.server.callers.Question;
+import io.tagbahn.server.callers.QuestionText;
+import io.tagbahn.server.callers.RecordedLookup;
+import io.tagbahn.server.callers.Replay.Group;
+import io.tagbahn.server.callers.Replay.Standing;
+import io.tagbahn.server.impact.SafetyRule;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Applies the {@link SafetyRule} to instances that stop getting calls. It asks every caller's question before and after the change. What leaves
+ * counts in any status, and what remains counts only if it is available and confirmed.
+ */
+final class Withdrawal {
+    /** The most callers, and the most doubts about readers, in a verdict. */
+    private static final int LISTED_MAX = 100;
+
+    private static final String HIDDEN = "(hidden)";
+    private static final Set<Standing> WITH_LEAVING = Set.of(Standing.AVAILABLE, Standing.LEAVING);
+    private static final Set<Standing> REMAINING = Set.of(Standing.AVAILABLE);
+
+    /** @param reliesOn the store keys of the remaining instances without which the verdict may differ */
+    record Judgement(ChangeVerdict verdict, List<InstanceId> reliesOn) {}
+
+    private record Service(Namespace namespace, String name) {
+        static Service of(RegistrationView registration) {
+            return new Service(
+                    registration.instance().namespace(),
+                    registration.instance().serviceName().value());
+        }
+
+        static Service of(Group group) {
+            return new Service(group.namespace(), group.service());
+        }
+    }
+
+    /** Something that a caller can ask a service for: any instance, a tag or a named port. */
+    private record Offer(Service service, String kind, String name) {
+        static Stream<Offer> allOf(RegistrationView registration) {
+            Service service = Service.of(registration);
+            return Stream.of(
+                            Stream.of(new Offer(service, "instance", "")),
+                            registration.tags().stream().map(tag -> new Offer(service, "tag", tag)),
+                            registration.instance().namedPorts().keySet().stream()
+                                    .map(port -> new Offer(service, "port", port)))
+                    .flatMap(Function.identity());
+        }
+    }
+
+    private final RequestGuard guard;
+    private final Principal reader;
+    private final Closure closure;
+    private final SafetyRule rule;
+    private final InstanceChange.Action action;
+    private final Set<InstanceId> targets;
+    private final List<RegistrationView> leaving;
+    private final List<RecordedLookup> rows;
+    private final List<String> gaps;
+
+    Withdrawal(
+            RequestGuard guard,
+            Principal reader,
+            InstanceChange change,
+            List<RegistrationView> leaving,
+            ClusterLookups recorded) {
+        this.guard = guard;
+        this.reader = reader;
+        this.closure = guard.closure();
+        this.rule = new SafetyRule(change.options(), guard.callers()::isMonitor);
+        this.action = change.action();
+        this.targets = change.ids().stream()
+                .map(id -> StoreKeys.key(reader.namespace(), id))
+                .collect(Collectors.toSet());
+        this.leaving = leaving;
+        this.rows = recorded.lookups().stream().flatMap(Withdrawal::byEntry).toList();
+        this.gaps = recorded.incomplete();
+    }
+
+    /** A lookup of several names has a result for each, so one name does not stand in for another. */
+    private static Stream<RecordedLookup> byEntry(RecordedLookup row) {
+        if (!(row.question() instanceof Question.Entries exact)) {
+            return Stream.of(row);
+        }
+        return exact.entries().stream()
+                .map(entry -> new RecordedLookup(
+                        row.asker(),
+                        new Question.Entries(List.of(entry), exact.where()),
+                        row.network(),
+                        row.firstSeenMillis(),
+                        row.lastSeenMillis(),
+                        row.watching(),
+                        row.lastFound(),
+                        row.outcome()));
+    }
+
+    /** Returns the namespaces whose registrations the callers can find. */
+    Set<Namespace> namespaces() {
+        return new CallerReplay(guard, rows).namespaces();
+    }
+
+    /** @param registrations by store key */
+    Judgement judge(Map<InstanceId, RegistrationView> registrations, Runnable checkDeadline) {
+        Trial trial = new Trial();
+        registrations.forEach(trial::add);
+        for (RecordedLookup row : rows) {
+            checkDeadline.run();
+            trial.ask(row);
+        }
+        return trial.judgement();
+    }
+
+    /** The registrations before and after the change, and what the callers find in them. */
+    private final class Trial {
+        private final CallerReplay before = new CallerReplay(guard, rows);
+        private final CallerReplay after = new CallerReplay(guard, rows);
+        private final Map<InstanceId, Service> remaining = new HashMap<>();
+        private final Set<Offer> lost =
+                leaving.stream().flatMap(Offer::allOf).collect(Collectors.toCollection(HashSet::new));
+        private final Set<Service> reliedOn =
+                leaving.stream().map(Service::of).collect(Collectors.toCollection(HashSet::new));
+        private final Set<CallerRow> stranded = new TreeSet<>(Comparator.comparing(CallerRow::caller)
+                .thenComparing(CallerRow::query)
+                .thenComparing(CallerRow::api)
+                .thenComparing(CallerRow::namespace));
+        private final Map<String, Doubt> readers = new TreeMap<>();
+
+        void add(InstanceId key, RegistrationView registration) {
+            Instance instance = registration.instance();
+            boolean isReturned = registration.status() == InstanceStatus.UP && !ImportMetadata.isUnconfirmed(instance);
+            Standing standing = isReturned ? Standing.AVAILABLE : Standing.UNAVAILABLE;
+            boolean isTarget = targets.contains(key);
+            if (isTarget && action.withdraws(instance.weight())) {
+                before.add(registration.asIfAvailable(), Standing.LEAVING);
+                // Weight 0 still keeps a lookup from its fallback, and a drained service still hides the concept of its
+                // name.
+                if (!(action instanceof InstanceChange.Deregister)) {
+                    after.add(
+                            registration.withWeight(0),
+                            action instanceof InstanceChange.SetWeight ? standing : Standing.UNAVAILABLE);
+                }
+                return;
+            }
+            before.add(registration, standing);
+            int weight = isTarget ? instance.weight() : registration.weight();
+            boolean counts = isReturned && weight > 0 && isConfirmed(key, registration);
+            after.add(registration.withWeight(counts ? weight : 0), standing);
+            if (counts) {
+                remaining.put(key, Service.of(registration));
+                Offer.allOf(registration).forEach(lost::remove);
+            }
+        }
+
+        void ask(RecordedLookup row) {
+            List<Group> used = before.called(row, WITH_LEAVING).stream()
+                    .filter(group -> group.standing() == Standing.LEAVING)
+                    .toList();
+            Asker asker = before.asker(row);
+            String name = shownName(asker);
+            if (used.isEmpty() || !rule.protects(asker) || rule.ignores(name)) {
+                return;
+            }
+            if (row.question() instanceof Question.Everything) {
+                doubt(name, "reads the whole registry", used);
+                return;
+            }
+            List<Group> kept = after.called(row, REMAINING);
+            if (kept.isEmpty()) {
+                stranded.add(shown(row, name, used));
+                return;
+            }
+            reliedOn.add(Service.of(kept.get(0)));
+            if (row.question().hasUnrecordedFilter()) {
+                doubt(name, "has a filter that was not recorded", used);
+            }
+        }
+
+        private void doubt(String name, String cause, List<Group> used) {
+            Set<Service> services = used.stream().map(Service::of).collect(Collectors.toSet());
+            lost.stream()
+                    .filter(offer -> services.contains(offer.service()))
+                    .min(Comparator.comparing(Offer::kind))
+                    .ifPresent(offer -> readers.put(
+                            name,
+                            new Doubt(
+                                    "The caller " + name + " " + cause + ", and may need " + describe(offer) + ".",
+                                    Optional.of(name))));
+        }
+
+        Judgement judgement() {
+            List<Doubt> doubts = Stream.concat(
+                            readers.values().stream().limit(LISTED_MAX),
+                            rule.doubts(gaps, !lost.isEmpty()).stream().map(gap -> new Doubt(gap, Optional.empty())))
+                    .toList();
+            int omitted = Math.max(0, stranded.size() - LISTED_MAX) + Math.max(0, readers.size() - LISTED_MAX);
+            return new Judgement(
+                    new ChangeVerdict(stranded.stream().limit(LISTED_MAX).toList(), doubts, omitted, List.of()),
+                    remaining.keySet().stream()
+                            .filter(key -> reliedOn.contains(remaining.get(key)))
+                            .toList());
+        }
+    }
+
+    /** A lease that is overdue, or that only a checkpoint vouches for, may belong to a process that has gone. */
+    private boolean isConfirmed(InstanceId key, RegistrationView registration) {
+        return registration.persistent()
+                || (!registration.remaining().isZero()
+                        && !guard.data().cluster().isRestored(key));
+    }
+
+    // ------------------------------------------------------------ what the reader sees
+
+    private String describe(Offer offer) {
+        String last = "the last instance of " + offer.service().name();
+        if (offer.name().isEmpty()) {
+            return last;
+        }
+        return last
+                + (reader.isUnlimited(Scope.READ)
+                        ? " with the " + offer.kind() + " " + offer.name()
+                        : " with one of its " + offer.kind() + "s");
+    }
+
+    private String shownName(Asker asker) {
+        Principal there = reader.in(asker.namespace());
+        boolean isShown = there.has(Scope.READ)
+                && (!asker.isInferred()
+                        || Permissions.mayReadOn(there, asker.name(), closure).test(asker.name()));
+        return isShown ? asker.label() : HIDDEN;
+    }
+
+    private CallerRow shown(RecordedLookup row, String name, List<Group> used) {
+        Principal there = reader.in(row.asker().namespace());
+        List<String> services =
+                used.stream().map(Group::service).distinct().sorted().toList();
+        Predicate<String> showsTerm = term -> there.isUnlimited(Scope.READ)
+                || services.stream().anyMatch(term::equalsIgnoreCase)
+                || !closure.concepts().candidates(term).isEmpty();
+        int listed = Math.min(services.size(), CallerRow.SERVICES_MAX);
+        return new CallerRow(
+                name,
+                there.has(Scope.READ) ? there.namespace() : reader.namespace(),
+                row.asker().api().toString(),
+                new QuestionText(closure.concepts(), showsTerm).of(row.question()),
+                services.subList(0, listed),
+                List.of(),
+                services.size() - listed,
+                row.lastSeenMillis(),
+                row.watching(),
+                false,
+                false);
+    }
+}
