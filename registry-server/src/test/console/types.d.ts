@@ -37,6 +37,7 @@ type CallerRow = {
   caller: string; namespace: string; interface: string; query: string; services: string[]; unavailableServices: string[];
   lastSeenMillis: number; watching: boolean; unmet: boolean; interactive: boolean; monitor?: boolean;
 };
+type Verdict = { strandedCallers: CallerRow[]; doubts: { summary: string }[] };
 type Callers = { knownSinceMillis: number; incomplete: string[]; total: number; callers: CallerRow[] };
 
 type Change = { breaking: boolean; namespace?: string; summary: string; remedy?: string };

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Who looks up a service or a concept, and who would be left with no instance by a change.
 
-import { Problem, get, namespace, poll } from './api.js';
+import { Problem, call, get, namespace, poll } from './api.js';
 import { count, duration, h, pill, put, said } from './dom.js';
 import { SortableTable, paged } from './table.js';
 import { Trouble, link } from './ui.js';
@@ -9,9 +9,6 @@ import { Trouble, link } from './ui.js';
 const POLL_MILLIS = 10_000;
 const ROWS_MAX = 1_000;
 const NAMES_SHOWN_MAX = 10;
-
-/** How far back a lookup counts for a warning, as on the command line. */
-const WARNING_WINDOW_MILLIS = 86_400_000;
 
 /**
  * Returns a caller's name, with its namespace if it comes here through a fallback.
@@ -68,47 +65,54 @@ export function calledBy(subject, signal) {
 }
 
 /**
- * Returns the callers that would find nothing without an instance, and the reasons why some may be missing.
- * @param {string} id
+ * Returns the registry's verdict on a change, in words.
+ * @param {Promise<Verdict>} dryRun
  */
-async function stranded(id) {
+async function objections(dryRun) {
   try {
-    /** @type {Callers} */
-    const found = await get('/v1/callers', { without: id, sinceMillis: Date.now() - WARNING_WINDOW_MILLIS });
-    const callers = found.callers.filter(each => !each.interactive).map(each => `${callerName(each)} asks for ${each.query}`);
-    return { callers: [...new Set(callers)], incomplete: found.incomplete };
+    const { strandedCallers, doubts } = await dryRun;
+    const callers = strandedCallers.map(each => `${callerName(each)} asks for ${each.query}`);
+    return { callers: [...new Set(callers)], doubts: doubts.map(each => each.summary) };
   } catch (error) {
     if (!(error instanceof Problem)) {
       throw error;
     }
-    return { callers: [], incomplete: [error.message] };
+    return { callers: [], doubts: [error.message] };
   }
 }
 
 /**
- * The warning in a dialog that takes an instance out of lookups. `check` asks again, and stops the change if it would harm a
- * caller that the dialog has not shown yet.
- * @param {string} id
+ * The warning in a dialog that stops calls to an instance. `send` makes the change only if it is safe, or if the dialog has
+ * already shown why it is not.
+ * @param {string} method
+ * @param {string} path
+ * @param {import('./api.js').Options} [request]
  */
-export function harmWarning(id) {
+export function harmWarning(method, path, request = {}) {
   const element = h('div', { role: 'status' });
   /** @type {Set<string>} */
   const shown = new Set();
+  let hasShownDoubts = false;
   const refresh = async () => {
-    const { callers, incomplete } = await stranded(id);
+    const { callers, doubts } = await objections(call(method, path, { ...request, query: { ...request.query, dryRun: true } }));
     callers.forEach(each => shown.add(each));
+    hasShownDoubts ||= doubts.length > 0;
     put(element, callers.length > 0 && h('div', { class: 'problems' }, h('strong', null, 'These callers would be left with no instance:'),
       h('ul', null, callers.slice(0, NAMES_SHOWN_MAX).map(each => h('li', null, said(each))),
         callers.length > NAMES_SHOWN_MAX && h('li', null, `and ${count(callers.length - NAMES_SHOWN_MAX)} more`))),
-    incomplete.length > 0 && h('p', { class: 'warnings' }, 'Not all callers are known: ', said(incomplete.join('; '))));
-    return callers;
+    doubts.length > 0 && h('p', { class: 'warnings' }, 'Not all callers are known: ', said(doubts.join(' '))));
+    return { callers, doubts };
   };
   void refresh();
-  const check = async () => {
+  /** @param {unknown} [json] */
+  const send = async json => {
     const seen = new Set(shown);
-    if ((await refresh()).some(each => !seen.has(each))) {
+    const hasSeenDoubts = hasShownDoubts;
+    const { callers, doubts } = await refresh();
+    if (callers.some(each => !seen.has(each)) || (doubts.length > 0 && !hasSeenDoubts)) {
       throw new Problem(409, { title: 'Nothing was changed', detail: 'Read the warning, and confirm again to go ahead.' });
     }
+    await call(method, path, { json, query: { ...request.query, ifSafe: callers.length + doubts.length === 0 } });
   };
-  return { element, check };
+  return { element, send };
 }

@@ -149,7 +149,7 @@ function statusForm(id, changed) {
 export function override(id, status, changed) {
   const reason = input('', { id: 'reason', maxlength: 200 });
   const { verb, effect } = OVERRIDES[status];
-  const warning = status === 'up' ? null : harmWarning(id);
+  const warning = status === 'up' ? null : harmWarning('PUT', path(id, '/status'), { json: { status } });
   confirm({
     title: verb + '?',
     text: [said(id), ': ' + effect],
@@ -157,8 +157,8 @@ export function override(id, status, changed) {
     button: verb,
     danger: status !== 'up',
     act: async () => {
-      await warning?.check();
-      await call('PUT', path(id, '/status'), { json: { status, reason: reason.value.trim() || undefined } });
+      const json = { status, reason: reason.value.trim() || undefined };
+      await (warning ? warning.send(json) : call('PUT', path(id, '/status'), { json }));
       await changed();
       return status === 'up' ? `Cleared the override of ${id}.` : `${id} is ${status.replaceAll('-', ' ')}.`;
     },

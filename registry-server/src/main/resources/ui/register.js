@@ -74,7 +74,7 @@ function openDialog(initialService, signal, changed) {
  * @param {() => void} changed
  */
 export function deregister({ id, generation, persistent }, changed) {
-  const warning = harmWarning(id);
+  const warning = harmWarning('DELETE', '/v1/instances/-', { query: { id, generation } });
   confirm({
     title: 'Deregister the instance?',
     text: [said(id), ' will be removed.', persistent ? '' : ' If its process is still running, it may register again; drain it to keep it out of lookups.'],
@@ -82,8 +82,7 @@ export function deregister({ id, generation, persistent }, changed) {
     button: 'Deregister',
     danger: true,
     act: async () => {
-      await warning.check();
-      await call('DELETE', '/v1/instances/-', { query: { id, generation } });
+      await warning.send();
       changed();
       return `Deregistered ${id}.`;
     },

@@ -56,7 +56,7 @@ function setWeight({ id, weight }, path, changed) {
   /** @type {ReturnType<typeof harmWarning> | null} */
   let warning = null;
   wanted.addEventListener('input', () => {
-    warning = wanted.valueAsNumber === 0 ? harmWarning(id) : null;
+    warning = wanted.valueAsNumber === 0 ? harmWarning('PUT', path, { json: { weight: 0 } }) : null;
     put(harm, warning?.element);
   });
   confirm({
@@ -66,8 +66,7 @@ function setWeight({ id, weight }, path, changed) {
     button: 'Set weight',
     act: async () => {
       const json = { weight: wanted.valueAsNumber, reason: reason.value.trim() || undefined };
-      await warning?.check();
-      await call('PUT', path, { json });
+      await (warning ? warning.send(json) : call('PUT', path, { json }));
       await changed();
       return `${id} has weight ${json.weight}.`;
     },
@@ -80,15 +79,14 @@ function setWeight({ id, weight }, path, changed) {
  * @param {() => Promise<void>} changed
  */
 function clearWeight({ id, weightOverride }, path, changed) {
-  const warning = weightOverride?.ownWeight === 0 ? harmWarning(id) : null;
+  const warning = weightOverride?.ownWeight === 0 ? harmWarning('DELETE', path) : null;
   confirm({
     title: 'Clear weight?',
     text: [said(id), `: The instance's own weight of ${weightOverride?.ownWeight} applies again.`],
     fields: warning ? [warning.element] : [],
     button: 'Clear weight',
     act: async () => {
-      await warning?.check();
-      await call('DELETE', path);
+      await (warning ? warning.send() : call('DELETE', path));
       await changed();
       return `${id} has its own weight.`;
     },
