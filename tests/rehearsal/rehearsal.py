@@ -19,14 +19,14 @@ from callers import CALLERS
 from report import LEGEND
 from stage import EVENTS, Plan
 
-PROCEDURES = ["canary", "move-concept", "migration"]
+PROCEDURES = ["canary", "move-concept", "migration", "retire"]
 # On one node, a rolling restart is a whole restart, and a power cut is a crash. That leaves time for the procedures.
 STAGES = {
     "single": [event for event in EVENTS if event not in ("rolling-restart", "power-cut")],
     "cluster": [event for event in EVENTS if event not in PROCEDURES],
     "controls": [],
 }
-LONG_EVENTS = ["upgrade", "canary", "migration"]
+LONG_EVENTS = ["upgrade", "canary", "migration", "retire"]
 
 
 def launcher(text: str) -> Path:

@@ -13,6 +13,7 @@ import events
 import machine
 import procedures
 import report
+import retirement
 from callers import CALLERS
 from registry import HOSTS, Registry
 from shop import Shop
@@ -27,6 +28,7 @@ EVENTS: dict[str, Callable[[Shop], None]] = {
     "canary": procedures.canary,
     "move-concept": procedures.move_concept,
     "migration": procedures.migration,
+    "retire": retirement.retire,
     "upload": events.upload,
 }
 
