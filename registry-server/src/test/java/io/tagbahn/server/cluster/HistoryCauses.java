@@ -43,6 +43,16 @@ final class HistoryCauses {
         add(history.cause(Effect.INCOMPLETE_LISTINGS), Duration.ZERO);
     }
 
+    /** A failure can keep a leaving node from handing over its data in time. It then stops anyway, which is another failure. */
+    void leaves(SimulatedCluster.SimulatedNode node) {
+        startsOrStops(node.id);
+        cluster.at(node.cluster.context().config().handover(), () -> {
+            if (node.isRunning() && !failed.isEmpty()) {
+                fails(node.id, Duration.ZERO);
+            }
+        });
+    }
+
     /** A node crashes, or is silent for a time. Lookups by name stay complete as long as one of their owners is left. */
     void fails(String node, Duration silence) {
         add(history.unavailable(node), silence);

@@ -174,7 +174,7 @@ final class HistoryScenario {
             kill(node);
         } else {
             history.event("stop " + node.id);
-            causes.startsOrStops(node.id);
+            causes.leaves(node);
             cluster.leave(node.id);
             expected--;
             cluster.runUntil(() -> !node.isRunning(), RECOVERY_MAX);
@@ -270,7 +270,7 @@ final class HistoryScenario {
                 && node.cluster.isReady()
                 && leaving.add(node)) {
             history.event("leave " + node.id);
-            causes.startsOrStops(node.id);
+            causes.leaves(node);
             cluster.leave(node.id);
             expected--;
         }
