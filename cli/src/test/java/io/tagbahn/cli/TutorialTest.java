@@ -144,7 +144,7 @@ final class TutorialTest {
                 await().until(() -> copy.discover("mail").matches().size() == 1);
                 Outcome removal = TestingRun.at(node, "deregister", "--id", "smtp-1");
                 assertThat(removal.exitCode()).as(removal.err()).isZero();
-                assertThat(removal.err()).contains("will be left with no instance", "asks for smtp");
+                assertThat(removal.err()).contains("will be left with no instance", "asks for mail");
                 await().until(() -> copy.discover("mail").matches().isEmpty());
             } finally {
                 client.ontologies().remove(iri);
