@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Shows, without Tagbahn, that the losses which the report excuses come from the callers' own design."""
+"""Shows, without Tagbahn, which requests the callers lose by their own design."""
 
 import socket
 import struct
@@ -7,11 +7,15 @@ import threading
 import time
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 
-from callers import CALLERS, Needs
+import machine
+from callers import CALLERS, Caller, Needs, by_path, example, haproxy
 from registry import Registry
 
 NOERROR, SERVFAIL = 0, 2
-TYPE_A = b"\0\1"
+TYPE_A, TYPE_SRV = 1, 33
+QUESTION_NAME = b"\xc0\x0c"
+SRV_TARGET = b"\4stub\7tagbahn\0"
+RECORD_DATA = {TYPE_A: socket.inet_aton("127.0.0.1"), TYPE_SRV: struct.pack("!3H", 0, 100, 8080) + SRV_TARGET}
 REQUESTS = 6
 
 
@@ -34,10 +38,17 @@ class NameServer:
         while True:
             query, client = self._socket.recvfrom(512)
             question = query[12 : query.index(0, 12) + 5]
-            answers = int(self.code == NOERROR and question[-4:-2] == TYPE_A)
-            header = query[:2] + struct.pack("!5H", 0x8580 | self.code, 1, answers, 0, 0)
-            record = struct.pack("!3HIH4B", 0xC00C, 1, 1, 1, 4, 127, 0, 0, 1)
-            self._socket.sendto(header + question + record * answers, client)
+            record_type = int.from_bytes(question[-4:-2])
+            found = self.code == NOERROR and record_type in RECORD_DATA
+            answers = [_record(QUESTION_NAME, record_type)] if found else []
+            additional = [_record(SRV_TARGET, TYPE_A)] if found and record_type == TYPE_SRV else []
+            header = query[:2] + struct.pack("!5H", 0x8580 | self.code, 1, len(answers), 0, len(additional))
+            self._socket.sendto(b"".join([header, question, *answers, *additional]), client)
+
+
+def _record(name: bytes, record_type: int) -> bytes:
+    data = RECORD_DATA[record_type]
+    return name + struct.pack("!2HIH", record_type, 1, 1, len(data)) + data
 
 
 def run(registry: Registry) -> tuple[str, bool]:
@@ -48,6 +59,8 @@ def run(registry: Registry) -> tuple[str, bool]:
     for caller in callers:
         caller.start(registry)
         caller.await_target("cards")
+    with_hold = _start_haproxy("with-hold", 7201, registry, {})
+    without_hold = _start_haproxy("without-hold", 7202, registry, {"hold other .*": ""})
 
     lines, passed = [f"controls: failures in {REQUESTS} requests, with stub name servers in place of the nodes"], True
     for failing in 0, 1, len(servers):
@@ -64,4 +77,19 @@ def run(registry: Registry) -> tuple[str, bool]:
             if caller.needs.is_met(len(servers) - failing, len(servers)) == bool(lost[caller.name]):
                 lines.append(f"FAILED: that contradicts {caller.needs} of {caller.name}")
                 passed = False
+
+    machine.wait_until("HAProxy without 'hold other' drops its servers", lambda: not without_hold.reaches("payment"))
+    if machine.holds_within(10, lambda: not with_hold.reaches("payment")):
+        lines.append("FAILED: HAProxy dropped its servers despite 'hold other'")
+        passed = False
+    else:
+        lines.append("Lasting SERVFAIL: HAProxy kept its servers only with 'hold other'")
     return "\n".join([*lines, ""]), passed
+
+
+def _start_haproxy(name: str, port: int, registry: Registry, changes: dict[str, str]) -> Caller:
+    over_udp = f"nameserver stub {registry.nodes[-1].host}:53"
+    haproxy(name, example("haproxy.cfg", {"nameserver node1 .*": over_udp, ":8080": f":{port}", **changes}))
+    caller = Caller(name, by_path(port))
+    caller.await_target("payment")
+    return caller
