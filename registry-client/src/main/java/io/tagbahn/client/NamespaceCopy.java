@@ -45,7 +45,9 @@ final class NamespaceCopy implements CatalogMirror.Listener {
         this.thread = thread;
         this.listener = listener;
         this.entries = new CatalogMirror(
-                runtime.polling(), runtime.config().inference().entriesMax(), this);
+                runtime.withReporting(ClientRuntime.Reporting.NEVER).polling(),
+                runtime.config().inference().entriesMax(),
+                this);
         this.hosts = new HostWatches(runtime.withoutFallback(), thread, listener);
         this.notifyingAll = new CoalescingTask(thread, runtime.timer(), this::notifyQueries);
         this.index = TagIndex.empty(Closure.empty()).withNames(entries::contains);

@@ -29,7 +29,7 @@ final class QueryReports {
         this.ontologies = ontologies;
     }
 
-    /** Returns the view that reads tags and hosts. Its reads stay in the record if the registry may infer other matches than the client. */
+    /** Returns the view that reads tags and hosts. Its reads of hosts are recorded if the registry may infer other matches than the client. */
     ClientRuntime reader() {
         return ontologies.infersLikeTheRegistry() ? runtime.withReporting(ClientRuntime.Reporting.NEVER) : runtime;
     }

@@ -24,6 +24,9 @@ final class TagListing {
     private record Listing(NamesPage page, long fetchedAtNanos) {}
 
     private final ClientRuntime runtime;
+    /** A recorded listing would make this client look as if it depended on every service. */
+    private final RegistryCalls unrecorded;
+
     private final InferenceConfig config;
     /** The newest listing, or a fetch in progress that queries may share. */
     private final AtomicReference<@Nullable CompletableFuture<Listing>> newest = new AtomicReference<>();
@@ -35,6 +38,8 @@ final class TagListing {
 
     TagListing(ClientRuntime runtime) {
         this.runtime = runtime.withoutFallback();
+        this.unrecorded =
+                this.runtime.withReporting(ClientRuntime.Reporting.NEVER).calls();
         this.config = runtime.config().inference();
     }
 
@@ -80,7 +85,7 @@ final class TagListing {
     }
 
     private CompletableFuture<Listing> fetch(QueryDeadline deadline) {
-        return EntryPages.fetch(runtime.calls(), Optional.empty(), config.entriesMax(), deadline)
+        return EntryPages.fetch(unrecorded, Optional.empty(), config.entriesMax(), deadline)
                 .thenApply(page -> new Listing(page, runtime.nanos().getAsLong()));
     }
 

@@ -126,8 +126,8 @@ class SemanticCopyTest {
 
         SemanticIndex.over(client(), Reasoning.rdfs()).discover("Work");
 
-        await().untilAsserted(
-                        () -> assertThat(callers()).extracting(CallerRow::query).contains("Work", NS + "Book"));
+        await().untilAsserted(() ->
+                assertThat(callers()).extracting(CallerRow::query).containsExactlyInAnyOrder("Work", NS + "Book"));
     }
 
     private List<CallerRow> callers() {
