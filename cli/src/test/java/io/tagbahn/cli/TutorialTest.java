@@ -140,6 +140,7 @@ final class TutorialTest {
             try {
                 await().ignoreExceptions()
                         .until(() -> copy.discover("mail").matches().isEmpty());
+                await().until(() -> TestingRun.at(node, "callers").out().contains("mail"));
                 run("register --once --name smtp --id smtp-1 --address 127.0.0.1:25");
                 await().until(() -> copy.discover("mail").matches().size() == 1);
                 Outcome removal = TestingRun.at(node, "deregister", "--id", "smtp-1");
