@@ -55,7 +55,8 @@ class DegradedResultsTest {
             assertThat(client.tagDiscover("cards").degradedReason()).isEqualTo(DegradedReason.EXPIRY_PAUSED);
             await().atMost(PATIENCE).until(() -> cards.hosts().size() == 1);
 
-            assertThat(TestingRun.at(node, "discover", "--name", "books").err()).contains("may include dead instances");
+            assertThat(TestingRun.at(node, "discover", "--name", "books").err())
+                    .contains("may include dead instances", "tagbahn_degraded");
             assertThat(TestingRun.at(node, "names").err()).contains("may include dead instances");
             assertThat(TestingRun.at(node, "discover", "--name", "books", "--json")
                             .json()

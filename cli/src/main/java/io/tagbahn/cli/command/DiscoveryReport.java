@@ -130,10 +130,15 @@ record DiscoveryReport(List<Found> matches, DegradedReason degradedReason, List<
 
     static void warnIfDegraded(Environment environment, DegradedReason reason) {
         if (reason == DegradedReason.INCOMPLETE) {
-            environment.printStatus("the result may be incomplete: some nodes did not respond or are not up to date");
+            environment.printStatus(
+                    "the result may be incomplete: the registry has just restarted, or some nodes did not respond"
+                            + " or are not up to date");
         } else if (reason == DegradedReason.EXPIRY_PAUSED) {
             environment.printStatus("the result may include dead instances: self-preservation has paused lease expiry,"
                     + " restored leases await a heartbeat, or an importer has lost contact with its source");
+        }
+        if (reason != DegradedReason.NONE) {
+            environment.printHint("the nodes' logs and the metric tagbahn_degraded name the cause, if it lasts");
         }
     }
 

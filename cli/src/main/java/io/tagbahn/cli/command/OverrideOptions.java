@@ -86,7 +86,8 @@ final class OverrideOptions {
     int run(@Nullable String idArgument, Change change, JsonObject result) {
         Optional<String> target = Subject.of(idArgument, "--id", id);
         if (target.isPresent() && service != null) {
-            throw new UsageError("--id cannot be combined with --service");
+            throw new UsageError(
+                    "--id cannot be combined with --service, and '" + target.get() + "' was read as an id");
         }
         if (service == null && !conditions.isEmpty()) {
             throw new UsageError("--where needs --service");
@@ -153,7 +154,7 @@ final class OverrideOptions {
 
     private void reportNone(RegistryClient client, ServiceName name) {
         if (conditions.isEmpty()) {
-            environment.printStatus("no instance of " + name.value() + " is registered");
+            environment.printStatus("no instance of " + name.value() + " is registered, or the token may not read it");
             OtherNamespaces.printHint(environment, client, name);
         } else {
             environment.printStatus("no instance of " + name.value() + " matches " + String.join(" and ", conditions));

@@ -34,7 +34,10 @@ public final class OwnersCommand implements Callable<Integer> {
     @Mixin
     private JsonOption json = new JsonOption();
 
-    @Parameters(paramLabel = "TAG", description = "Look up this IRI, statement or name.")
+    @Parameters(
+            paramLabel = "TAG",
+            description =
+                    "Look up this IRI, statement or name, as it is registered. The ontologies' prefixes do not apply.")
     private String tag = "";
 
     public OwnersCommand(Environment environment) {
