@@ -6,6 +6,7 @@ import io.tagbahn.server.cluster.view.MemberSettings;
 import io.tagbahn.server.edge.dns.DnsTerms;
 import io.tagbahn.server.node.config.AccessSettings;
 import io.tagbahn.server.node.config.AdmissionSettings;
+import io.tagbahn.server.node.config.CallerSettings;
 import io.tagbahn.server.node.config.ClusterSettings;
 import io.tagbahn.server.node.config.CompatSettings;
 import io.tagbahn.server.node.config.DnsSettings;
@@ -90,7 +91,8 @@ record AgreedSettings(int replicas, List<Value> others) {
                                 CompatSettings.CONSUL_DATACENTER,
                                 Optional.of(config.compat())
                                         .filter(CompatConfig::consul)
-                                        .map(CompatConfig::consulDatacenter))));
+                                        .map(CompatConfig::consulDatacenter)),
+                        always(CallerSettings.MONITORS, new TreeSet<>(config.monitors()))));
     }
 
     private static Value always(Setting<?> setting, Object value) {
