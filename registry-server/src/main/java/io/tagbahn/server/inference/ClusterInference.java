@@ -143,7 +143,7 @@ public final class ClusterInference {
         RecordCheck records = recordCheck(closure, visibility, deadlineNanos);
         QueryLookup lookup = new QueryLookup(plan, engine, reads, records, deadlineNanos);
         if (isBehind) {
-            lookup.markBehind();
+            lookup.markBehind(ontologies.unreadableAdvice().orElse(SemanticLookup.MIXED));
         }
         return lookup.find().thenCompose(result -> {
             if (result.isPresent()) {

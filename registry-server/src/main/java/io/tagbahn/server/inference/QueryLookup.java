@@ -87,8 +87,8 @@ final class QueryLookup {
     }
 
     /** Marks the result, because this node may lack a change to the ontologies that gives any term more matches. */
-    void markBehind() {
-        reads.markBehind();
+    void markBehind(String cause) {
+        reads.markBehind(cause);
     }
 
     /** Returns the result, or empty if the ontologies changed meanwhile. */
@@ -254,7 +254,6 @@ final class QueryLookup {
     // ------------------------------------------------------------ the result
 
     private QueryLookupResult result(List<QueryJoin.Row> rows) {
-
         if (exclusionReads.degradedReason() == DegradedReason.INCOMPLETE && !records.isRecovering()) {
             throw exclusionReads.incomplete("cannot tell which instances the not terms exclude");
         }

@@ -148,9 +148,9 @@ public final class TermReads {
         degradedReason = DegradedReason.INCOMPLETE;
     }
 
-    synchronized void markBehind() {
+    synchronized void markBehind(String cause) {
         markIncomplete();
-        diagnostics.add(SemanticLookup.MIXED);
+        diagnostics.add(cause);
     }
 
     /** Returns the error for a result that cannot be given, because these reads are incomplete. */

@@ -175,13 +175,18 @@ public final class OntologyReplicator implements OntologyPeer {
     /** @throws NotReady unless this node {@linkplain #isCaughtUp has caught up} */
     public void checkCaughtUp() {
         checkAcceptsChanges();
+        unreadableAdvice().ifPresent(advice -> {
+            throw new NotReady(advice, Optional.empty());
+        });
+    }
+
+    /** Names the stored documents that this node could not load, if there are any, and says how to repair them. */
+    public Optional<String> unreadableAdvice() {
         List<String> unreadable = repository.unreadable();
-        if (!unreadable.isEmpty()) {
-            throw new NotReady(
-                    "this node could not load the stored ontology " + String.join(", nor ", unreadable)
-                            + "; upload it again, or remove it",
-                    Optional.empty());
-        }
+        return unreadable.isEmpty()
+                ? Optional.empty()
+                : Optional.of("this node could not load the stored ontology " + String.join(", nor ", unreadable)
+                        + "; upload it again, or remove it");
     }
 
     /** Like {@link #checkCaughtUp}, but an unreadable document does not prevent the upload or removal that repairs it. */
