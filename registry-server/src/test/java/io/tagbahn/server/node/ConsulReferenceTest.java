@@ -24,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.xbill.DNS.Rcode;
+import org.xbill.DNS.TXTRecord;
 import org.xbill.DNS.Type;
 
 /**
@@ -311,16 +312,23 @@ final class ConsulReferenceTest {
     void resolves(String name, String type, String expected) {
         TestingDns.Answer answer = dns.udp(name + ".consul.", Type.value(type));
         String records = answer.answers().stream()
-                .map(each -> each.rdataToString())
+                .map(ConsulReferenceTest::text)
                 .sorted()
                 .collect(Collectors.joining(", "));
         assertThat(answer.code() == Rcode.NOERROR ? records : Rcode.string(answer.code()))
                 .isEqualTo(expected);
     }
 
+    /** Quotes every string of a TXT record, which dnsjava does only where it must. */
+    private static String text(org.xbill.DNS.Record record) {
+        return record instanceof TXTRecord strings
+                ? '"' + String.join("\" \"", strings.getStrings()) + '"'
+                : record.rdataToString();
+    }
+
     @Test
     void splitsLongTextRecords() {
-        assertThat(dns.udp("db.node.consul.", Type.TXT).answers().stream().map(each -> each.rdataToString()))
+        assertThat(dns.udp("db.node.consul.", Type.TXT).answers().stream().map(ConsulReferenceTest::text))
                 .containsExactlyInAnyOrder("\"only this\"", "\"long=" + "x".repeat(250) + "\" \"x\"");
     }
 
