@@ -63,7 +63,8 @@ class LostServicesRestartTest {
 
     @Test
     void singleNodeRemembersThem() {
-        try (TestingCluster cluster = new TestingCluster(folder, 3, Map.of())) {
+        // The checkpoint may still have the leases, which then wait two default leases for a heartbeat.
+        try (TestingCluster cluster = new TestingCluster(folder, 3, Map.of("lease.default", "1s"))) {
             cluster.startAndSettle("n1");
             loseTwoServicesAndRetireOne(cluster);
 
