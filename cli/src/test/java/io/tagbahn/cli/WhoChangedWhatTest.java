@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.within;
 import static org.awaitility.Awaitility.await;
 
 import com.google.gson.JsonObject;
+import io.tagbahn.client.RegistryClient;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -112,6 +113,9 @@ final class WhoChangedWhatTest {
     void theAuditLogHasTheVersionAndTheImpactOfAnUpload() throws IOException {
         shop.put("shop", "payment: {services: [cards]}\n");
         shop.succeed("register --persistent --name cards --id cards-1 --address 127.0.0.1:9001");
+        try (RegistryClient caller = shop.client(shop.root(), Duration.ofMinutes(1))) {
+            caller.semanticDiscover("payment");
+        }
         shop.put("shop", "payment: {}\n");
         long version = json(shop.node(), "ontology get shop")
                 .getAsJsonObject("info")
@@ -120,7 +124,7 @@ final class WhoChangedWhatTest {
 
         await().untilAsserted(() -> assertThat(Files.readAllLines(folder.resolve("node/audit.log")))
                 .anySatisfy(line -> assertThat(line)
-                        .contains("\"version\":\"" + version + "\"", "\"impact\":\"1 breaking, 0 safe", "cards")));
+                        .contains("\"version\":\"" + version + "\"", "\"impact\":\"2 breaking, 0 safe", "cards")));
     }
 
     @Test

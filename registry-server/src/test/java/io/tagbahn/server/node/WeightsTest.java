@@ -149,7 +149,7 @@ final class WeightsTest {
             assertThat(answer.status()).as(body).isEqualTo(400);
             assertThat(answer.response().body()).contains("weight");
         }
-        assertThat(web.put(weightOf("books-1") + "?dryRun=true", "{'weight':0}").status())
+        assertThat(web.put(weightOf("books-1") + "?dry=true", "{'weight':0}").status())
                 .isEqualTo(400);
         assertThat(web.put(weightOf("unknown"), "{'weight':5}").status()).isEqualTo(404);
         assertThat(web.get("/v1/instances/books-1").json().has("weightOverride"))
