@@ -4,7 +4,11 @@ import io.tagbahn.client.RegistryClient;
 import io.tagbahn.client.SemanticCopy;
 import io.tagbahn.client.calls.CallTarget;
 import io.tagbahn.client.calls.InstanceWatch;
+import io.tagbahn.semantics.MatchQuery;
 import java.io.IOException;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 
 /** Two services of the shop on the Java client. Neither gives its client a name. */
 public final class Services {
@@ -19,7 +23,11 @@ public final class Services {
             checkout.discover("accounts");
             try (InstanceWatch payments = InstanceWatch.of(checkout, CallTarget.concept("payment"), found -> {});
                     SemanticCopy copy = SemanticCopy.of(mail)) {
+                ScheduledExecutorService lookups = Executors.newSingleThreadScheduledExecutor();
+                lookups.scheduleWithFixedDelay(
+                        () -> copy.discoverAsync(MatchQuery.parse("payment")), 0, 1, TimeUnit.SECONDS);
                 System.in.read();
+                lookups.shutdown();
             }
         }
     }

@@ -20,7 +20,7 @@ DEPENDENCIES = {
     ("storefront", "thrift", ("catalog",)),
     ("checkout", "thrift", PAYMENT),
     ("checkout", "thrift", ("accounts",)),
-    ("mail", "thrift", "*"),
+    ("mail", "thrift", PAYMENT),
     ("catalog", "thrift", ("accounts",)),
     ("catalog", "thrift", ("express", "parcels")),
     ("cards", "dns", ("accounts",)),
