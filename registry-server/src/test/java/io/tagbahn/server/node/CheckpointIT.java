@@ -98,8 +98,7 @@ class CheckpointIT {
                 for (Answer answer : List.of(
                         overThrift(caller, service),
                         overHttp(node.web(), service),
-                        overDns(dns, service + ".service.tagbahn."),
-                        overConsul(node.web(), service))) {
+                        overDns(dns, service + ".service.tagbahn."))) {
                     assertThat(answer.marked())
                             .as("%s of %s is marked", answer.via(), service)
                             .isEqualTo(crashed);
@@ -107,6 +106,12 @@ class CheckpointIT {
                     if (!answer.marked()) {
                         assertThat(answer.ports()).as(answer.via()).hasSameSizeAs(expected);
                     }
+                }
+                // Consul's API has no field for the mark.
+                List<Integer> listed = overConsul(node.web(), service);
+                assertThat(listed).containsAll(expected);
+                if (!crashed) {
+                    assertThat(listed).hasSameSizeAs(expected);
                 }
                 // The records of this domain are never cached.
                 assertThat(overDns(dns, service + ".service.consul.").ports()).containsAll(expected);
@@ -132,13 +137,11 @@ class CheckpointIT {
     }
 
     /** Consul's API refuses reads until the node has listed its records. */
-    private static Answer overConsul(TestingWeb web, String service) {
+    private static List<Integer> overConsul(TestingWeb web, String service) {
         TestingWeb.Answer answer = await().pollDelay(Duration.ZERO)
                 .until(() -> web.get("/v1/health/service/" + service), each -> each.status() != 503);
-        return new Answer(
-                "Consul",
-                ports(answer.json().findValues("Port")),
-                answer.header("x-consul-knownleader").equals("false"));
+        assertThat(answer.header("x-consul-knownleader")).isEqualTo("true");
+        return ports(answer.json().findValues("Port"));
     }
 
     private static Answer overDns(TestingDns dns, String name) {
