@@ -343,6 +343,7 @@ test('everything can be done with the keys alone', async () => {
   await page.getByRole('dialog', { name: 'Drain?' }).waitFor({ state: 'detached' });
   assert.equal(await page.evaluate(() => document.activeElement.textContent), 'Drain…', 'the focus comes back');
   await page.keyboard.press('Enter');
+  await page.getByRole('button', { name: 'Drain', exact: true, disabled: false }).waitFor();
   await focus(/^Drain$/);
   await page.keyboard.press('Enter');
   await page.getByRole('dialog', { name: 'Drain?' }).waitFor({ state: 'detached' });

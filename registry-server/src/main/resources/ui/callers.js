@@ -10,6 +10,9 @@ const POLL_MILLIS = 10_000;
 const ROWS_MAX = 1_000;
 const NAMES_SHOWN_MAX = 10;
 
+/** A slow check must not keep an operator from confirming for longer than this. */
+const HOLD_MILLIS_MAX = 5_000;
+
 /**
  * Returns a caller's name, with its namespace if it comes here through a fallback.
  * @param {CallerRow} row
@@ -82,6 +85,22 @@ async function objections(dryRun) {
 }
 
 /**
+ * Disables the main button of a warning's dialog while the warning loads. An earlier confirmation would have to be repeated.
+ * @param {HTMLElement} warning
+ * @param {Promise<unknown>} loaded
+ */
+async function holdConfirmation(warning, loaded) {
+  await Promise.resolve(); // the caller first puts the warning into its dialog
+  const button = warning.closest('form')?.querySelector('button.main');
+  button?.setAttribute('disabled', '');
+  try {
+    await Promise.race([loaded, new Promise(resolve => { setTimeout(resolve, HOLD_MILLIS_MAX); })]);
+  } finally {
+    button?.removeAttribute('disabled');
+  }
+}
+
+/**
  * The warning in a dialog that stops calls to an instance. `send` makes the change only if it is safe, or if the dialog has
  * already shown why it is not.
  * @param {string} method
@@ -103,7 +122,7 @@ export function harmWarning(method, path, request = {}) {
     doubts.length > 0 && h('p', { class: 'warnings' }, 'Not all callers are known: ', said(doubts.join(' '))));
     return { callers, doubts };
   };
-  void refresh();
+  void holdConfirmation(element, refresh());
   /** @param {unknown} [json] */
   const send = async json => {
     const seen = new Set(shown);
