@@ -352,7 +352,8 @@ class ConventionsTest {
         setStatus("UP");
         eventually(
                 () -> assertThat(tagged("gateway")).extracting(Instance::weight).containsExactly(100));
-        assertThat(tagged("beta")).isEmpty();
+        // The write may still be on its way to the owners of the removed tag.
+        eventually(() -> assertThat(tagged("beta")).isEmpty());
     }
 
     private void refresh(String... properties) throws IOException {
