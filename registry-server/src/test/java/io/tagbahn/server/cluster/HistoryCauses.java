@@ -37,10 +37,10 @@ final class HistoryCauses {
         history.judgeAvailability();
     }
 
-    /** A node joins, restarts or leaves. That must not affect the lookups at other nodes. */
+    /** A node joins, restarts or leaves. Lookups at other nodes stay complete, but no lease expires while its homes see different rings. */
     void startsOrStops(String node) {
         add(history.unavailable(node), Duration.ZERO);
-        add(history.cause(Effect.INCOMPLETE_LISTINGS), Duration.ZERO);
+        add(history.cause(Effect.DEAD_INSTANCES, Effect.INCOMPLETE_LISTINGS), Duration.ZERO);
     }
 
     /** A failure can keep a leaving node from handing over its data in time. It then stops anyway, which is another failure. */
