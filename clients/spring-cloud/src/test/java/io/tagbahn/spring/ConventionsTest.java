@@ -352,8 +352,10 @@ class ConventionsTest {
         setStatus("UP");
         eventually(
                 () -> assertThat(tagged("gateway")).extracting(Instance::weight).containsExactly(100));
-        // The write may still be on its way to the owners of the removed tag.
-        eventually(() -> assertThat(tagged("beta")).isEmpty());
+        // This query is new to the client, which retains the instances of earlier results for a while after a restart.
+        InstanceQuery beta =
+                InstanceQuery.builder().all(List.of("gateway", "beta")).build();
+        assertThat(registry.query(beta).instances()).isEmpty();
     }
 
     private void refresh(String... properties) throws IOException {
