@@ -46,6 +46,8 @@ final class HistoryCauses {
     /** A failure can keep a leaving node from handing over its data in time. It then stops anyway, which is another failure. */
     void leaves(SimulatedCluster.SimulatedNode node) {
         startsOrStops(node.id);
+        // A query may need a record that is being handed over, or may have asked the node just as it stopped.
+        add(history.cause(Effect.INCOMPLETE_QUERIES), Duration.ZERO);
         cluster.at(node.cluster.context().config().handover(), () -> {
             if (node.isRunning() && !failed.isEmpty()) {
                 fails(node.id, Duration.ZERO);
