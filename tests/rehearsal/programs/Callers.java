@@ -23,6 +23,8 @@ import io.tagbahn.client.calls.Caller;
 import io.tagbahn.client.calls.CallerConfig;
 import io.tagbahn.client.calls.Idempotency;
 import io.tagbahn.grpc.TagbahnTarget;
+import io.tagbahn.model.OutcomeUnknown;
+import io.tagbahn.model.Unreachable;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -70,7 +72,7 @@ public final class Callers {
             builder.withTokenAuth(Files.readString(token).strip());
         }
         RegistryClient registry = RegistryClient.connect(config);
-        List.of(args).subList(2, args.length).forEach(address -> registry.register("stock", address));
+        List.of(args).subList(2, args.length).forEach(address -> registerStock(registry, address));
         Consul consul = builder.build();
 
         HttpServer server = HttpServer.create(new InetSocketAddress("127.0.0.1", Integer.parseInt(args[0])), 0);
@@ -82,6 +84,18 @@ public final class Callers {
         serve(server, "/orbitz/payment", orbitz(consul, "payment"));
         server.setExecutor(Executors.newCachedThreadPool());
         server.start();
+    }
+
+    /** While all the programs start together, a cold JVM can miss the deadline of its first TLS handshakes. */
+    private static void registerStock(RegistryClient registry, String address) {
+        while (true) {
+            try {
+                registry.register("stock", address);
+                return;
+            } catch (OutcomeUnknown | Unreachable e) {
+                System.err.println("registering again after " + e);
+            }
+        }
     }
 
     private static Callable<String> java(RegistryClient registry, CallTarget target) {
