@@ -21,7 +21,7 @@ public record ConsulFilter(Document document, String expression, List<String> no
     }
 
     public ConsulFilter {
-        document = expression.isEmpty() ? Document.HEALTH : document; // so that equal questions share a row
+        document = expression.isEmpty() ? Document.HEALTH : document; // so that equal queries share a row
         nodeMeta = List.copyOf(nodeMeta);
     }
 

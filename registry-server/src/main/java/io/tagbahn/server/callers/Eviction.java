@@ -28,7 +28,7 @@ final class Eviction {
     /** A row's state when the sweep began, which sorting needs to be fixed. */
     private record Candidate(Row row, boolean isOnce, long lastSeenMillis) {
         boolean isUnnamed() {
-            return row.asker.name().isEmpty();
+            return row.caller.name().isEmpty();
         }
 
         boolean mayBeFlood() {
@@ -124,13 +124,13 @@ final class Eviction {
     private boolean keep(Row row, long bytesMax) {
         List<String> found = row.topic.found();
         long more = Footprint.ROW
-                + (parts.contains(row.asker) ? 0 : Footprint.of(row.asker))
-                + (parts.contains(row.topic) ? 0 : Footprint.of(row.topic.question))
+                + (parts.contains(row.caller) ? 0 : Footprint.of(row.caller))
+                + (parts.contains(row.topic) ? 0 : Footprint.of(row.topic.query))
                 + (parts.contains(found) ? 0 : Footprint.of(found));
         if (bytes + more > bytesMax) {
             return false;
         }
-        Collections.addAll(parts, row.asker, row.topic, found);
+        Collections.addAll(parts, row.caller, row.topic, found);
         bytes += more;
         bytesByNamespace.merge(row.topic.namespace, more, Long::sum);
         return true;

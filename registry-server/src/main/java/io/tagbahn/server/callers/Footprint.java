@@ -21,29 +21,29 @@ public final class Footprint {
 
     /** Returns the size of a row that shares nothing with others. */
     public static long of(RecordedLookup lookup) {
-        return ROW + of(lookup.asker()) + of(lookup.question()) + of(lookup.lastFound());
+        return ROW + of(lookup.caller()) + of(lookup.query()) + of(lookup.lastFound());
     }
 
-    static long of(Asker asker) {
+    static long of(Caller caller) {
         return ENTRY
                 + 48
-                + of(asker.name())
-                + (asker.since().equals(MeaningSince.EVER) ? 0 : 24)
-                + (asker.address() == null ? 0 : ADDRESS);
+                + of(caller.name())
+                + (caller.since().equals(MeaningSince.EVER) ? 0 : 24)
+                + (caller.address() == null ? 0 : ADDRESS);
     }
 
     /** Includes the {@link Topic} and its entry in the {@link RowIndex}. */
-    static long of(Question question) {
-        if (question instanceof Question.AtPort named) {
+    static long of(RecordedQuery query) {
+        if (query instanceof RecordedQuery.AtPort named) {
             return 24 + of(named.port()) + of(named.base());
         }
-        long bytes = INDEX_ENTRY + ENTRY + 40 + 24 + texts(question.terms());
-        Selector selector = question.selector();
-        if (question instanceof Question.Query) {
+        long bytes = INDEX_ENTRY + ENTRY + 40 + 24 + texts(query.terms());
+        Selector selector = query.selector();
+        if (query instanceof RecordedQuery.Compound) {
             bytes += 320;
-        } else if (question instanceof Question.Semantic semantic) {
+        } else if (query instanceof RecordedQuery.Semantic semantic) {
             bytes += semantic.query().pattern() instanceof TagPattern.Name ? 24 : 240;
-        } else if (question instanceof Question.ConsulName consul) {
+        } else if (query instanceof RecordedQuery.ConsulName consul) {
             bytes += texts(consul.tags())
                     + consul.filter()
                             .map(filter -> 48 + of(filter.expression()) + texts(filter.nodeMeta()))

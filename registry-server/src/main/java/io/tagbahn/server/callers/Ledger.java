@@ -19,7 +19,7 @@ import java.util.stream.Stream;
  * any order, so the loss of a part is known even though the part itself is gone.
  *
  * @param startMillis when the first node began to record
- * @param droppedUntilMillis see {@link LookupLog#droppedUntilMillis}
+ * @param droppedUntilMillis see {@link CallerLog#droppedUntilMillis}
  */
 public record Ledger(long startMillis, List<Part> parts, Map<Namespace, Long> droppedUntilMillis) {
 
@@ -93,7 +93,7 @@ public record Ledger(long startMillis, List<Part> parts, Map<Namespace, Long> dr
 
     /** Merges two ledgers, and forgets what has ended longer ago than rows are kept. */
     public Ledger merge(Ledger other, long nowMillis) {
-        long oldestMillis = nowMillis - LookupLog.RETENTION.toMillis();
+        long oldestMillis = nowMillis - CallerLog.RETENTION.toMillis();
         Map<String, Part> byRun = new TreeMap<>();
         Stream.concat(parts.stream(), other.parts.stream())
                 .forEach(part -> byRun.merge(part.node() + " " + part.run(), part, Part::merge));
@@ -111,7 +111,7 @@ public record Ledger(long startMillis, List<Part> parts, Map<Namespace, Long> dr
     }
 
     /** Returns what the selected rows may lack, if every node that runs has sent its own. */
-    public Gaps gaps(LookupSelection selection, long nowMillis) {
+    public Gaps gaps(RowSelection selection, long nowMillis) {
         Map<String, Loss> losses = new TreeMap<>();
         BinaryOperator<Loss> latest = BinaryOperator.maxBy(Comparator.comparingLong(Loss::untilMillis));
         for (Part part : parts) {
@@ -132,7 +132,7 @@ public record Ledger(long startMillis, List<Part> parts, Map<Namespace, Long> dr
             }
         });
         long fromMillis = selection.sinceMillis().orElse(nowMillis - LOSS_REPORTED.toMillis());
-        long knownSinceMillis = Math.max(Math.min(startMillis, nowMillis), nowMillis - LookupLog.RETENTION.toMillis());
+        long knownSinceMillis = Math.max(Math.min(startMillis, nowMillis), nowMillis - CallerLog.RETENTION.toMillis());
         List<String> reasons = new ArrayList<>();
         for (Loss loss : losses.values()) {
             if (loss.untilMillis() >= fromMillis) {

@@ -32,8 +32,8 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Answers questions from instances in memory, under a closure that need not be active. Instances that differ only in what filters look at form a
- * numbered group, and a result is a set of group numbers. Add all instances before the first question. Not thread-safe.
+ * Answers queries from instances in memory, under a closure that need not be active. Instances that differ only in what filters look at form a
+ * numbered group, and a result is a set of group numbers. Add all instances before the first query. Not thread-safe.
  */
 public final class Replay {
 
@@ -53,11 +53,11 @@ public final class Replay {
 
     /** One instance as the APIs of other registries see it. Their own code applies their filters. */
     public interface ForeignView {
-        /** Accepts every question, for a replay that may find too much. */
-        ForeignView ANY = (question, closure, caller) -> true;
+        /** Accepts every query, for a replay that may find too much. */
+        ForeignView ANY = (query, closure, principal) -> true;
 
-        /** @throws io.tagbahn.model.InvalidArgument if the API rejects the question */
-        boolean answers(Question question, Closure closure, Principal caller);
+        /** @throws io.tagbahn.model.InvalidArgument if the API rejects the query */
+        boolean answers(RecordedQuery query, Closure closure, Principal principal);
 
         /** Returns the virtual addresses that the instance has registered. */
         default List<String> vips() {
@@ -72,7 +72,7 @@ public final class Replay {
         /** Stands for the group in a lookup. Its id is the group's number. */
         final InstanceView proxy;
 
-        /** Empty if no question has a filter. */
+        /** Empty if no query has a filter. */
         final List<Member> instances = new ArrayList<>(0);
 
         final int number;
@@ -101,21 +101,21 @@ public final class Replay {
     private final Map<View, TagIndex> indexes = new HashMap<>();
     private final Map<Set<Standing>, BitSet> byStandings = new HashMap<>();
 
-    /** @param questions all that will be asked */
-    public Replay(Collection<Question> questions) {
+    /** @param queries all that will be asked */
+    public Replay(Collection<RecordedQuery> queries) {
         this.hasFilters =
-                questions.stream().anyMatch(question -> isFiltered(question) || question instanceof Question.AtPort);
-        this.hasForeignFilters = questions.stream().anyMatch(Replay::hasForeignFilter);
-        this.hasVips = questions.stream().anyMatch(Question.EurekaVip.class::isInstance);
+                queries.stream().anyMatch(query -> isFiltered(query) || query instanceof RecordedQuery.AtPort);
+        this.hasForeignFilters = queries.stream().anyMatch(Replay::hasForeignFilter);
+        this.hasVips = queries.stream().anyMatch(RecordedQuery.EurekaVip.class::isInstance);
     }
 
-    private static boolean isFiltered(Question question) {
-        return !question.selector().isNone() || hasForeignFilter(question);
+    private static boolean isFiltered(RecordedQuery query) {
+        return !query.selector().isNone() || hasForeignFilter(query);
     }
 
-    private static boolean hasForeignFilter(Question question) {
-        return question instanceof Question.EurekaVip
-                || (question.base() instanceof Question.ConsulName consul
+    private static boolean hasForeignFilter(RecordedQuery query) {
+        return query instanceof RecordedQuery.EurekaVip
+                || (query.base() instanceof RecordedQuery.ConsulName consul
                         && !(consul.tags().isEmpty()
                                 && consul.filter().orElse(ConsulFilter.NONE).equals(ConsulFilter.NONE)));
     }
@@ -190,19 +190,19 @@ public final class Replay {
                         .anyMatch(instance -> instance.weight() > 0 && where.accepts(instance));
     }
 
-    /** Returns true if the caller can call an instance of a group that its question has matched. */
-    public boolean getsCalls(int group, Question question, Closure closure, Principal caller) {
+    /** Returns true if the caller can call an instance of a group that its query has matched. */
+    public boolean getsCalls(int group, RecordedQuery query, Closure closure, Principal principal) {
         Members all = members.get(group);
         return hasFilters
                 ? all.instances.stream()
-                        .anyMatch(member ->
-                                question.canCall(member.instance()) && passes(member, question, closure, caller))
+                        .anyMatch(
+                                member -> query.canCall(member.instance()) && passes(member, query, closure, principal))
                 : all.hasWeight;
     }
 
-    private static boolean passes(Member member, Question question, Closure closure, Principal caller) {
-        return question.selector().where().accepts(member.instance())
-                && (!hasForeignFilter(question) || member.foreign().answers(question.base(), closure, caller));
+    private static boolean passes(Member member, RecordedQuery query, Closure closure, Principal principal) {
+        return query.selector().where().accepts(member.instance())
+                && (!hasForeignFilter(query) || member.foreign().answers(query.base(), closure, principal));
     }
 
     /** Returns the service names and tags of a namespace. */
@@ -212,55 +212,55 @@ public final class Replay {
     }
 
     /**
-     * Returns the groups that a question finds in one namespace. It does not check the question's permission.
+     * Returns the groups that a query finds in one namespace. It does not check the query's permission.
      *
-     * @param caller whose token limits what is visible
+     * @param principal whose token limits what is visible
      * @param standings the instances that count
      * @throws io.tagbahn.model.InvalidArgument if a short name is ambiguous
      */
     public BitSet matches(
-            Question question, Namespace namespace, Closure closure, Principal caller, Set<Standing> standings) {
-        return matches(question, MeaningSince.NOW, namespace, closure, caller, standings);
+            RecordedQuery query, Namespace namespace, Closure closure, Principal principal, Set<Standing> standings) {
+        return matches(query, MeaningSince.NOW, namespace, closure, principal, standings);
     }
 
-    /** Like {@link #matches(Question, Namespace, Closure, Principal, Set)}, for a watch, whose terms outlive their concepts. */
+    /** Like {@link #matches(RecordedQuery, Namespace, Closure, Principal, Set)}, for a watch, whose terms outlive their concepts. */
     public BitSet matches(
-            Question question,
+            RecordedQuery query,
             MeaningSince since,
             Namespace namespace,
             Closure closure,
-            Principal caller,
+            Principal principal,
             Set<Standing> standings) {
-        if (question instanceof Question.AtPort named) {
-            return matches(named.base(), since, namespace, closure, caller, standings);
+        if (query instanceof RecordedQuery.AtPort named) {
+            return matches(named.base(), since, namespace, closure, principal, standings);
         }
         View view = new View(namespace, closure);
         BitSet counted = byStandings.computeIfAbsent(
                 standings,
                 first -> setOf(IntStream.range(0, groups.size())
                         .filter(group -> standings.contains(group(group).standing()))));
-        boolean isFiltered = isFiltered(question);
+        boolean isFiltered = isFiltered(query);
         IntPredicate isCandidate = group -> counted.get(group)
                 && (!isFiltered
                         || members.get(group).instances.stream()
-                                .anyMatch(member -> passes(member, question, closure, caller)));
-        if (question instanceof Question.Query query) {
-            return setOf(
-                    numbers(forecast(view, caller, isCandidate).query(withOnlyTagCondition(query.query()), since)));
+                                .anyMatch(member -> passes(member, query, closure, principal)));
+        if (query instanceof RecordedQuery.Compound compound) {
+            return setOf(numbers(
+                    forecast(view, principal, isCandidate).query(withOnlyTagCondition(compound.query()), since)));
         }
-        List<String> required = question.selector().entries();
-        IntStream found = question instanceof Question.Semantic semantic
-                ? numbers(forecast(view, caller, group -> true).matches(semantic.query(), since))
-                : unfiltered(question, view, caller);
+        List<String> required = query.selector().entries();
+        IntStream found = query instanceof RecordedQuery.Semantic semantic
+                ? numbers(forecast(view, principal, group -> true).matches(semantic.query(), since))
+                : unfiltered(query, view, principal);
         return setOf(found.filter(isCandidate)
                 .filter(group -> required.stream().allMatch(entry -> has(group(group), entry))));
     }
 
     /** Returns the groups that the {@code not} terms of a query exclude in one namespace. */
     public BitSet excluded(
-            InstanceQuery query, MeaningSince since, Namespace namespace, Closure closure, Principal caller) {
+            InstanceQuery query, MeaningSince since, Namespace namespace, Closure closure, Principal principal) {
         return setOf(numbers(
-                forecast(new View(namespace, closure), caller, group -> true).excluded(query, since)));
+                forecast(new View(namespace, closure), principal, group -> true).excluded(query, since)));
     }
 
     /** A group meets the other conditions if any of its instances does, which its proxy cannot show. */
@@ -290,23 +290,24 @@ public final class Replay {
         return proxies.mapToInt(proxy -> Integer.parseInt(proxy.instance().id().value()));
     }
 
-    private IntStream unfiltered(Question question, View view, Principal caller) {
-        IntPredicate isVisible = group -> isVisible(group(group), view.closure(), caller);
-        if (question instanceof Question.Entries exact) {
-            return exact.entries().stream().flatMapToInt(entry -> under(view, caller, entry));
-        } else if (question instanceof Question.DnsLabel dns) {
+    private IntStream unfiltered(RecordedQuery query, View view, Principal principal) {
+        IntPredicate isVisible = group -> isVisible(group(group), view.closure(), principal);
+        if (query instanceof RecordedQuery.Entries exact) {
+            return exact.entries().stream().flatMapToInt(entry -> under(view, principal, entry));
+        } else if (query instanceof RecordedQuery.DnsLabel dns) {
             return dns.resolve(view.closure().concepts()).stream()
-                    .flatMapToInt(query ->
-                            numbers(forecast(view, caller, group -> true).matches(query, MeaningSince.NOW)));
-        } else if (question instanceof Question.Service service) {
+                    .flatMapToInt(concept ->
+                            numbers(forecast(view, principal, group -> true).matches(concept, MeaningSince.NOW)));
+        } else if (query instanceof RecordedQuery.Service service) {
             return get(byFoldedService, view.namespace(), folded(service.name()))
                     .filter(group -> service.anyCase() || group(group).service().equals(service.name()))
                     .filter(isVisible);
-        } else if (question instanceof Question.ConsulName consul) {
-            return serviceOrConcept(consul.name(), view, caller);
-        } else if (question instanceof Question.EurekaVip vip) {
+        } else if (query instanceof RecordedQuery.ConsulName consul) {
+            return serviceOrConcept(consul.name(), view, principal);
+        } else if (query instanceof RecordedQuery.EurekaVip vip) {
             return IntStream.concat(
-                            serviceOrConcept(vip.name(), view, caller), get(byFoldedVip, view.namespace(), vip.name()))
+                            serviceOrConcept(vip.name(), view, principal),
+                            get(byFoldedVip, view.namespace(), vip.name()))
                     .distinct();
         }
         return IntStream.range(0, groups.size())
@@ -315,9 +316,9 @@ public final class Replay {
     }
 
     /** A service hides the concept of the same name, even while none of its instances is available. */
-    private IntStream serviceOrConcept(String name, View view, Principal caller) {
+    private IntStream serviceOrConcept(String name, View view, Principal principal) {
         BitSet service = setOf(get(byFoldedService, view.namespace(), name)
-                .filter(group -> isVisible(group(group), view.closure(), caller)));
+                .filter(group -> isVisible(group(group), view.closure(), principal)));
         if (!service.isEmpty()) {
             return service.stream();
         }
@@ -331,38 +332,38 @@ public final class Replay {
         }
         return get(byFoldedConcept, view, name).filter(number -> {
             Group group = group(number);
-            return caller.isUnlimited(Scope.READ)
-                    || (isVisible(group, view.closure(), caller)
+            return principal.isUnlimited(Scope.READ)
+                    || (isVisible(group, view.closure(), principal)
                             && concepts
-                                    .shortNamesOffered(group.service(), visibleTags(group, view.closure(), caller))
+                                    .shortNamesOffered(group.service(), visibleTags(group, view.closure(), principal))
                                     .stream()
                                     .anyMatch(name::equalsIgnoreCase));
         });
     }
 
     /** Returns true if a caller may see a group's instances, by their service name or by a tag. */
-    public static boolean isVisible(Group group, Closure closure, Principal caller) {
-        return Permissions.mayReadOn(caller, group.service(), closure).test(group.service())
-                || !visibleTags(group, closure, caller).isEmpty();
+    public static boolean isVisible(Group group, Closure closure, Principal principal) {
+        return Permissions.mayReadOn(principal, group.service(), closure).test(group.service())
+                || !visibleTags(group, closure, principal).isEmpty();
     }
 
     /** Returns the tags of a group that a caller may see. */
-    public static List<String> visibleTags(Group group, Closure closure, Principal caller) {
+    public static List<String> visibleTags(Group group, Closure closure, Principal principal) {
         return group.tags().stream()
-                .filter(tag -> Permissions.mayReadOn(caller, tag, closure).test(group.service()))
+                .filter(tag -> Permissions.mayReadOn(principal, tag, closure).test(group.service()))
                 .toList();
     }
 
-    private IntStream under(View view, Principal caller, String entry) {
+    private IntStream under(View view, Principal principal, String entry) {
         if (!byEntry.getOrDefault(view.namespace(), Map.of()).containsKey(entry)) {
             return IntStream.empty();
         }
-        Predicate<String> isVisible = Permissions.mayReadOn(caller, entry, view.closure());
+        Predicate<String> isVisible = Permissions.mayReadOn(principal, entry, view.closure());
         return get(byEntry, view.namespace(), entry)
                 .filter(group -> isVisible.test(group(group).service()));
     }
 
-    private QueryForecast forecast(View view, Principal caller, IntPredicate isCandidate) {
+    private QueryForecast forecast(View view, Principal principal, IntPredicate isCandidate) {
         TagIndex index = indexes.computeIfAbsent(
                 view,
                 first -> TagIndex.of(
@@ -372,7 +373,7 @@ public final class Replay {
                                 .toList()));
         return new QueryForecast(
                 index,
-                entry -> under(view, caller, entry)
+                entry -> under(view, principal, entry)
                         .filter(isCandidate)
                         .mapToObj(this::proxy)
                         .toList());

@@ -4,7 +4,7 @@ package io.tagbahn.server.callers;
 import java.util.concurrent.atomic.AtomicIntegerFieldUpdater;
 import org.jspecify.annotations.Nullable;
 
-/** The changing state of a {@link RecordedLookup}. It is its own key, which consists of the caller and the question. Thread-safe. */
+/** The changing state of a {@link RecordedLookup}. It is its own key, which consists of the caller and the query. Thread-safe. */
 final class Row implements Comparable<Row> {
 
     /** A watch consists of long polls, and still counts as open for this long after one has ended. */
@@ -15,7 +15,7 @@ final class Row implements Comparable<Row> {
 
     private static final LookupOutcome[] OUTCOMES = LookupOutcome.values();
 
-    final Asker asker;
+    final Caller caller;
     final Topic topic;
     final int network;
     final long firstSeenMillis;
@@ -26,8 +26,8 @@ final class Row implements Comparable<Row> {
     /** An ordinal, because a reference would make the row larger. */
     private volatile byte outcome;
 
-    Row(Asker asker, Topic topic, int network, long firstSeenMillis) {
-        this.asker = asker;
+    Row(Caller caller, Topic topic, int network, long firstSeenMillis) {
+        this.caller = caller;
         this.topic = topic;
         this.network = network;
         this.firstSeenMillis = firstSeenMillis;
@@ -76,7 +76,7 @@ final class Row implements Comparable<Row> {
 
     /** Returns true if nothing shows that the caller has ever got an instance. */
     boolean isMiss(long nowMillis) {
-        return topic.found().isEmpty() && !(topic.question instanceof Question.Everything) && !isWatching(nowMillis);
+        return topic.found().isEmpty() && !(topic.query instanceof RecordedQuery.Everything) && !isWatching(nowMillis);
     }
 
     RecordedLookup snapshot(long nowMillis) {
@@ -84,8 +84,8 @@ final class Row implements Comparable<Row> {
         boolean hasSharedResult =
                 polls > 0 && outcome() == LookupOutcome.NOTHING && topic.foundMillis > firstSeenMillis;
         return new RecordedLookup(
-                asker,
-                topic.question,
+                caller,
+                topic.query,
                 network,
                 firstSeenMillis,
                 lastSeenMillis(nowMillis),
@@ -97,18 +97,18 @@ final class Row implements Comparable<Row> {
     /** Keeps a hash table fast if names have been chosen to have one hash code. */
     @Override
     public int compareTo(Row other) {
-        int byCaller = asker.compareTo(other.asker);
+        int byCaller = caller.compareTo(other.caller);
         return byCaller != 0 ? byCaller : topic.compareTo(other.topic);
     }
 
     @Override
     public boolean equals(@Nullable Object other) {
-        return other instanceof Row that && asker.equals(that.asker) && topic.question.equals(that.topic.question);
+        return other instanceof Row that && caller.equals(that.caller) && topic.query.equals(that.topic.query);
     }
 
     @Override
     public int hashCode() {
         // Names such as "caller-17" and "service-4" have close hash codes, which a small multiplier would make collide.
-        return 0x9E3779B1 * asker.hashCode() + topic.question.hashCode();
+        return 0x9E3779B1 * caller.hashCode() + topic.query.hashCode();
     }
 }

@@ -10,7 +10,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 
-/** The rows by question, so that a read visits only the rows that it selects. Lookups of known callers never touch it. Thread-safe. */
+/** The rows by query, so that a read visits only the rows that it selects. Lookups of known callers never touch it. Thread-safe. */
 final class RowIndex {
 
     private record Key(Topic topic, MeaningSince since) implements Comparable<Key> {
@@ -20,7 +20,7 @@ final class RowIndex {
         }
     }
 
-    /** The rows of one question. */
+    /** The rows of one query. */
     private static final class Rows {
         final int digest;
         final boolean isByName;
@@ -28,12 +28,12 @@ final class RowIndex {
         @GuardedBy("this")
         private final List<Row> rows = new ArrayList<>(1);
 
-        Rows(Question question) {
-            this.digest = LookupSelection.digest(question);
-            this.isByName = question.terms().size() == 1
-                    && (question instanceof Question.Entries
-                            || question instanceof Question.Service
-                            || question instanceof Question.ConsulName);
+        Rows(RecordedQuery query) {
+            this.digest = RowSelection.digest(query);
+            this.isByName = query.terms().size() == 1
+                    && (query instanceof RecordedQuery.Entries
+                            || query instanceof RecordedQuery.Service
+                            || query instanceof RecordedQuery.ConsulName);
         }
 
         synchronized Rows add(Row row) {
@@ -52,23 +52,23 @@ final class RowIndex {
         }
     }
 
-    private final Map<Key, Rows> byQuestion = new ConcurrentHashMap<>();
+    private final Map<Key, Rows> byQuery = new ConcurrentHashMap<>();
 
     void add(Row row) {
-        byQuestion.compute(
-                new Key(row.topic, row.asker.since()),
-                (key, known) -> (known == null ? new Rows(row.topic.question.base()) : known).add(row));
+        byQuery.compute(
+                new Key(row.topic, row.caller.since()),
+                (key, known) -> (known == null ? new Rows(row.topic.query.base()) : known).add(row));
     }
 
     void retain(Predicate<Row> exists) {
-        for (Key key : byQuestion.keySet()) {
-            byQuestion.computeIfPresent(key, (same, rows) -> rows.retain(exists) ? rows : null);
+        for (Key key : byQuery.keySet()) {
+            byQuery.computeIfPresent(key, (same, rows) -> rows.retain(exists) ? rows : null);
         }
     }
 
-    List<Row> select(LookupSelection selection, long nowMillis) {
+    List<Row> select(RowSelection selection, long nowMillis) {
         List<Row> selected = new ArrayList<>();
-        byQuestion.forEach((key, rows) -> {
+        byQuery.forEach((key, rows) -> {
             if (selection.covers(key.topic().namespace) && isSelected(selection, key.topic(), rows)) {
                 selected.addAll(rows.first(
                         selection.samples() ? 1 : Long.MAX_VALUE,
@@ -78,7 +78,7 @@ final class RowIndex {
         return selected;
     }
 
-    private static boolean isSelected(LookupSelection selection, Topic topic, Rows rows) {
+    private static boolean isSelected(RowSelection selection, Topic topic, Rows rows) {
         Set<Integer> digests = selection.digests().orElse(null);
         if (digests == null || digests.contains(rows.digest)) {
             return true;
@@ -86,10 +86,10 @@ final class RowIndex {
         return selection.samples() && (!rows.isByName || hasFoundAny(topic, digests));
     }
 
-    /** A service that has gone is known only by what questions have found. */
+    /** A service that has gone is known only by what queries have found. */
     private static boolean hasFoundAny(Topic topic, Set<Integer> digests) {
         for (String service : topic.found()) {
-            if (digests.contains(LookupSelection.digest(service))) {
+            if (digests.contains(RowSelection.digest(service))) {
                 return true;
             }
         }

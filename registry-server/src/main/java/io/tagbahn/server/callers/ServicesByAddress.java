@@ -27,12 +27,12 @@ public final class ServicesByAddress {
 
     /** Returns a row with its caller's name, unless it has one or the address may have changed hands since. */
     public RecordedLookup named(RecordedLookup lookup, long nowMillis) {
-        return Optional.ofNullable(lookup.asker().address())
-                .filter(address -> nowMillis - lookup.lastSeenMillis() <= LookupLog.ADDRESS_TRUST.toMillis())
+        return Optional.ofNullable(lookup.caller().address())
+                .filter(address -> nowMillis - lookup.lastSeenMillis() <= CallerLog.ADDRESS_TRUST.toMillis())
                 .flatMap(this::at)
                 .map(service -> new RecordedLookup(
-                        lookup.asker().as(service),
-                        lookup.question(),
+                        lookup.caller().as(service),
+                        lookup.query(),
                         lookup.network(),
                         lookup.firstSeenMillis(),
                         lookup.lastSeenMillis(),

@@ -6,12 +6,12 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** A question as it is asked in one namespace, whoever asks it. Thread-safe. */
+/** A query as it is asked in one namespace, whoever asks it. Thread-safe. */
 final class Topic implements Comparable<Topic> {
 
     final Namespace namespace;
     final boolean fallback;
-    final Question question;
+    final RecordedQuery query;
 
     /** Null at first, because every lookup creates a topic as a key, and a volatile write would slow that down. */
     private volatile @Nullable List<String> found;
@@ -21,10 +21,10 @@ final class Topic implements Comparable<Topic> {
     /** Whether the last result that callers have shared had instances. */
     volatile boolean hasSharedInstances;
 
-    Topic(Namespace namespace, boolean fallback, Question question) {
+    Topic(Namespace namespace, boolean fallback, RecordedQuery query) {
         this.namespace = namespace;
         this.fallback = fallback;
-        this.question = question;
+        this.query = query;
     }
 
     /** Returns the services in the last result that had any. */
@@ -39,19 +39,19 @@ final class Topic implements Comparable<Topic> {
     /** Orders by the terms alone; see {@link Row#compareTo}. */
     @Override
     public int compareTo(Topic other) {
-        return String.join(" ", question.terms()).compareTo(String.join(" ", other.question.terms()));
+        return String.join(" ", query.terms()).compareTo(String.join(" ", other.query.terms()));
     }
 
     @Override
     public boolean equals(@Nullable Object other) {
         return other instanceof Topic that
                 && fallback == that.fallback
-                && question.equals(that.question)
+                && query.equals(that.query)
                 && namespace.equals(that.namespace);
     }
 
     @Override
     public int hashCode() {
-        return 31 * question.hashCode() + namespace.hashCode();
+        return 31 * query.hashCode() + namespace.hashCode();
     }
 }

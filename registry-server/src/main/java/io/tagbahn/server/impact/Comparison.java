@@ -9,7 +9,7 @@ import io.tagbahn.model.Where;
 import io.tagbahn.semantics.Closure;
 import io.tagbahn.semantics.Concepts;
 import io.tagbahn.server.access.Principal;
-import io.tagbahn.server.callers.Question;
+import io.tagbahn.server.callers.RecordedQuery;
 import io.tagbahn.server.callers.Replay;
 import io.tagbahn.server.callers.Replay.Standing;
 import io.tagbahn.server.cluster.read.LookupResult;
@@ -29,7 +29,7 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
- * Asks a question under the closures before and after a change, with its caller's token and fallback list. Not thread-safe.
+ * Asks a query under the closures before and after a change, with its caller's token and fallback list. Not thread-safe.
  *
  * <p>It asks as if all instances were available, because those that are not will return. It also asks for the available ones alone, because
  * an instance that is down does not keep a lookup from its fallback.
@@ -42,7 +42,7 @@ final class Comparison {
      * @param namespaces the caller's namespace, followed by the fallback list if it applies
      * @param since {@link MeaningSince#NOW} unless this is an open watch
      */
-    record Request(Question question, List<Namespace> namespaces, Principal holder, MeaningSince since) {}
+    record Request(RecordedQuery query, List<Namespace> namespaces, Principal holder, MeaningSince since) {}
 
     /** @param failure why the request fails, as a clause */
     private record Answer(BitSet groups, Optional<String> failure) {}
@@ -97,8 +97,8 @@ final class Comparison {
             Difference ofAll = compare(request, ALL);
             // Without a fallback or substitutes, the available instances are only a part of the same answer.
             boolean isPart = request.namespaces().size() == 1
-                    && !(request.question() instanceof Question.Query query
-                            && query.query().substitutes());
+                    && !(request.query() instanceof RecordedQuery.Compound compound
+                            && compound.query().substitutes());
             return areAllAvailable || (ofAll.isNone() && isPart) ? ofAll : ofAll.plus(compare(request, AVAILABLE));
         } catch (NotReady e) {
             return Difference.NONE; // a watch that cannot follow its last meaning keeps its last result
@@ -115,10 +115,12 @@ final class Comparison {
         BitSet lost = Difference.without(old.groups(), next.groups());
         BitSet gained = Difference.without(next.groups(), old.groups());
         BitSet admitted = new BitSet();
-        if (request.question() instanceof Question.Query query && old.failure().isEmpty() && !gained.isEmpty()) {
+        if (request.query() instanceof RecordedQuery.Compound compound
+                && old.failure().isEmpty()
+                && !gained.isEmpty()) {
             request.namespaces()
                     .forEach(namespace -> admitted.or(
-                            replay.excluded(query.query(), request.since(), namespace, before, request.holder())));
+                            replay.excluded(compound.query(), request.since(), namespace, before, request.holder())));
             admitted.and(gained);
         }
         return new Difference(
@@ -126,7 +128,7 @@ final class Comparison {
                 lost,
                 gained,
                 admitted,
-                lostServices(lost, next.groups(), request.question().selector().where()),
+                lostServices(lost, next.groups(), request.query().selector().where()),
                 servicesOnlyIn(gained, old.groups()));
     }
 
@@ -185,8 +187,8 @@ final class Comparison {
 
     private Answer answer(Request request, Closure closure, Set<Standing> standings) {
         try {
-            request.question().permission().check(request.holder(), () -> closure);
-            if (request.since().equals(MeaningSince.NOW) && !resolves(request.question(), closure.concepts())) {
+            request.query().permission().check(request.holder(), () -> closure);
+            if (request.since().equals(MeaningSince.NOW) && !resolves(request.query(), closure.concepts())) {
                 return UNRESOLVED;
             }
             return new Answer(found(request, closure, standings), Optional.empty());
@@ -197,18 +199,18 @@ final class Comparison {
         }
     }
 
-    /** Most questions find nothing for an unknown name, but these two fail. */
-    private static boolean resolves(Question question, Concepts concepts) {
-        if (question.base() instanceof Question.Semantic semantic) {
+    /** Most queries find nothing for an unknown name, but these two fail. */
+    private static boolean resolves(RecordedQuery query, Concepts concepts) {
+        if (query.base() instanceof RecordedQuery.Semantic semantic) {
             return !concepts.resolveOrNothing(semantic.query().pattern()).isEmpty();
         }
-        return !(question.base() instanceof Question.DnsLabel label)
+        return !(query.base() instanceof RecordedQuery.DnsLabel label)
                 || label.resolve(concepts).isPresent();
     }
 
     private BitSet found(Request request, Closure closure, Set<Standing> standings) {
         Function<Namespace, BitSet> matches = namespace ->
-                replay.matches(request.question(), request.since(), namespace, closure, request.holder(), standings);
+                replay.matches(request.query(), request.since(), namespace, closure, request.holder(), standings);
         List<Namespace> namespaces = request.namespaces();
         if (namespaces.size() == 1) {
             return matches.apply(namespaces.get(0));

@@ -26,9 +26,9 @@ final class ConceptUsers {
     private final Reviewer reviewer;
     private final Map<Iri, List<Limit>> limits = new HashMap<>();
     private final Map<String, List<OpenWatch>> watchesByIri = new HashMap<>();
-    private final Map<String, List<LookupImpact.Broken>> lookupsByIri = new HashMap<>();
+    private final Map<String, List<CallerImpact.Broken>> lookupsByIri = new HashMap<>();
 
-    ConceptUsers(Concepts concepts, List<OpenWatch> watches, List<LookupImpact.Broken> lookups, Reviewer reviewer) {
+    ConceptUsers(Concepts concepts, List<OpenWatch> watches, List<CallerImpact.Broken> lookups, Reviewer reviewer) {
         this.reviewer = reviewer;
         for (TokenInfo token : reviewer.tokens()) {
             for (TokenRule rule : token.effectiveRules()) {
@@ -74,7 +74,7 @@ final class ConceptUsers {
     /** Returns true if a lookup that the change breaks has this term, or another name of its concept. */
     boolean breaksLookupOf(String term, Namespace namespace) {
         return lookupsByIri.getOrDefault(term, List.of()).stream()
-                .map(LookupImpact.Broken::namespace)
+                .map(CallerImpact.Broken::namespace)
                 .anyMatch(namespace::equals);
     }
 
@@ -87,12 +87,12 @@ final class ConceptUsers {
     List<Namespace> askingNamespaces(Iri concept) {
         return Stream.concat(
                         watches(concept).map(OpenWatch::namespace),
-                        lookups(concept).map(LookupImpact.Broken::namespace))
+                        lookups(concept).map(CallerImpact.Broken::namespace))
                 .distinct()
                 .toList();
     }
 
-    private Stream<LookupImpact.Broken> lookups(Iri concept) {
+    private Stream<CallerImpact.Broken> lookups(Iri concept) {
         return lookupsByIri.getOrDefault(concept.value(), List.of()).stream();
     }
 

@@ -27,7 +27,7 @@ public final class ImpactAnalysis {
     private final Reviewer reviewer;
     private final Runnable checkDeadline;
     private final Findings findings;
-    private final LookupImpact lookups;
+    private final CallerImpact lookups;
     private final Replay replay;
     private final List<String> callerGaps;
 
@@ -46,8 +46,8 @@ public final class ImpactAnalysis {
         this.checkDeadline = checkDeadline;
         this.findings =
                 new Findings(namespace -> reviewer.caller().in(namespace).isUnlimited(Scope.READ));
-        this.lookups = new LookupImpact(open.watches(), recorded.lookups(), reviewer);
-        this.replay = new Replay(lookups.questions());
+        this.lookups = new CallerImpact(open.watches(), recorded.lookups(), reviewer);
+        this.replay = new Replay(lookups.queries());
         this.callerGaps = Stream.concat(open.gaps().stream(), recorded.incomplete().stream())
                 .toList();
     }

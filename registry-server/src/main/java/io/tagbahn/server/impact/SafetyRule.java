@@ -2,7 +2,7 @@
 package io.tagbahn.server.impact;
 
 import io.tagbahn.model.ChangeOptions;
-import io.tagbahn.server.callers.Asker;
+import io.tagbahn.server.callers.Caller;
 import java.util.List;
 import java.util.function.Predicate;
 
@@ -12,10 +12,10 @@ import java.util.function.Predicate;
  *
  * @param isMonitor selects the callers that only observe
  */
-public record SafetyRule(ChangeOptions options, Predicate<Asker> isMonitor) {
+public record SafetyRule(ChangeOptions options, Predicate<Caller> isMonitor) {
     /** Returns true for a program that calls what it finds. */
-    public boolean protects(Asker asker) {
-        return !asker.interactive() && !isMonitor.test(asker);
+    public boolean protects(Caller caller) {
+        return !caller.interactive() && !isMonitor.test(caller);
     }
 
     /** Returns true if the change ignores the caller that a refusal would show under this name. */

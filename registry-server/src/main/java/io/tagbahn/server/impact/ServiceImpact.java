@@ -12,7 +12,7 @@ import io.tagbahn.model.TagPattern;
 import io.tagbahn.semantics.Concepts;
 import io.tagbahn.semantics.MatchQuery;
 import io.tagbahn.server.access.Principal;
-import io.tagbahn.server.callers.Question;
+import io.tagbahn.server.callers.RecordedQuery;
 import io.tagbahn.server.callers.Replay;
 import io.tagbahn.server.inference.MeaningSince;
 import java.util.ArrayList;
@@ -78,10 +78,10 @@ final class ServiceImpact {
      * Asks in the namespaces whose instances change, and in those that fall back to them. One that only repeats the change of its fallback
      * is left out, unless the caller may not see the original.
      */
-    private Map<Namespace, Difference> differences(Question question, Set<Namespace> changing) {
+    private Map<Namespace, Difference> differences(RecordedQuery query, Set<Namespace> changing) {
         Map<Namespace, Difference> differences = new TreeMap<>();
         Function<Namespace, Difference> ask = namespace -> comparison.compare(
-                new Comparison.Request(question, reviewer.lookupOrder(namespace), Principal.OPEN, MeaningSince.NOW));
+                new Comparison.Request(query, reviewer.lookupOrder(namespace), Principal.OPEN, MeaningSince.NOW));
         changing.forEach(namespace -> differences.put(namespace, ask.apply(namespace)));
         for (Namespace borrower : changing.stream()
                 .flatMap(lender -> borrowers.getOrDefault(lender, List.of()).stream())
@@ -131,8 +131,8 @@ final class ServiceImpact {
     private void compareConcept(Iri concept, Set<Namespace> changing) {
         // A new concept is asked for by its name, which finds nothing today even if its IRI is a registered tag.
         TagPattern pattern = newName(concept).orElse(new TagPattern.Concept(concept));
-        Question question = new Question.Semantic(MatchQuery.of(pattern), Selector.NONE);
-        differences(question, changing).forEach((namespace, difference) -> {
+        RecordedQuery query = new RecordedQuery.Semantic(MatchQuery.of(pattern), Selector.NONE);
+        differences(query, changing).forEach((namespace, difference) -> {
             if (existing.contains(concept)) { // otherwise only a registered tag resolves today
                 reportLost(
                         namespace,
@@ -180,9 +180,9 @@ final class ServiceImpact {
     }
 
     private void compareTag(String entry, Set<Namespace> registeredIn) {
-        Question question =
-                new Question.Query(InstanceQuery.builder().all(entry).build());
-        differences(question, registeredIn).forEach((namespace, difference) -> {
+        RecordedQuery query =
+                new RecordedQuery.Compound(InstanceQuery.builder().all(entry).build());
+        differences(query, registeredIn).forEach((namespace, difference) -> {
             if (difference.failure().isPresent()) {
                 findings.add(new Change(
                         Change.NAME_AMBIGUOUS,

@@ -2,7 +2,7 @@
 package io.tagbahn.server.impact;
 
 import io.tagbahn.model.Where;
-import io.tagbahn.server.callers.Question;
+import io.tagbahn.server.callers.RecordedQuery;
 import io.tagbahn.server.watch.WatchTarget;
 
 /** Spells out the query of a watch. */
@@ -13,15 +13,15 @@ final class WatchText {
     private WatchText() {}
 
     /** Returns what a watch asks. */
-    static Question question(WatchTarget target) {
+    static RecordedQuery recorded(WatchTarget target) {
         if (target instanceof WatchTarget.Query query) {
-            return new Question.Query(query.query());
+            return new RecordedQuery.Compound(query.query());
         }
         if (target instanceof WatchTarget.Semantic semantic) {
-            return new Question.Semantic(semantic.query(), semantic.selector());
+            return new RecordedQuery.Semantic(semantic.query(), semantic.selector());
         }
         WatchTarget.Entries exact = (WatchTarget.Entries) target;
-        return new Question.Entries(exact.entries(), exact.where());
+        return new RecordedQuery.Entries(exact.entries(), exact.where());
     }
 
     /** Returns the query in the notation of log lines, such as {@code all[payment] not[voucher]}. */

@@ -3,28 +3,28 @@ package io.tagbahn.server.node;
 
 import io.tagbahn.concurrent.ThreadScheduler;
 import io.tagbahn.rpc.RpcService;
+import io.tagbahn.server.callers.cluster.CallerLogKeeper;
 import io.tagbahn.server.callers.cluster.ClusterRecord;
-import io.tagbahn.server.callers.cluster.LookupKeeper;
 import io.tagbahn.server.cluster.ownership.ClusterContext;
 import io.tagbahn.server.cluster.replica.PeerConnections;
 import io.tagbahn.server.edge.consul.ConsulRules;
 import io.tagbahn.server.edge.eureka.EurekaRules;
-import io.tagbahn.server.edge.peer.LookupsEdge;
+import io.tagbahn.server.edge.peer.CallerLogEdge;
 import io.tagbahn.server.edge.peer.PeerClient;
 import io.tagbahn.server.namespace.Namespaces;
-import io.tagbahn.server.node.disk.LookupFile;
+import io.tagbahn.server.node.disk.CallerLogFile;
 import io.tagbahn.server.service.gateway.CallerRecord;
 import io.tagbahn.server.service.gateway.ForeignApis;
 import io.tagbahn.server.service.gateway.RequestGuard;
 import java.util.Optional;
 
-/** The parts that keep the record of lookups, from the node's start until it has served its last request. */
+/** The parts that keep the record of callers, from the node's start until it has served its last request. */
 final class CallerParts implements AutoCloseable {
 
     private final ThreadScheduler thread = new ThreadScheduler("callers", ThreadScheduler.OnClose.DISCARD);
     private final NodeResources resources;
     private final CallerRecord record;
-    private final LookupKeeper keeper;
+    private final CallerLogKeeper keeper;
     private volatile Optional<ClusterRecord> cluster = Optional.empty();
 
     CallerParts(NodeResources resources, RequestGuard guard) {
@@ -34,10 +34,10 @@ final class CallerParts implements AutoCloseable {
         record.configure(
                 new ForeignApis(new ConsulRules(resources.config().compat().consulDatacenter()), new EurekaRules()),
                 resources.config().monitors());
-        this.keeper = new LookupKeeper(
+        this.keeper = new CallerLogKeeper(
                 resources.id(),
                 record.local(),
-                new LookupFile(resources.directory()),
+                new CallerLogFile(resources.directory()),
                 thread,
                 resources.sources().ticker());
         keeper.start();
@@ -49,7 +49,7 @@ final class CallerParts implements AutoCloseable {
 
     /** Returns the methods that other nodes call. */
     RpcService methods() {
-        return LookupsEdge.serviceOf(
+        return CallerLogEdge.serviceOf(
                 keeper,
                 resources.config().cluster().name(),
                 resources.id(),
@@ -58,7 +58,7 @@ final class CallerParts implements AutoCloseable {
 
     void start(ClusterContext context, PeerConnections<PeerClient> connections) {
         ClusterRecord started =
-                new ClusterRecord(keeper, record.local(), context, connections.roleUnlessStalled(LookupsEdge::new));
+                new ClusterRecord(keeper, record.local(), context, connections.roleUnlessStalled(CallerLogEdge::new));
         cluster = Optional.of(started);
         record.start(started, thread);
         started.start();

@@ -27,7 +27,7 @@ final class LedgerTest {
     }
 
     private static Ledger.Gaps gaps(Ledger ledger, OptionalLong sinceMillis, long nowMillis) {
-        return ledger.gaps(new LookupSelection(Set.of(Namespace.DEFAULT), sinceMillis), nowMillis);
+        return ledger.gaps(new RowSelection(Set.of(Namespace.DEFAULT), sinceMillis), nowMillis);
     }
 
     @Test

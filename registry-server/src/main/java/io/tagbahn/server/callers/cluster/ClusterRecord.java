@@ -4,17 +4,17 @@ package io.tagbahn.server.callers.cluster;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.tagbahn.concurrent.Futures;
 import io.tagbahn.model.RegistryFault;
-import io.tagbahn.server.callers.Asker;
+import io.tagbahn.server.callers.Caller;
+import io.tagbahn.server.callers.CallerLog;
+import io.tagbahn.server.callers.CallerLogPage;
 import io.tagbahn.server.callers.ClusterLookups;
 import io.tagbahn.server.callers.Footprint;
 import io.tagbahn.server.callers.Ledger;
 import io.tagbahn.server.callers.Ledger.Part;
 import io.tagbahn.server.callers.Ledger.State;
-import io.tagbahn.server.callers.LookupLog;
-import io.tagbahn.server.callers.LookupPage;
-import io.tagbahn.server.callers.LookupSelection;
-import io.tagbahn.server.callers.Question;
 import io.tagbahn.server.callers.RecordedLookup;
+import io.tagbahn.server.callers.RecordedQuery;
+import io.tagbahn.server.callers.RowSelection;
 import io.tagbahn.server.cluster.ownership.ClusterContext;
 import io.tagbahn.server.cluster.replica.PeerLookup;
 import io.tagbahn.server.cluster.view.ClusterMember;
@@ -53,16 +53,17 @@ public final class ClusterRecord {
     /** Changes when a node restarts. */
     private record Presence(long incarnation, NodeStage stage) {}
 
-    private record Key(Asker asker, Question question) {}
+    private record Key(Caller caller, RecordedQuery query) {}
 
-    private final LookupKeeper keeper;
-    private final LookupLog lookups;
+    private final CallerLogKeeper keeper;
+    private final CallerLog lookups;
     private final ClusterContext context;
-    private final PeerLookup<LookupPeer> peers;
+    private final PeerLookup<CallerLogPeer> peers;
     private final Map<String, Presence> greeted = new ConcurrentHashMap<>();
 
     /** @param peers the other nodes */
-    public ClusterRecord(LookupKeeper keeper, LookupLog lookups, ClusterContext context, PeerLookup<LookupPeer> peers) {
+    public ClusterRecord(
+            CallerLogKeeper keeper, CallerLog lookups, ClusterContext context, PeerLookup<CallerLogPeer> peers) {
         this.keeper = keeper;
         this.lookups = lookups;
         this.context = context;
@@ -133,13 +134,13 @@ public final class ClusterRecord {
         return peers.call(
                 node,
                 view,
-                peer -> peer.store(new LookupPage(rows, ledger, OptionalLong.empty()), durably, deadlineNanos));
+                peer -> peer.store(new CallerLogPage(rows, ledger, OptionalLong.empty()), durably, deadlineNanos));
     }
 
     // ------------------------------------------------------------ reading
 
     /** Merges the selected rows of all nodes. Never fails: a node that cannot be read makes the result incomplete. */
-    public CompletionStage<ClusterLookups> collect(LookupSelection selection, long deadlineNanos) {
+    public CompletionStage<ClusterLookups> collect(RowSelection selection, long deadlineNanos) {
         ClusterView view = context.view();
         Merge merge = new Merge(selection, view, deadlineNanos);
         // A voter that is out of reach may be serving lookups behind a partition.
@@ -152,7 +153,7 @@ public final class ClusterRecord {
     /** The state of one {@link #collect}. */
     private final class Merge {
 
-        private final LookupSelection selection;
+        private final RowSelection selection;
         private final ClusterView view;
         private final long deadlineNanos;
 
@@ -165,7 +166,7 @@ public final class ClusterRecord {
         @GuardedBy("this")
         private long bytes;
 
-        Merge(LookupSelection selection, ClusterView view, long deadlineNanos) {
+        Merge(RowSelection selection, ClusterView view, long deadlineNanos) {
             this.selection = selection;
             this.view = view;
             this.deadlineNanos = deadlineNanos;
@@ -209,7 +210,7 @@ public final class ClusterRecord {
                 return false;
             }
             for (RecordedLookup lookup : page) {
-                Key key = new Key(lookup.asker(), lookup.question());
+                Key key = new Key(lookup.caller(), lookup.query());
                 bytes += rows.containsKey(key) ? 0 : Footprint.of(lookup);
                 rows.merge(key, lookup, RecordedLookup::merge);
             }
@@ -267,7 +268,7 @@ public final class ClusterRecord {
                     .join();
             return true;
         } catch (CompletionException e) {
-            log.info("node {} did not take the record of lookups: {}", node, Causes.describe(Futures.cause(e)));
+            log.info("node {} did not take the record of callers: {}", node, Causes.describe(Futures.cause(e)));
             return false;
         }
     }

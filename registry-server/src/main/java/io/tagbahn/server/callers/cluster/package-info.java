@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Saves a node's part of the record of lookups, hands it over, and merges the parts of all nodes. */
+/** Saves a node's part of the record of callers, hands it over, and merges the parts of all nodes. */
 @NullMarked
 package io.tagbahn.server.callers.cluster;
 

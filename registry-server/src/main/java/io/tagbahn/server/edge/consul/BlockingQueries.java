@@ -9,7 +9,7 @@ import io.tagbahn.model.Namespace;
 import io.tagbahn.model.Overloaded;
 import io.tagbahn.model.RegistryException;
 import io.tagbahn.model.Signal;
-import io.tagbahn.server.callers.Question;
+import io.tagbahn.server.callers.RecordedQuery;
 import io.tagbahn.server.edge.Operation;
 import io.tagbahn.server.edge.consul.ConsulCatalog.Group;
 import io.tagbahn.server.edge.http.HttpCall;
@@ -155,29 +155,32 @@ final class BlockingQueries implements AutoCloseable {
 
     /** Like {@link #route}, for a read by which a caller finds services. It is recorded. */
     Route lookup(
-            String path, Operation operation, Function<HttpCall, Question> question, Function<HttpCall, Query> query) {
+            String path,
+            Operation operation,
+            Function<HttpCall, RecordedQuery> recorded,
+            Function<HttpCall, Query> query) {
         return ConsulDialect.route(
-                "GET", path, operation, call -> answer(call, query.apply(call), Optional.of(question.apply(call))));
+                "GET", path, operation, call -> answer(call, query.apply(call), Optional.of(recorded.apply(call))));
     }
 
-    private CompletionStage<HttpReply> answer(HttpCall call, Query query, Optional<Question> question) {
+    private CompletionStage<HttpReply> answer(HttpCall call, Query query, Optional<RecordedQuery> recorded) {
         ReadOptions options = ReadOptions.of(call, query.consistency());
         return mirror.read(call.context()).thenCompose(viewer -> {
             Request request = request(call, query, viewer, options);
             Supplier<CompletionStage<HttpReply>> reply = () -> options.mayBlock() || options.mustCatchUp()
                     ? submit(request, () -> prepare(request))
                     : viewer.refresh().thenCompose(staleness -> answerStale(request, staleness));
-            if (question.isEmpty()) {
+            if (recorded.isEmpty()) {
                 return reply.get();
             }
             ConsulCatalog current = catalog.seenBy(viewer);
             Function<HttpReply, Stream<Instance>> found = sent -> selectsNothing(request)
                     ? Stream.empty()
                     : ConsulView.available(
-                            current.views(viewer, query.namespaces().apply(viewer)), question.get());
+                            current.views(viewer, query.namespaces().apply(viewer)), recorded.get());
             return options.mayBlock()
-                    ? viewer.watch(question.get(), reply, found)
-                    : viewer.lookUp(question.get(), reply, found);
+                    ? viewer.watch(recorded.get(), reply, found)
+                    : viewer.lookUp(recorded.get(), reply, found);
         });
     }
 

@@ -5,7 +5,7 @@ import io.tagbahn.model.Instance;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Namespace;
 import io.tagbahn.server.callers.ConsulFilter;
-import io.tagbahn.server.callers.Question;
+import io.tagbahn.server.callers.RecordedQuery;
 import io.tagbahn.server.edge.Operation;
 import io.tagbahn.server.edge.http.HttpCall;
 import io.tagbahn.server.edge.http.Route;
@@ -50,7 +50,7 @@ record CatalogRoutes(RegistryMirror mirror, BlockingQueries queries, Documents d
                 queries.lookup(
                         "catalog/services",
                         Operation.LIST_INSTANCES,
-                        call -> new Question.Everything(ConsulDialect.flag(call, "concepts")),
+                        call -> new RecordedQuery.Everything(ConsulDialect.flag(call, "concepts")),
                         call -> query(call, ALL, this::services)),
                 listing(
                         "catalog/nodes",
@@ -71,7 +71,7 @@ record CatalogRoutes(RegistryMirror mirror, BlockingQueries queries, Documents d
                 queries.lookup(
                         "health/checks/{name*}",
                         Operation.DISCOVER,
-                        call -> question(call, ConsulFilter.Document.CHECK),
+                        call -> query(call, ConsulFilter.Document.CHECK),
                         call -> jsonQuery(
                                 call,
                                 Topic.named(name(call)),
@@ -89,20 +89,20 @@ record CatalogRoutes(RegistryMirror mirror, BlockingQueries queries, Documents d
         return call.pathVariable();
     }
 
-    private static Question question(HttpCall call, ConsulFilter.Document document) {
+    private static RecordedQuery query(HttpCall call, ConsulFilter.Document document) {
         ConsulFilter filter = new ConsulFilter(
                 document,
                 ConsulDialect.parameter(call, "filter"),
                 call.parameters("node-meta"),
                 document == ConsulFilter.Document.HEALTH && ConsulDialect.flag(call, "passing"));
-        return Topic.question(name(call), call.parameters("tag"), filter);
+        return Topic.query(name(call), call.parameters("tag"), filter);
     }
 
     private Route listing(String path, Read read) {
         return queries.lookup(
                 path,
                 Operation.LIST_INSTANCES,
-                call -> Question.Everything.INSTANCES,
+                call -> RecordedQuery.Everything.INSTANCES,
                 call -> jsonQuery(call, ALL, read));
     }
 
@@ -116,7 +116,7 @@ record CatalogRoutes(RegistryMirror mirror, BlockingQueries queries, Documents d
             ConsulFilter.Document kind,
             BiFunction<Selection, List<Topic>, Stream<ConsulInstance>> instances,
             Function<ConsulInstance, Map<String, Object>> document) {
-        return queries.lookup(path, Operation.DISCOVER, call -> question(call, kind), call -> {
+        return queries.lookup(path, Operation.DISCOVER, call -> query(call, kind), call -> {
             List<Topic> topics = Topic.named(name(call));
             Function<Selection, Stream<Instance>> available = selection -> {
                 Predicate<Object> filter = selection.filter(document::apply);

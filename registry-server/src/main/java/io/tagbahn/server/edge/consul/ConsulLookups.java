@@ -10,7 +10,7 @@ import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.NotFound;
 import io.tagbahn.model.ServiceName;
 import io.tagbahn.server.callers.ConsulFilter;
-import io.tagbahn.server.callers.Question;
+import io.tagbahn.server.callers.RecordedQuery;
 import io.tagbahn.server.edge.ConsulDirectory;
 import io.tagbahn.server.edge.ConsulDirectory.Family;
 import io.tagbahn.server.service.gateway.Finding;
@@ -49,17 +49,18 @@ record ConsulLookups(
 
     @Override
     public CompletionStage<Found> service(String name, Optional<String> tag, Optional<String> port, Family family) {
-        Question named = Topic.question(name, tag.stream().toList(), ConsulFilter.NONE);
-        Question question =
-                port.isEmpty() ? named : new Question.AtPort(named, port.get().toLowerCase(Locale.ROOT));
+        RecordedQuery named = Topic.query(name, tag.stream().toList(), ConsulFilter.NONE);
+        RecordedQuery query = port.isEmpty()
+                ? named
+                : new RecordedQuery.AtPort(named, port.get().toLowerCase(Locale.ROOT));
         return views.apply(context)
                 .thenCompose(lookupOrder -> lookupOrder
                         .get(0)
                         .viewer()
                         .lookUp(
-                                question,
+                                query,
                                 () -> CompletableFuture.completedFuture(service(lookupOrder, name, tag, port, family)),
-                                found -> ConsulView.available(lookupOrder, question)));
+                                found -> ConsulView.available(lookupOrder, query)));
     }
 
     private Found service(

@@ -2,7 +2,7 @@
 package io.tagbahn.server.edge.consul;
 
 import io.tagbahn.server.callers.ConsulFilter;
-import io.tagbahn.server.callers.Question;
+import io.tagbahn.server.callers.RecordedQuery;
 import io.tagbahn.server.protocol.CheckStatus;
 import io.tagbahn.server.service.gateway.ForeignApis;
 import io.tagbahn.server.service.gateway.MirroredInstance;
@@ -19,8 +19,8 @@ public record ConsulRules(String datacenter) implements ForeignApis.Rules {
     }
 
     @Override
-    public Predicate<MirroredInstance> selection(Question question) {
-        Question.ConsulName lookup = (Question.ConsulName) question;
+    public Predicate<MirroredInstance> selection(RecordedQuery query) {
+        RecordedQuery.ConsulName lookup = (RecordedQuery.ConsulName) query;
         ConsulFilter filter = lookup.filter().orElse(ConsulFilter.NONE);
         Predicate<Object> expression = FilterParser.parse(
                 filter.expression(), documents(filter, Documents.SAMPLE).get(0));
@@ -33,7 +33,7 @@ public record ConsulRules(String datacenter) implements ForeignApis.Rules {
     }
 
     /** Applies everything but the expression, which is costly. Whether a critical instance counts is left to the caller. */
-    static boolean selects(Question.ConsulName lookup, ConsulInstance instance) {
+    static boolean selects(RecordedQuery.ConsulName lookup, ConsulInstance instance) {
         ConsulFilter filter = lookup.filter().orElse(ConsulFilter.NONE);
         return lookup.tags().stream().allMatch(instance::hasTag)
                 && filter.nodeMeta().stream().allMatch(pair -> Selection.hasNodeMeta(instance, pair))

@@ -2,7 +2,7 @@
 package io.tagbahn.server.edge.consul;
 
 import io.tagbahn.model.Instance;
-import io.tagbahn.server.callers.Question;
+import io.tagbahn.server.callers.RecordedQuery;
 import io.tagbahn.server.service.gateway.Finding;
 import io.tagbahn.server.service.gateway.RegistryMirror;
 import java.util.Collection;
@@ -28,8 +28,8 @@ final class ConsulView {
     }
 
     /** Returns the available instances that a lookup of a name finds in the first of the views that has any. */
-    static Stream<Instance> available(List<ConsulView> views, Question question) {
-        if (!(question.base() instanceof Question.ConsulName named)) {
+    static Stream<Instance> available(List<ConsulView> views, RecordedQuery query) {
+        if (!(query.base() instanceof RecordedQuery.ConsulName named)) {
             return Stream.empty();
         }
         Function<ConsulView, Stream<Instance>> available = view -> view.first(Topic.named(named.name())).stream()

@@ -2,7 +2,7 @@
 package io.tagbahn.server.edge.consul;
 
 import io.tagbahn.server.callers.ConsulFilter;
-import io.tagbahn.server.callers.Question;
+import io.tagbahn.server.callers.RecordedQuery;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -39,8 +39,8 @@ record Topic(Kind kind, String name) {
     }
 
     /** Returns what a lookup of a service name asks. */
-    static Question question(String name, List<String> tags, ConsulFilter filter) {
-        return new Question.ConsulName(
+    static RecordedQuery query(String name, List<String> tags, ConsulFilter filter) {
+        return new RecordedQuery.ConsulName(
                 name.toLowerCase(Locale.ROOT),
                 tags.stream().filter(tag -> !tag.isEmpty()).toList(),
                 Optional.of(filter));

@@ -18,7 +18,7 @@ import io.tagbahn.model.Selector;
 import io.tagbahn.model.Tag;
 import io.tagbahn.model.Unauthorized;
 import io.tagbahn.semantics.MatchQuery;
-import io.tagbahn.server.callers.Question.AtPort;
+import io.tagbahn.server.callers.RecordedQuery.AtPort;
 import io.tagbahn.server.edge.ConsulDirectory.Found;
 import io.tagbahn.server.service.lookup.DiscoverResult;
 import io.tagbahn.server.service.lookup.DiscoveryService;

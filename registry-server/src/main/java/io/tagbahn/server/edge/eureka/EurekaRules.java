@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.edge.eureka;
 
-import io.tagbahn.server.callers.Question;
+import io.tagbahn.server.callers.RecordedQuery;
 import io.tagbahn.server.service.gateway.ForeignApis;
 import io.tagbahn.server.service.gateway.MirroredInstance;
 import io.tagbahn.server.service.gateway.RegistrationView;
@@ -18,23 +18,23 @@ public final class EurekaRules implements ForeignApis.Rules {
     }
 
     @Override
-    public Predicate<MirroredInstance> selection(Question question) {
-        return mirrored -> selects((Question.EurekaVip) question, EurekaInstance.of(mirrored, app -> false));
+    public Predicate<MirroredInstance> selection(RecordedQuery query) {
+        return mirrored -> selects((RecordedQuery.EurekaVip) query, EurekaInstance.of(mirrored, app -> false));
     }
 
     @Override
     public List<String> aliases(RegistrationView registration) {
         return vips(
-                        Question.EurekaVip.Kind.EITHER,
+                        RecordedQuery.EurekaVip.Kind.EITHER,
                         EurekaInstance.of(new MirroredInstance(registration, List.of()), app -> false))
                 .toList();
     }
 
-    static boolean selects(Question.EurekaVip vip, EurekaInstance instance) {
+    static boolean selects(RecordedQuery.EurekaVip vip, EurekaInstance instance) {
         return vips(vip.kind(), instance).anyMatch(vip.name()::equalsIgnoreCase);
     }
 
-    private static Stream<String> vips(Question.EurekaVip.Kind kind, EurekaInstance instance) {
+    private static Stream<String> vips(RecordedQuery.EurekaVip.Kind kind, EurekaInstance instance) {
         return switch (kind) {
             case PLAIN -> instance.vips(EurekaKeys.VIP).stream();
             case SECURE -> instance.vips(EurekaKeys.SECURE_VIP).stream();

@@ -6,7 +6,7 @@ import io.tagbahn.model.Instance;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.NotFound;
 import io.tagbahn.model.Selector;
-import io.tagbahn.server.callers.Question;
+import io.tagbahn.server.callers.RecordedQuery;
 import io.tagbahn.server.edge.Operation;
 import io.tagbahn.server.edge.eureka.EurekaView.Listed;
 import io.tagbahn.server.edge.eureka.ResponseCache.Representation;
@@ -54,7 +54,7 @@ record ReadRoutes(Function<CallContext, CompletionStage<List<EurekaView>>> reads
                         Operation.LIST_INSTANCES,
                         (call, views) -> listing(
                                 call,
-                                Question.Everything.WITH_CONCEPTS,
+                                RecordedQuery.Everything.WITH_CONCEPTS,
                                 views.subList(0, 1),
                                 List.of("apps"),
                                 any -> true)),
@@ -80,7 +80,7 @@ record ReadRoutes(Function<CallContext, CompletionStage<List<EurekaView>>> reads
     /** Serves a document that is built from the selected instances of the first source in which one of them is up. */
     private CompletionStage<WebResponse> selection(
             HttpCall call,
-            Optional<Question> question,
+            Optional<RecordedQuery> query,
             List<EurekaView> sources,
             List<String> resource,
             Predicate<EurekaInstance> selected,
@@ -91,17 +91,17 @@ record ReadRoutes(Function<CallContext, CompletionStage<List<EurekaView>>> reads
                 .filter(each -> each.status() == EurekaStatus.UP)
                 .map(each -> each.registration().effective());
         Viewer viewer = sources.get(0).viewer();
-        Optional<Runnable> answered = question.map(viewer::asked);
+        Optional<Runnable> answered = query.map(viewer::asked);
         // Only in doubt, because this scan is not cached.
-        if (question.isPresent() && viewer.mayBeIncomplete()) {
-            viewer.checkMayAnswer(finding(question.get(), matches.apply(Viewer.answering(sources, available))));
+        if (query.isPresent() && viewer.mayBeIncomplete()) {
+            viewer.checkMayAnswer(finding(query.get(), matches.apply(Viewer.answering(sources, available))));
         }
         return cache.get(
                         EurekaView.key(sources, Representation.of(call), resource),
                         () -> sources.stream().mapToLong(EurekaView::version).sum(),
                         representation -> {
                             EurekaView source = Viewer.answering(sources, available);
-                            question.ifPresent(asked -> viewer.found(asked, () -> available.apply(source)));
+                            query.ifPresent(asked -> viewer.found(asked, () -> available.apply(source)));
                             return representation.render(document.apply(matches.apply(source)
                                     .sorted(BY_ID)
                                     .map(Listed::added)
@@ -110,22 +110,22 @@ record ReadRoutes(Function<CallContext, CompletionStage<List<EurekaView>>> reads
                 .whenComplete((response, error) -> answered.ifPresent(Runnable::run));
     }
 
-    private static Finding finding(Question question, Stream<EurekaInstance> found) {
+    private static Finding finding(RecordedQuery query, Stream<EurekaInstance> found) {
         if (found.findAny().isEmpty()) {
-            return question instanceof Question.EurekaVip ? Finding.NOTHING_BY_CONCEPT : Finding.NOTHING;
+            return query instanceof RecordedQuery.EurekaVip ? Finding.NOTHING_BY_CONCEPT : Finding.NOTHING;
         }
-        return question instanceof Question.Everything ? Finding.LISTING : Finding.INSTANCES;
+        return query instanceof RecordedQuery.Everything ? Finding.LISTING : Finding.INSTANCES;
     }
 
     private CompletionStage<WebResponse> listing(
             HttpCall call,
-            Question question,
+            RecordedQuery query,
             List<EurekaView> sources,
             List<String> resource,
             Predicate<EurekaInstance> selected) {
         refuseRegions(call);
         warmUp.check();
-        return selection(call, Optional.of(question), sources, resource, selected, all -> applications(all, all));
+        return selection(call, Optional.of(query), sources, resource, selected, all -> applications(all, all));
     }
 
     private static void refuseRegions(HttpCall call) {
@@ -137,17 +137,17 @@ record ReadRoutes(Function<CallContext, CompletionStage<List<EurekaView>>> reads
 
     private CompletionStage<WebResponse> vip(HttpCall call, List<EurekaView> views, String key) {
         String vip = call.pathVariable();
-        Question.EurekaVip question = new Question.EurekaVip(
+        RecordedQuery.EurekaVip query = new RecordedQuery.EurekaVip(
                 vip.toLowerCase(Locale.ROOT),
-                key.equals(EurekaKeys.VIP) ? Question.EurekaVip.Kind.PLAIN : Question.EurekaVip.Kind.SECURE);
-        return listing(call, question, views, List.of(key, vip), instance -> EurekaRules.selects(question, instance));
+                key.equals(EurekaKeys.VIP) ? RecordedQuery.EurekaVip.Kind.PLAIN : RecordedQuery.EurekaVip.Kind.SECURE);
+        return listing(call, query, views, List.of(key, vip), instance -> EurekaRules.selects(query, instance));
     }
 
     private CompletionStage<WebResponse> delta(HttpCall call, List<EurekaView> views) {
         refuseRegions(call);
         warmUp.check();
         EurekaView own = views.get(0);
-        own.viewer().asked(Question.Everything.WITH_CONCEPTS);
+        own.viewer().asked(RecordedQuery.Everything.WITH_CONCEPTS);
         own.viewer().checkMayAnswer(Finding.LISTING);
         if (!own.isLogComplete()) {
             return CompletableFuture.completedFuture(NO_DELTA);
@@ -164,10 +164,10 @@ record ReadRoutes(Function<CallContext, CompletionStage<List<EurekaView>>> reads
 
     private CompletionStage<WebResponse> application(HttpCall call, List<EurekaView> views) {
         String app = EurekaRegistration.upperCase(call.pathVariable());
-        Question question = new Question.Service(app.toLowerCase(Locale.ROOT), true, Selector.NONE);
+        RecordedQuery query = new RecordedQuery.Service(app.toLowerCase(Locale.ROOT), true, Selector.NONE);
         return selection(
                 call,
-                Optional.of(question),
+                Optional.of(query),
                 views,
                 List.of("app", app),
                 instance -> instance.app().equals(app),

@@ -15,13 +15,13 @@ import io.tagbahn.model.RegistryException;
 import io.tagbahn.model.Signal;
 import io.tagbahn.semantics.Closure;
 import io.tagbahn.server.access.Principal;
-import io.tagbahn.server.callers.Asker;
+import io.tagbahn.server.callers.Caller;
+import io.tagbahn.server.callers.CallerLog;
 import io.tagbahn.server.callers.ClusterLookups;
-import io.tagbahn.server.callers.LookupLog;
-import io.tagbahn.server.callers.LookupSelection;
-import io.tagbahn.server.callers.Question;
 import io.tagbahn.server.callers.RecordedLookup;
+import io.tagbahn.server.callers.RecordedQuery;
 import io.tagbahn.server.callers.Replay;
+import io.tagbahn.server.callers.RowSelection;
 import io.tagbahn.server.callers.ServicesByAddress;
 import io.tagbahn.server.callers.cluster.ClusterRecord;
 import io.tagbahn.server.inference.MeaningSince;
@@ -45,7 +45,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The record of lookups and watches. Every read of instances through a {@link Gateway} or the {@link RegistryMirror} passes it, including those
+ * The record of callers. Every read of instances through a {@link Gateway} or the {@link RegistryMirror} passes it, including those
  * that a cache answers. A request without an {@link Origin} is the node's own, and is not recorded. Thread-safe.
  */
 public final class CallerRecord {
@@ -56,12 +56,12 @@ public final class CallerRecord {
     private static final int REST_PER_NAMING = 100;
 
     private static final Duration NAMING_REST_MIN = Duration.ofSeconds(10);
-    private static final Duration NAMING_REST_MAX = LookupLog.ADDRESS_TRUST.dividedBy(2);
+    private static final Duration NAMING_REST_MAX = CallerLog.ADDRESS_TRUST.dividedBy(2);
 
     /** The most listings of callers at once, because each merges the record in memory. */
     private static final int LISTINGS_MAX = 4;
 
-    private final LookupLog lookups;
+    private final CallerLog lookups;
     private final NodeData data;
     private final LongSupplier ticker;
     private final Semaphore listings = new Semaphore(LISTINGS_MAX);
@@ -71,12 +71,12 @@ public final class CallerRecord {
 
     CallerRecord(LongSupplier clock, LongSupplier ticker, NodeData data) {
         this.ticker = ticker;
-        this.lookups = new LookupLog(clock, Runtime.getRuntime().maxMemory());
+        this.lookups = new CallerLog(clock, Runtime.getRuntime().maxMemory());
         this.data = data;
     }
 
     /** Returns this node's part, for the composition root. */
-    public LookupLog local() {
+    public CallerLog local() {
         return lookups;
     }
 
@@ -87,8 +87,8 @@ public final class CallerRecord {
     }
 
     /** Returns true if a caller only observes instances, so that it blocks no change and raises no alert. */
-    boolean isMonitor(Asker asker) {
-        return asker.name().equals(CallerRow.PROMETHEUS) || (!monitors.isEmpty() && monitors.contains(asker.label()));
+    boolean isMonitor(Caller caller) {
+        return caller.name().equals(CallerRow.PROMETHEUS) || (!monitors.isEmpty() && monitors.contains(caller.label()));
     }
 
     Replay.ForeignView foreignView(RegistrationView registration) {
@@ -109,46 +109,46 @@ public final class CallerRecord {
 
     /** Runs and records a lookup, whether or not it succeeds. */
     <T> CompletionStage<T> lookUp(
-            Principal caller,
+            Principal principal,
             CallContext context,
-            Question base,
+            RecordedQuery base,
             Supplier<CompletionStage<T>> lookup,
             Function<T, Stream<Instance>> found) {
         if (context.origin().isEmpty()) {
             return lookup.get();
         }
         Origin origin = context.origin().get();
-        Question question = origin.port().isEmpty() ? base : new Question.AtPort(base, origin.port());
-        Asker asker = asker(caller, context, origin, MeaningSince.EVER);
+        RecordedQuery query = origin.port().isEmpty() ? base : new RecordedQuery.AtPort(base, origin.port());
+        Caller caller = caller(principal, context, origin, MeaningSince.EVER);
         CompletionStage<T> result;
         try {
             result = lookup.get();
         } catch (RegistryException e) {
-            lookups.lookedUp(asker, question, network(origin), Stream::empty);
+            lookups.lookedUp(caller, query, network(origin), Stream::empty);
             throw e;
         }
         if (result instanceof CompletableFuture<T> done && done.isDone() && !done.isCompletedExceptionally()) {
             lookups.lookedUp(
-                    asker, question, network(origin), () -> found.apply(done.join())); // saves a stage in local lookups
+                    caller, query, network(origin), () -> found.apply(done.join())); // saves a stage in local lookups
             return result;
         }
         return result.whenComplete((value, error) -> lookups.lookedUp(
-                asker, question, network(origin), () -> error == null ? found.apply(value) : Stream.empty()));
+                caller, query, network(origin), () -> error == null ? found.apply(value) : Stream.empty()));
     }
 
     /** Runs and records a long poll. One without an origin serves event streams, whose callers were recorded when they opened them. */
     <T> CompletionStage<T> watch(
-            Principal caller,
+            Principal principal,
             CallContext context,
-            Question question,
+            RecordedQuery query,
             MeaningSince since,
             boolean isFirst,
             Supplier<CompletionStage<T>> poll,
             Function<T, Stream<Instance>> found) {
-        Optional<LookupLog.OpenPoll> open = context.origin()
+        Optional<CallerLog.OpenPoll> open = context.origin()
                 .map(origin ->
-                        lookups.watching(asker(caller, context, origin, since), question, network(origin), isFirst));
-        Runnable end = () -> open.ifPresent(LookupLog.OpenPoll::end);
+                        lookups.watching(caller(principal, context, origin, since), query, network(origin), isFirst));
+        Runnable end = () -> open.ifPresent(CallerLog.OpenPoll::end);
         CompletionStage<T> result;
         try {
             result = poll.get();
@@ -166,31 +166,31 @@ public final class CallerRecord {
             if (error == null && open.isPresent()) {
                 open.get().answered(() -> found.apply(value));
             } else if (error == null) {
-                found(caller, context, question, () -> found.apply(value));
+                found(principal, context, query, () -> found.apply(value));
             }
         });
     }
 
-    /** Records a question whose result is either irrelevant or passed to {@link #found}. See {@link LookupLog#asked}. */
-    Runnable asked(Principal caller, CallContext context, Question question) {
+    /** Records a query whose result is either irrelevant or passed to {@link #found}. See {@link CallerLog#asked}. */
+    Runnable asked(Principal principal, CallContext context, RecordedQuery query) {
         return context.origin()
                 .map(origin ->
-                        lookups.asked(asker(caller, context, origin, MeaningSince.EVER), question, network(origin)))
+                        lookups.asked(caller(principal, context, origin, MeaningSince.EVER), query, network(origin)))
                 .orElse(() -> {});
     }
 
-    void found(Principal caller, CallContext context, Question question, Supplier<Stream<Instance>> found) {
-        lookups.found(caller.namespace(), context.fallback(), question, found);
+    void found(Principal principal, CallContext context, RecordedQuery query, Supplier<Stream<Instance>> found) {
+        lookups.found(principal.namespace(), context.fallback(), query, found);
     }
 
-    private static Asker asker(Principal caller, CallContext context, Origin origin, MeaningSince since) {
-        return new Asker(
+    private static Caller caller(Principal principal, CallContext context, Origin origin, MeaningSince since) {
+        return new Caller(
                 context.caller().orElse(""),
                 false,
                 context.caller().isPresent() ? null : origin.address().orElse(null),
-                caller.id(),
+                principal.id(),
                 origin.api(),
-                caller.namespace(),
+                principal.namespace(),
                 context.fallback(),
                 context.callerKind() == CallerKind.PERSON,
                 since);
@@ -239,7 +239,7 @@ public final class CallerRecord {
      * @param namespaces empty for all
      */
     CompletionStage<ClusterLookups> collect(Set<Namespace> namespaces, OptionalLong sinceMillis, long deadlineNanos) {
-        return collect(new LookupSelection(namespaces, sinceMillis), deadlineNanos);
+        return collect(new RowSelection(namespaces, sinceMillis), deadlineNanos);
     }
 
     /** Returns at least the rows that may find one of the instances, and those of whole listings. Never fails. */
@@ -249,17 +249,16 @@ public final class CallerRecord {
             List<RegistrationView> instances,
             Closure closure,
             long deadlineNanos) {
-        return concerning(
-                namespaces, sinceMillis, new ConcernedQuestions(instances, List.of(), closure), deadlineNanos);
+        return concerning(namespaces, sinceMillis, new ConcernedQueries(instances, List.of(), closure), deadlineNanos);
     }
 
-    /** Reads one row of each question, and then all rows of the questions that matter. */
+    /** Reads one row of each query, and then all rows of the queries that matter. */
     CompletionStage<ClusterLookups> concerning(
-            Set<Namespace> namespaces, OptionalLong sinceMillis, ConcernedQuestions concerned, long deadlineNanos) {
+            Set<Namespace> namespaces, OptionalLong sinceMillis, ConcernedQueries concerned, long deadlineNanos) {
         // A node that hangs must leave time for the second round.
         long halfwayNanos = deadlineNanos - (deadlineNanos - ticker.getAsLong()) / 2;
         return collect(
-                        new LookupSelection(namespaces, sinceMillis, Optional.of(concerned.nameDigests()), true),
+                        new RowSelection(namespaces, sinceMillis, Optional.of(concerned.nameDigests()), true),
                         halfwayNanos)
                 .thenComposeAsync(
                         samples -> rowsLike(
@@ -280,16 +279,15 @@ public final class CallerRecord {
                         .toList());
     }
 
-    /** Returns at least the rows that have the question of one of the samples. */
+    /** Returns at least the rows that have the query of one of the samples. */
     CompletionStage<ClusterLookups> rowsLike(
             List<RecordedLookup> samples, Set<Namespace> namespaces, OptionalLong sinceMillis, long deadlineNanos) {
-        Set<Integer> digests = samples.stream()
-                .map(row -> LookupSelection.digest(row.question()))
-                .collect(Collectors.toSet());
-        return collect(new LookupSelection(namespaces, sinceMillis, Optional.of(digests), false), deadlineNanos);
+        Set<Integer> digests =
+                samples.stream().map(row -> RowSelection.digest(row.query())).collect(Collectors.toSet());
+        return collect(new RowSelection(namespaces, sinceMillis, Optional.of(digests), false), deadlineNanos);
     }
 
-    CompletionStage<ClusterLookups> collect(LookupSelection selection, long deadlineNanos) {
+    CompletionStage<ClusterLookups> collect(RowSelection selection, long deadlineNanos) {
         ClusterRecord record = cluster;
         // A node starts the record before it serves its first request, so until then nobody has asked.
         return record == null

@@ -11,9 +11,9 @@ import io.tagbahn.model.Origin;
 import io.tagbahn.semantics.Closure;
 import io.tagbahn.server.access.Access;
 import io.tagbahn.server.access.Principal;
-import io.tagbahn.server.callers.Asker;
-import io.tagbahn.server.callers.Question;
+import io.tagbahn.server.callers.Caller;
 import io.tagbahn.server.callers.RecordedLookup;
+import io.tagbahn.server.callers.RecordedQuery;
 import io.tagbahn.server.callers.Replay;
 import io.tagbahn.server.callers.Replay.Group;
 import io.tagbahn.server.callers.Replay.Standing;
@@ -30,7 +30,7 @@ import java.util.Set;
 import java.util.stream.IntStream;
 
 /**
- * Asks recorded questions again as their callers would: with their tokens, filters and fallback lists. Add the registrations of all
+ * Asks recorded queries again as their callers would: with their tokens, filters and fallback lists. Add the registrations of all
  * {@link #namespaces} first. Not thread-safe.
  */
 final class CallerReplay {
@@ -38,8 +38,8 @@ final class CallerReplay {
     static final Principal UNLIMITED = Access.open().caller(Optional.empty());
     static final Set<Standing> ALL = Set.of(Standing.values());
 
-    /** A question with the namespaces that may answer it, in order. */
-    record Topic(Question question, List<Namespace> namespaces) {}
+    /** A query with the namespaces that may answer it, in order. */
+    record Topic(RecordedQuery query, List<Namespace> namespaces) {}
 
     /**
      * All that a row's result depends on.
@@ -64,11 +64,11 @@ final class CallerReplay {
     private final Map<Namespace, ServicesByAddress> addresses = new HashMap<>();
     private final Map<Request, Result> results = new HashMap<>();
 
-    /** @param rows at least one for each question that will be asked */
+    /** @param rows at least one for each query that will be asked */
     CallerReplay(RequestGuard guard, List<RecordedLookup> rows) {
         this.guard = guard;
         this.closure = guard.closure();
-        this.replay = new Replay(rows.stream().map(RecordedLookup::question).toList());
+        this.replay = new Replay(rows.stream().map(RecordedLookup::query).toList());
         rows.forEach(row -> namespaces.addAll(topic(row).namespaces()));
     }
 
@@ -85,26 +85,26 @@ final class CallerReplay {
     }
 
     /** Returns a row's caller. One without a name gets that of the service at its address. */
-    Asker asker(RecordedLookup row) {
-        ServicesByAddress services = addresses.get(row.asker().namespace());
-        return (services == null ? row : services.named(row, guard.epochMillis())).asker();
+    Caller caller(RecordedLookup row) {
+        ServicesByAddress services = addresses.get(row.caller().namespace());
+        return (services == null ? row : services.named(row, guard.epochMillis())).caller();
     }
 
     Topic topic(RecordedLookup row) {
-        Asker asker = row.asker();
-        List<Namespace> order = new ArrayList<>(List.of(asker.namespace()));
-        if (asker.fallback() && !(row.question() instanceof Question.Everything)) {
-            order.addAll(guard.namespaces().fallback(asker.namespace()));
+        Caller caller = row.caller();
+        List<Namespace> order = new ArrayList<>(List.of(caller.namespace()));
+        if (caller.fallback() && !(row.query() instanceof RecordedQuery.Everything)) {
+            order.addAll(guard.namespaces().fallback(caller.namespace()));
         }
-        return new Topic(row.question(), order);
+        return new Topic(row.query(), order);
     }
 
     Asked asked(RecordedLookup row) {
         return new Asked(
                 topic(row),
-                Optional.of(row.asker().tokenId()),
-                row.watching() ? row.asker().since() : MeaningSince.NOW,
-                row.asker().api() == Origin.Api.EUREKA || row.question().base() instanceof Question.ConsulName);
+                Optional.of(row.caller().tokenId()),
+                row.watching() ? row.caller().since() : MeaningSince.NOW,
+                row.caller().api() == Origin.Api.EUREKA || row.query().base() instanceof RecordedQuery.ConsulName);
     }
 
     /** Returns the groups that would get a row's calls if only the instances of these standings were available. */
@@ -127,7 +127,7 @@ final class CallerReplay {
                 .returned();
     }
 
-    /** Returns the groups of any standing that a question matches in one namespace. */
+    /** Returns the groups of any standing that a query matches in one namespace. */
     List<Group> matched(Asked asked, Namespace namespace) {
         return groups(matches(asked, namespace, ALL).stream());
     }
@@ -135,7 +135,7 @@ final class CallerReplay {
     /** Follows the fallback list. A filter that is not recorded may pass over any namespace, so all of them count. */
     private Result lookUp(Request request) {
         Asked asked = request.asked();
-        Question question = asked.topic().question();
+        RecordedQuery query = asked.topic().query();
         BitSet found = new BitSet();
         boolean hasAnswer = false;
         for (Namespace namespace : asked.topic().namespaces()) {
@@ -143,7 +143,7 @@ final class CallerReplay {
             int[] available = here.stream()
                     .filter(group -> !asked.hidesUncalled() || getsCalls(asked, group))
                     .toArray();
-            if (question.hasUnrecordedFilter()) {
+            if (query.hasUnrecordedFilter()) {
                 found.or(here);
             } else if (IntStream.of(available)
                     .anyMatch(group ->
@@ -161,7 +161,7 @@ final class CallerReplay {
     private boolean getsCalls(Asked asked, int group) {
         return replay.getsCalls(
                 group,
-                asked.topic().question(),
+                asked.topic().query(),
                 closure,
                 holder(asked, replay.group(group).namespace()));
     }
@@ -173,7 +173,7 @@ final class CallerReplay {
     private BitSet matches(Asked asked, Namespace namespace, Set<Standing> standings) {
         try {
             return replay.matches(
-                    asked.topic().question(), asked.since(), namespace, closure, holder(asked, namespace), standings);
+                    asked.topic().query(), asked.since(), namespace, closure, holder(asked, namespace), standings);
         } catch (InvalidArgument | InvalidServiceName | NotReady e) {
             return new BitSet(); // the lookup fails too
         }

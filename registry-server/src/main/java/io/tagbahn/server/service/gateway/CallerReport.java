@@ -19,11 +19,11 @@ import io.tagbahn.semantics.Closure;
 import io.tagbahn.semantics.Concepts;
 import io.tagbahn.server.access.Permissions;
 import io.tagbahn.server.access.Principal;
-import io.tagbahn.server.callers.Asker;
+import io.tagbahn.server.callers.Caller;
 import io.tagbahn.server.callers.ClusterLookups;
-import io.tagbahn.server.callers.Question;
-import io.tagbahn.server.callers.QuestionText;
+import io.tagbahn.server.callers.QueryText;
 import io.tagbahn.server.callers.RecordedLookup;
+import io.tagbahn.server.callers.RecordedQuery;
 import io.tagbahn.server.callers.Replay;
 import io.tagbahn.server.callers.Replay.Group;
 import io.tagbahn.server.callers.Replay.Standing;
@@ -46,7 +46,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Builds one listing of callers: asks each recorded question again, and keeps what the reader has selected and may see. Its methods are called in
+ * Builds one listing of callers: asks each recorded query again, and keeps what the reader has selected and may see. Its methods are called in
  * order, one at a time.
  */
 final class CallerReport {
@@ -65,10 +65,10 @@ final class CallerReport {
     private static final int UNCERTAIN_SHOWN_MAX = 5;
 
     /**
-     * What the reader is shown of a question's result.
+     * What the reader is shown of a query's result.
      *
-     * @param unmet whether the question has had instances and has none now, whether or not a caller misses them
-     * @param isUncertain whether the question's filter decides if its caller keeps an instance after the planned change
+     * @param unmet whether the query has had instances and has none now, whether or not a caller misses them
+     * @param isUncertain whether the query's filter decides if its caller keeps an instance after the planned change
      */
     private record Answer(
             String query, Set<String> services, Set<String> unavailable, boolean unmet, boolean isUncertain) {}
@@ -97,7 +97,7 @@ final class CallerReport {
 
     private final RequestGuard guard;
     private final Principal reader;
-    private final CallersQuery query;
+    private final CallersQuery selection;
     private final long bytesMax;
     private final Closure closure;
     private final Optional<Iri> concept;
@@ -111,16 +111,17 @@ final class CallerReport {
     private CallerReplay replay;
 
     /** @throws InvalidArgument if the query's concept is ambiguous, or is neither known nor removed */
-    CallerReport(RequestGuard guard, Principal reader, CallersQuery query, long bytesMax) {
+    CallerReport(RequestGuard guard, Principal reader, CallersQuery selection, long bytesMax) {
         this.guard = guard;
         this.reader = reader;
-        this.query = query;
+        this.selection = selection;
         this.bytesMax = bytesMax;
         this.closure = guard.closure();
         this.replay = new CallerReplay(guard, List.of());
-        this.without = Set.copyOf(query.without());
+        this.without = Set.copyOf(selection.without());
         try {
-            this.concept = query.concept()
+            this.concept = selection
+                    .concept()
                     .map(name -> removedConcept(name)
                             .orElseGet(() -> closure.concepts().require(name)));
         } catch (InvalidArgument e) {
@@ -142,13 +143,13 @@ final class CallerReport {
         }
     }
 
-    /** Returns the rows whose question may find nothing for some caller. */
+    /** Returns the rows whose query may find nothing for some caller. */
     List<RecordedLookup> unanswered(Runnable checkDeadline) {
         List<RecordedLookup> unanswered = new ArrayList<>();
         for (RecordedLookup row : recorded.lookups()) {
             checkDeadline.run();
-            if (!(row.question() instanceof Question.Everything)
-                    && Stream.of(MeaningSince.NOW, row.asker().since())
+            if (!(row.query() instanceof RecordedQuery.Everything)
+                    && Stream.of(MeaningSince.NOW, row.caller().since())
                             .anyMatch(since -> replay.called(
                                             new Asked(replay.topic(row), Optional.empty(), since, false), AVAILABLE)
                                     .isEmpty())) {
@@ -158,7 +159,7 @@ final class CallerReport {
         return unanswered;
     }
 
-    /** Replaces the samples with which the report began by further rows of their questions. */
+    /** Replaces the samples with which the report began by further rows of their queries. */
     void expand(List<RecordedLookup> rows) {
         take(new ClusterLookups(
                 rows.stream()
@@ -190,7 +191,7 @@ final class CallerReport {
         for (RecordedLookup lookup : recorded.lookups()) {
             checkDeadline.run();
             answers.computeIfAbsent(replay.asked(lookup), this::answer).ifPresent(answer -> {
-                RowKey key = key(replay.asker(lookup), answer.query());
+                RowKey key = key(replay.caller(lookup), answer.query());
                 if (!answer.isUncertain()) {
                     lines.merge(key, new Line(key, answer, lookup), Line::merge);
                 } else if (!key.interactive() && !key.monitor()) {
@@ -199,8 +200,9 @@ final class CallerReport {
             });
         }
         lines.values()
-                .removeIf(line -> (query.unmet() && !line.isUnmet())
-                        || line.lookup().lastSeenMillis() < query.sinceMillis().orElse(0));
+                .removeIf(line -> (selection.unmet() && !line.isUnmet())
+                        || line.lookup().lastSeenMillis()
+                                < selection.sinceMillis().orElse(0));
         List<CallerRow> rows = firstRows(lines.values());
         List<String> incomplete = new ArrayList<>(recorded.incomplete());
         if (scanned == DegradedReason.INCOMPLETE) {
@@ -223,25 +225,25 @@ final class CallerReport {
                 + (more > 0 ? " and " + more + " more." : ".");
     }
 
-    private RowKey key(Asker asker, String text) {
-        Principal there = reader.in(asker.namespace());
+    private RowKey key(Caller caller, String text) {
+        Principal there = reader.in(caller.namespace());
         if (!there.has(Scope.READ)) {
             return new RowKey(
                     HIDDEN,
                     text,
-                    asker.api(),
+                    caller.api(),
                     reader.namespace(),
-                    asker.interactive(),
-                    guard.callers().isMonitor(asker));
+                    caller.interactive(),
+                    guard.callers().isMonitor(caller));
         }
-        String name = asker.isInferred() && !showsService(there, asker.name()) ? HIDDEN : asker.label();
+        String name = caller.isInferred() && !showsService(there, caller.name()) ? HIDDEN : caller.label();
         return new RowKey(
                 name,
                 text,
-                asker.api(),
-                asker.namespace(),
-                asker.interactive(),
-                guard.callers().isMonitor(asker));
+                caller.api(),
+                caller.namespace(),
+                caller.interactive(),
+                guard.callers().isMonitor(caller));
     }
 
     /** The oldest rows that concern a service go first, so that a flood does not push them beyond the limit. */
@@ -253,7 +255,7 @@ final class CallerReport {
                         .thenComparingLong(line -> line.lookup().firstSeenMillis()));
         List<CallerRow> rows = new ArrayList<>();
         long bytes = 0;
-        for (Line line : ordered.subList(0, Math.min(query.limit(), ordered.size()))) {
+        for (Line line : ordered.subList(0, Math.min(selection.limit(), ordered.size()))) {
             CallerRow row = row(line);
             bytes += ROW_BYTES
                     + Stream.of(List.of(row.caller(), row.query()), row.services(), row.unavailableServices())
@@ -294,7 +296,7 @@ final class CallerReport {
 
     /** Shortens a sorted set, but keeps the service that the reader has asked about. */
     private List<String> first(Set<String> services) {
-        Optional<String> wanted = query.service().filter(services::contains);
+        Optional<String> wanted = selection.service().filter(services::contains);
         return Stream.concat(wanted.stream(), services.stream())
                 .distinct()
                 .limit(CallerRow.SERVICES_MAX)
@@ -304,21 +306,21 @@ final class CallerReport {
 
     // ------------------------------------------------------------ asking again
 
-    /** Returns empty if the question is not selected, or the reader may not see it. */
+    /** Returns empty if the query is not selected, or the reader may not see it. */
     private Optional<Answer> answer(Asked asked) {
         Topic topic = asked.topic();
-        Question question = topic.question();
+        RecordedQuery query = topic.query();
         List<Group> returned = replay.returned(asked, AVAILABLE);
         List<Group> found = replay.called(asked, AVAILABLE);
         boolean keepsInstance = false;
         if (!without.isEmpty()) {
-            if (question instanceof Question.Everything
+            if (query instanceof RecordedQuery.Everything
                     || found.stream().noneMatch(group -> group.standing() == Standing.LEAVING)) {
                 return Optional.empty();
             }
             keepsInstance = !replay.called(asked, STAYING).isEmpty();
         }
-        if (keepsInstance && !question.hasUnrecordedFilter()) {
+        if (keepsInstance && !query.hasUnrecordedFilter()) {
             return Optional.empty();
         }
 
@@ -332,10 +334,10 @@ final class CallerReport {
         Set<String> before = lastFound.getOrDefault(topic, Set.of());
         // Other callers share the memory of earlier results, so what only this token's limits hide is not unmet.
         boolean unmet = found.isEmpty()
-                && !(question instanceof Question.Everything)
+                && !(query instanceof RecordedQuery.Everything)
                 && !(before.isEmpty() && matched.isEmpty())
                 && replay.called(asked.unlimited(), AVAILABLE).isEmpty();
-        if (query.unmet() && !unmet) {
+        if (selection.unmet() && !unmet) {
             return Optional.empty();
         }
         return shown(topic, found, matched, unmet, keepsInstance);
@@ -345,7 +347,7 @@ final class CallerReport {
 
     private Optional<Answer> shown(
             Topic topic, List<Group> found, List<Group> matched, boolean unmet, boolean isUncertain) {
-        Question question = topic.question();
+        RecordedQuery query = topic.query();
         Principal there = reader.in(topic.namespaces().get(0));
         boolean isOwn = there.namespace().equals(reader.namespace());
         Predicate<Group> isShown = group -> (isOwn || group.namespace().equals(reader.namespace()))
@@ -369,20 +371,21 @@ final class CallerReport {
         boolean isVisible = !concerned.isEmpty()
                 || (isOwn
                         && (reader.isUnlimited(Scope.READ)
-                                || (question.terms().size() == 1
-                                        && showsEntry(question.terms().get(0)))));
-        boolean isOfService = query.service()
+                                || (query.terms().size() == 1
+                                        && showsEntry(query.terms().get(0)))));
+        boolean isOfService = selection
+                .service()
                 .map(service -> concerned.contains(service)
                         || (isOwn
-                                && (question instanceof Question.Everything
-                                        || (showsTerm.test(service) && namesService(question.base(), service)))))
+                                && (query instanceof RecordedQuery.Everything
+                                        || (showsTerm.test(service) && namesService(query.base(), service)))))
                 .orElse(true);
         return isVisible
                         && isOfService
-                        && concept.map(wanted -> isOfConcept(question, groups, wanted))
+                        && concept.map(wanted -> isOfConcept(query, groups, wanted))
                                 .orElse(true)
                 ? Optional.of(new Answer(
-                        new QuestionText(closure.concepts(), showsTerm).of(question),
+                        new QueryText(closure.concepts(), showsTerm).of(query),
                         services,
                         unavailable,
                         unmet,
@@ -390,25 +393,24 @@ final class CallerReport {
                 : Optional.empty();
     }
 
-    private static boolean namesService(Question question, String service) {
-        if (question instanceof Question.Query several) {
+    private static boolean namesService(RecordedQuery query, String service) {
+        if (query instanceof RecordedQuery.Compound several) {
             return several.query().all().contains(service)
                     || several.query().any().contains(service);
         }
-        boolean isExact = question instanceof Question.Entries
-                || (question instanceof Question.Service named && !named.anyCase());
-        return !(question instanceof Question.Semantic || question instanceof Question.DnsLabel)
-                && question.terms().stream().anyMatch(isExact ? service::equals : service::equalsIgnoreCase);
+        boolean isExact = query instanceof RecordedQuery.Entries
+                || (query instanceof RecordedQuery.Service named && !named.anyCase());
+        return !(query instanceof RecordedQuery.Semantic || query instanceof RecordedQuery.DnsLabel)
+                && query.terms().stream().anyMatch(isExact ? service::equals : service::equalsIgnoreCase);
     }
 
-    /** A former name or a removed concept selects only the questions that still use it, so that one can wait until there are none. */
-    private boolean isOfConcept(Question question, List<Group> groups, Iri wanted) {
+    /** A former name or a removed concept selects only the queries that still use it, so that one can wait until there are none. */
+    private boolean isOfConcept(RecordedQuery query, List<Group> groups, Iri wanted) {
         if (!closure.knows(wanted)) {
-            return question.terms().stream()
-                    .anyMatch(term -> removedConcept(term).equals(Optional.of(wanted)));
+            return query.terms().stream().anyMatch(term -> removedConcept(term).equals(Optional.of(wanted)));
         }
         Concepts concepts = closure.concepts();
-        return question.terms().stream().anyMatch(term -> concepts(term).contains(wanted))
+        return query.terms().stream().anyMatch(term -> concepts(term).contains(wanted))
                 || (concepts.renamedTo(wanted).isEmpty()
                         && groups.stream()
                                 .anyMatch(group -> offering.computeIfAbsent(

@@ -15,8 +15,8 @@ import io.tagbahn.model.ServiceName;
 import io.tagbahn.server.access.Access;
 import io.tagbahn.server.access.Principal;
 import io.tagbahn.server.callers.ClusterLookups;
-import io.tagbahn.server.callers.LookupSelection;
 import io.tagbahn.server.callers.RecordedLookup;
+import io.tagbahn.server.callers.RowSelection;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -32,7 +32,7 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 
-/** The part of a {@link Gateway} that reads the record of lookups and watches. */
+/** The part of a {@link Gateway} that reads the record of callers. */
 public final class Callers {
 
     /** A caller that has not asked for this long, and does not watch, is no longer harmed. */
@@ -114,13 +114,13 @@ public final class Callers {
                 .thenApplyAsync(done -> report.finish(scans.reason, checkDeadline), executor);
     }
 
-    /** Reads the rows that a query may select. For unmet callers, one row of each question tells which others are needed. */
+    /** Reads the rows that a query may select. For unmet callers, one row of each query tells which others are needed. */
     private CompletionStage<ClusterLookups> firstRows(
             Set<Namespace> asking, CallersQuery query, Scans scans, LongSupplier deadlineNanos) {
         CallerRecord record = guard.callers();
         if (query.unmet() || (query.service().isEmpty() && query.without().isEmpty())) {
             return record.collect(
-                    new LookupSelection(asking, query.sinceMillis(), Optional.empty(), query.unmet()),
+                    new RowSelection(asking, query.sinceMillis(), Optional.empty(), query.unmet()),
                     deadlineNanos.getAsLong());
         }
         Set<Namespace> answering = new HashSet<>(guard.namespaces().fallback(caller.namespace()));
@@ -139,7 +139,7 @@ public final class Callers {
                         done -> record.concerning(
                                 asking,
                                 query.sinceMillis(),
-                                new ConcernedQuestions(
+                                new ConcernedQueries(
                                         instances, query.service().stream().toList(), guard.closure()),
                                 deadlineNanos.getAsLong()),
                         scans.executor);

@@ -5,27 +5,27 @@ import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.tagbahn.semantics.Closure;
 import io.tagbahn.server.access.Principal;
-import io.tagbahn.server.callers.Question;
+import io.tagbahn.server.callers.RecordedQuery;
 import io.tagbahn.server.callers.Replay;
 import java.util.List;
 import java.util.function.Predicate;
 
-/** Replays recorded questions with the code that answers them in the APIs of other registries. Thread-safe. */
+/** Replays recorded queries with the code that answers them in the APIs of other registries. Thread-safe. */
 public final class ForeignApis {
 
     private static final int PARSED_MAX = 64;
 
-    /** Tells which instances the questions of one API select. */
+    /** Tells which instances the queries of one API select. */
     public interface Rules {
         /** Returns the start of the API's own metadata keys. */
         String metadataPrefix();
 
         /**
-         * Returns a test of the instances that have the question's name. It accepts those that are unavailable too.
+         * Returns a test of the instances that have the query's name. It accepts those that are unavailable too.
          *
-         * @throws io.tagbahn.model.InvalidArgument if the API rejects the question
+         * @throws io.tagbahn.model.InvalidArgument if the API rejects the query
          */
-        Predicate<MirroredInstance> selection(Question question);
+        Predicate<MirroredInstance> selection(RecordedQuery query);
 
         /** Returns the names that an instance has given itself in this API. */
         default List<String> aliases(RegistrationView registration) {
@@ -35,7 +35,7 @@ public final class ForeignApis {
 
     private final Rules consul;
     private final Rules eureka;
-    private final Cache<Question, Predicate<MirroredInstance>> parsed = Caffeine.newBuilder()
+    private final Cache<RecordedQuery, Predicate<MirroredInstance>> parsed = Caffeine.newBuilder()
             .maximumSize(PARSED_MAX)
             .executor(Runnable::run)
             .build();
@@ -48,12 +48,12 @@ public final class ForeignApis {
     Replay.ForeignView view(RegistrationView registration) {
         return new Replay.ForeignView() {
             @Override
-            public boolean answers(Question question, Closure closure, Principal caller) {
-                Rules rules = question instanceof Question.EurekaVip ? eureka : consul;
+            public boolean answers(RecordedQuery query, Closure closure, Principal caller) {
+                Rules rules = query instanceof RecordedQuery.EurekaVip ? eureka : consul;
                 return new TokenVisibility(caller, () -> closure)
                         .visible(registration, key -> key.startsWith(rules.metadataPrefix()))
                         .map(visible -> RegistryMirror.withConcepts(visible, closure))
-                        .filter(parsed.get(question, rules::selection))
+                        .filter(parsed.get(query, rules::selection))
                         .isPresent();
             }
 

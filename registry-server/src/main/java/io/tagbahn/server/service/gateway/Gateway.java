@@ -8,7 +8,7 @@ import io.tagbahn.model.InstanceQuery;
 import io.tagbahn.model.StoreKeys;
 import io.tagbahn.server.access.Permissions;
 import io.tagbahn.server.access.Principal;
-import io.tagbahn.server.callers.Question;
+import io.tagbahn.server.callers.RecordedQuery;
 import io.tagbahn.server.namespace.WriteGate;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
@@ -45,13 +45,13 @@ public final class Gateway {
      * @param found returns the instances of a result
      */
     public <T> CompletionStage<T> lookUp(
-            Question question, Function<Lookups, CompletionStage<T>> lookup, Function<T, Stream<Instance>> found) {
-        return guard.callers().lookUp(caller, context, question, () -> lookup.apply(lookups()), found);
+            RecordedQuery query, Function<Lookups, CompletionStage<T>> lookup, Function<T, Stream<Instance>> found) {
+        return guard.callers().lookUp(caller, context, query, () -> lookup.apply(lookups()), found);
     }
 
     /** Records that the caller reads everything from a copy that it shares with others. */
     public void readsCopy() {
-        guard.callers().asked(caller, context, Question.Everything.WITH_CONCEPTS);
+        guard.callers().asked(caller, context, RecordedQuery.Everything.WITH_CONCEPTS);
     }
 
     /** Returns true if this node stores the text as an entry, which proves that its spelling is canonical. */
@@ -73,7 +73,7 @@ public final class Gateway {
         return new Lookups(guard, caller, context);
     }
 
-    /** Returns the reads of the record of lookups. */
+    /** Returns the reads of the record of callers. */
     public Callers callers() {
         return new Callers(guard, caller);
     }

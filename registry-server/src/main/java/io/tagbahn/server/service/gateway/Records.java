@@ -17,7 +17,7 @@ import io.tagbahn.model.StoreKeys;
 import io.tagbahn.semantics.Closure;
 import io.tagbahn.server.access.Permissions;
 import io.tagbahn.server.access.Principal;
-import io.tagbahn.server.callers.Question;
+import io.tagbahn.server.callers.RecordedQuery;
 import io.tagbahn.server.cluster.Cluster;
 import io.tagbahn.server.cluster.read.ServiceCensus;
 import io.tagbahn.server.protocol.Change;
@@ -114,10 +114,10 @@ public final class Records {
     /** Whoever lists only the instances that are not available is monitoring them, and does not depend on them. */
     private void record(InstanceSelector selector) {
         if (!selector.failingOnly() && selector.status().orElse(InstanceStatus.UP) == InstanceStatus.UP) {
-            Question question = selector.service()
-                    .<Question>map(service -> new Question.Service(service.value(), false, Selector.NONE))
-                    .orElse(Question.Everything.INSTANCES);
-            guard.callers().asked(caller, context.withFallback(false), question);
+            RecordedQuery query = selector.service()
+                    .<RecordedQuery>map(service -> new RecordedQuery.Service(service.value(), false, Selector.NONE))
+                    .orElse(RecordedQuery.Everything.INSTANCES);
+            guard.callers().asked(caller, context.withFallback(false), query);
         }
     }
 

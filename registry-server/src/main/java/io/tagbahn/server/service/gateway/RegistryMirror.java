@@ -17,7 +17,7 @@ import io.tagbahn.model.StoreKeys;
 import io.tagbahn.semantics.Closure;
 import io.tagbahn.server.access.Permissions;
 import io.tagbahn.server.access.Principal;
-import io.tagbahn.server.callers.Question;
+import io.tagbahn.server.callers.RecordedQuery;
 import io.tagbahn.server.cluster.read.RecordMirror;
 import io.tagbahn.server.inference.MeaningSince;
 import io.tagbahn.server.protocol.Change;
@@ -268,23 +268,23 @@ public final class RegistryMirror implements AutoCloseable {
 
         /** Runs a lookup, and records it as {@link Gateway#lookUp} does. */
         public <T> CompletionStage<T> lookUp(
-                Question question, Supplier<CompletionStage<T>> lookup, Function<T, Stream<Instance>> found) {
-            return guard.callers().lookUp(caller, context, question, lookup, found);
+                RecordedQuery query, Supplier<CompletionStage<T>> lookup, Function<T, Stream<Instance>> found) {
+            return guard.callers().lookUp(caller, context, query, lookup, found);
         }
 
         /** Like {@link #lookUp}, for a long poll. */
         public <T> CompletionStage<T> watch(
-                Question question, Supplier<CompletionStage<T>> poll, Function<T, Stream<Instance>> found) {
-            return guard.callers().watch(caller, context, question, MeaningSince.EVER, false, poll, found);
+                RecordedQuery query, Supplier<CompletionStage<T>> poll, Function<T, Stream<Instance>> found) {
+            return guard.callers().watch(caller, context, query, MeaningSince.EVER, false, poll, found);
         }
 
         /** Records a lookup whose response may come from a cache. Whoever fills the cache passes the result to {@link #found}. Run the returned task after that. */
-        public Runnable asked(Question question) {
-            return guard.callers().asked(caller, context, question);
+        public Runnable asked(RecordedQuery query) {
+            return guard.callers().asked(caller, context, query);
         }
 
-        public void found(Question question, Supplier<Stream<Instance>> available) {
-            guard.callers().found(caller, context, question, available);
+        public void found(RecordedQuery query, Supplier<Stream<Instance>> available) {
+            guard.callers().found(caller, context, query, available);
         }
 
         /** See {@link RecordMirror#refresh}. */

@@ -12,7 +12,7 @@ import io.tagbahn.semantics.Closure;
 import io.tagbahn.semantics.MatchQuery;
 import io.tagbahn.server.access.Permissions;
 import io.tagbahn.server.access.Principal;
-import io.tagbahn.server.callers.Question;
+import io.tagbahn.server.callers.RecordedQuery;
 import io.tagbahn.server.inference.MeaningSince;
 import io.tagbahn.server.inference.Visibility;
 import io.tagbahn.server.namespace.Namespaces;
@@ -119,21 +119,21 @@ public final class Watches {
                 .watch(
                         caller,
                         context,
-                        question(target),
+                        query(target),
                         target.terms().isEmpty() ? MeaningSince.EVER : target.since(),
                         poll.token().isEmpty(),
                         () -> poll(target, poll),
                         update -> update.answer().stream().flatMap(WatchAnswer::instances));
     }
 
-    private static Question question(WatchTarget target) {
+    private static RecordedQuery query(WatchTarget target) {
         if (target instanceof WatchTarget.Query query) {
-            return new Question.Query(query.query());
+            return new RecordedQuery.Compound(query.query());
         } else if (target instanceof WatchTarget.Semantic semantic) {
-            return new Question.Semantic(semantic.query(), semantic.selector());
+            return new RecordedQuery.Semantic(semantic.query(), semantic.selector());
         }
         WatchTarget.Entries exact = (WatchTarget.Entries) target;
-        return Question.of(exact.entries(), exact.where());
+        return RecordedQuery.of(exact.entries(), exact.where());
     }
 
     private CompletionStage<WatchHub.Update> poll(WatchTarget target, Poll poll) {
@@ -171,7 +171,7 @@ public final class Watches {
                 .watch(
                         caller,
                         context,
-                        Question.Everything.WITH_CONCEPTS,
+                        RecordedQuery.Everything.WITH_CONCEPTS,
                         MeaningSince.EVER,
                         poll.token().isEmpty(),
                         () -> catalog(Optional.of(caller.namespace()), limit, limits, poll),

@@ -15,11 +15,11 @@ import io.tagbahn.model.StoreKeys;
 import io.tagbahn.semantics.Closure;
 import io.tagbahn.server.access.Permissions;
 import io.tagbahn.server.access.Principal;
-import io.tagbahn.server.callers.Asker;
+import io.tagbahn.server.callers.Caller;
 import io.tagbahn.server.callers.ClusterLookups;
-import io.tagbahn.server.callers.Question;
-import io.tagbahn.server.callers.QuestionText;
+import io.tagbahn.server.callers.QueryText;
 import io.tagbahn.server.callers.RecordedLookup;
+import io.tagbahn.server.callers.RecordedQuery;
 import io.tagbahn.server.callers.Replay.Group;
 import io.tagbahn.server.callers.Replay.Standing;
 import io.tagbahn.server.impact.SafetyRule;
@@ -38,7 +38,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Applies the {@link SafetyRule} to instances that stop getting calls. It asks every caller's question before and after the change. What leaves
+ * Applies the {@link SafetyRule} to instances that stop getting calls. It asks every caller's query before and after the change. What leaves
  * counts in any status, and what remains counts only if it is available and confirmed.
  */
 final class Withdrawal {
@@ -108,13 +108,13 @@ final class Withdrawal {
 
     /** A lookup of several names has a result for each, so one name does not stand in for another. */
     private static Stream<RecordedLookup> byEntry(RecordedLookup row) {
-        if (!(row.question() instanceof Question.Entries exact)) {
+        if (!(row.query() instanceof RecordedQuery.Entries exact)) {
             return Stream.of(row);
         }
         return exact.entries().stream()
                 .map(entry -> new RecordedLookup(
-                        row.asker(),
-                        new Question.Entries(List.of(entry), exact.where()),
+                        row.caller(),
+                        new RecordedQuery.Entries(List.of(entry), exact.where()),
                         row.network(),
                         row.firstSeenMillis(),
                         row.lastSeenMillis(),
@@ -184,12 +184,12 @@ final class Withdrawal {
             List<Group> used = before.called(row, WITH_LEAVING).stream()
                     .filter(group -> group.standing() == Standing.LEAVING)
                     .toList();
-            Asker asker = before.asker(row);
-            String name = shownName(asker);
-            if (used.isEmpty() || !rule.protects(asker) || rule.ignores(name)) {
+            Caller caller = before.caller(row);
+            String name = shownName(caller);
+            if (used.isEmpty() || !rule.protects(caller) || rule.ignores(name)) {
                 return;
             }
-            if (row.question() instanceof Question.Everything) {
+            if (row.query() instanceof RecordedQuery.Everything) {
                 doubt(name, "reads the whole registry", used);
                 return;
             }
@@ -199,7 +199,7 @@ final class Withdrawal {
                 return;
             }
             reliedOn.add(Service.of(kept.get(0)));
-            if (row.question().hasUnrecordedFilter()) {
+            if (row.query().hasUnrecordedFilter()) {
                 doubt(name, "has a filter that was not recorded", used);
             }
         }
@@ -250,16 +250,16 @@ final class Withdrawal {
                         : " with one of its " + offer.kind() + "s");
     }
 
-    private String shownName(Asker asker) {
-        Principal there = reader.in(asker.namespace());
+    private String shownName(Caller caller) {
+        Principal there = reader.in(caller.namespace());
         boolean isShown = there.has(Scope.READ)
-                && (!asker.isInferred()
-                        || Permissions.mayReadOn(there, asker.name(), closure).test(asker.name()));
-        return isShown ? asker.label() : HIDDEN;
+                && (!caller.isInferred()
+                        || Permissions.mayReadOn(there, caller.name(), closure).test(caller.name()));
+        return isShown ? caller.label() : HIDDEN;
     }
 
     private CallerRow shown(RecordedLookup row, String name, List<Group> used) {
-        Principal there = reader.in(row.asker().namespace());
+        Principal there = reader.in(row.caller().namespace());
         List<String> services =
                 used.stream().map(Group::service).distinct().sorted().toList();
         Predicate<String> showsTerm = term -> there.isUnlimited(Scope.READ)
@@ -269,8 +269,8 @@ final class Withdrawal {
         return new CallerRow(
                 name,
                 there.has(Scope.READ) ? there.namespace() : reader.namespace(),
-                row.asker().api().toString(),
-                new QuestionText(closure.concepts(), showsTerm).of(row.question()),
+                row.caller().api().toString(),
+                new QueryText(closure.concepts(), showsTerm).of(row.query()),
                 services.subList(0, listed),
                 List.of(),
                 services.size() - listed,

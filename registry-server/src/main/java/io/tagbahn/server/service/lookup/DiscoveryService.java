@@ -17,7 +17,7 @@ import io.tagbahn.model.Tag;
 import io.tagbahn.model.Where;
 import io.tagbahn.server.access.Permission;
 import io.tagbahn.server.access.Permissions;
-import io.tagbahn.server.callers.Question;
+import io.tagbahn.server.callers.RecordedQuery;
 import io.tagbahn.server.cluster.read.LookupResult;
 import io.tagbahn.server.cluster.read.ReadGap;
 import io.tagbahn.server.inference.Fallback;
@@ -65,7 +65,7 @@ public final class DiscoveryService {
         return guard.read(context, Permissions.readName(serviceName), (deadlineNanos, gateway) -> {
             String name = new ServiceName(serviceName).value();
             return gateway.lookUp(
-                    new Question.Entries(List.of(name), Where.NONE),
+                    new RecordedQuery.Entries(List.of(name), Where.NONE),
                     lookups -> discover(name, lookups, deadlineNanos),
                     DiscoveryService::instances);
         });
@@ -92,7 +92,7 @@ public final class DiscoveryService {
      * @return fails with {@link NoPeersAvailable} or {@link InvalidServiceName}
      */
     public CompletionStage<DiscoverResult> instancesOf(String service, Where wanted, CallContext context) {
-        return instancesOf(new Question.Service(service, false, selector(wanted)), List.of(service), context);
+        return instancesOf(new RecordedQuery.Service(service, false, selector(wanted)), List.of(service), context);
     }
 
     /**
@@ -102,7 +102,7 @@ public final class DiscoveryService {
      */
     public CompletionStage<DiscoverResult> instancesInAnyCase(
             String folded, List<String> spellings, CallContext context) {
-        return instancesOf(new Question.Service(folded, true, Selector.NONE), spellings, context);
+        return instancesOf(new RecordedQuery.Service(folded, true, Selector.NONE), spellings, context);
     }
 
     private static Selector selector(Where wanted) {
@@ -110,7 +110,7 @@ public final class DiscoveryService {
     }
 
     private CompletionStage<DiscoverResult> instancesOf(
-            Question question, List<String> spellings, CallContext context) {
+            RecordedQuery recorded, List<String> spellings, CallContext context) {
         Permission permission = Permissions.readName(spellings.get(0));
         for (int i = 1; i < spellings.size(); i++) {
             permission = permission.and(Permissions.readName(spellings.get(i)));
@@ -121,8 +121,8 @@ public final class DiscoveryService {
                 names.add(new ServiceName(spelling).value());
             }
             return gateway.lookUp(
-                    question,
-                    lookups -> instancesOf(names, question.selector().where(), lookups, deadlineNanos),
+                    recorded,
+                    lookups -> instancesOf(names, recorded.selector().where(), lookups, deadlineNanos),
                     DiscoveryService::instances);
         });
     }
@@ -186,7 +186,7 @@ public final class DiscoveryService {
         return lookUpTags(tags, context, (deadlineNanos, gateway) -> {
             List<String> entries = entries(tags, gateway);
             return gateway.lookUp(
-                    Question.of(entries, wanted),
+                    RecordedQuery.of(entries, wanted),
                     lookups -> lookups.isLocal()
                             ? completed(lookUpLocally(tags, entries, lookups))
                             : byTag(tags, lookups.find(entries, Fallback.lacking(wanted), deadlineNanos)),
@@ -211,7 +211,7 @@ public final class DiscoveryService {
                     new Where(others),
                     entries.stream().limit(Where.CONDITIONS_MAX).map(Tag::parse).toList());
             return gateway.lookUp(
-                    new Question.Service(service, false, selector),
+                    new RecordedQuery.Service(service, false, selector),
                     lookups -> byTag(tags, lookups.findTogether(entries, wanted, deadlineNanos)),
                     found -> withAll(tags, found).filter(wanted::accepts));
         });
@@ -251,7 +251,7 @@ public final class DiscoveryService {
 
     private static List<String> entries(List<String> tags, Gateway gateway) {
         if (tags.size() == 1 && gateway.isStored(tags.get(0))) {
-            return List.of(tags.get(0)); // the usual case, in a form that the question need not copy
+            return List.of(tags.get(0)); // the usual case, in a form that the recorded query need not copy
         }
         List<String> entries = new ArrayList<>(tags.size());
         for (int i = 0; i < tags.size(); i++) {
@@ -334,7 +334,7 @@ public final class DiscoveryService {
                     // Reserve space for the next cursor, which is one entry in base64.
                     int bytesMax = limits.answerBytesMax() - 2 * Tag.BYTES_MAX;
                     return gateway.lookUp(
-                            Question.Everything.INSTANCES,
+                            RecordedQuery.Everything.INSTANCES,
                             lookups -> lookups.entries(query.prefix(), query.cursor(), limit, bytesMax, deadlineNanos),
                             page -> Stream.empty());
                 });

@@ -14,7 +14,7 @@ import io.tagbahn.semantics.Concepts;
 import io.tagbahn.semantics.MatchQuery;
 import io.tagbahn.server.access.Permission;
 import io.tagbahn.server.access.Permissions;
-import io.tagbahn.server.callers.Question;
+import io.tagbahn.server.callers.RecordedQuery;
 import io.tagbahn.server.cluster.read.ReadGap;
 import io.tagbahn.server.inference.SemanticLookupResult;
 import io.tagbahn.server.service.gateway.Lookups;
@@ -43,7 +43,7 @@ public final class QueryService {
                 context,
                 Permissions.readQuery(query),
                 (deadlineNanos, gateway) -> gateway.lookUp(
-                        new Question.Query(query),
+                        new RecordedQuery.Compound(query),
                         lookups -> lookups.query(query, deadlineNanos),
                         found -> found.instances().stream().map(RankedInstance::instance)));
     }
@@ -56,13 +56,13 @@ public final class QueryService {
      */
     public CompletionStage<SemanticDiscoverResult> matches(
             MatchQuery query, Selector selector, Optional<Locality> near, CallContext context) {
-        return matches(new Question.Semantic(query, selector), query, near, context)
+        return matches(new RecordedQuery.Semantic(query, selector), query, near, context)
                 .thenApply(QueryService::conclusive);
     }
 
     /** Like {@link #matches}, for a part of a larger result that takes over the mark. It may be both empty and incomplete. */
     public CompletionStage<SemanticDiscoverResult> matchesToJoin(MatchQuery query, CallContext context) {
-        return matches(new Question.Semantic(query, Selector.NONE), query, Optional.empty(), context);
+        return matches(new RecordedQuery.Semantic(query, Selector.NONE), query, Optional.empty(), context);
     }
 
     private static SemanticDiscoverResult conclusive(SemanticDiscoverResult result) {
@@ -75,34 +75,34 @@ public final class QueryService {
      * @return fails with {@link NotFound} unless exactly one concept has that name
      */
     public CompletionStage<SemanticDiscoverResult> matchesOfLabel(String label, CallContext context) {
-        Question.DnsLabel question = new Question.DnsLabel(label);
+        RecordedQuery.DnsLabel recorded = new RecordedQuery.DnsLabel(label);
         return guard.read(
                         context,
                         Permissions.READ_ONTOLOGIES,
-                        deadlineNanos -> CompletableFuture.completedFuture(resolve(question)))
-                .thenCompose(resolved -> resolved.map(query -> matches(question, query, Optional.empty(), context)
+                        deadlineNanos -> CompletableFuture.completedFuture(resolve(recorded)))
+                .thenCompose(resolved -> resolved.map(query -> matches(recorded, query, Optional.empty(), context)
                                 .thenApply(QueryService::conclusive))
                         // The caller may have got instances until the ontologies changed, so it is still recorded.
                         .orElseGet(() -> guard.read(
                                 context,
                                 Permissions.READ,
                                 (deadlineNanos, gateway) -> gateway.lookUp(
-                                        question,
+                                        recorded,
                                         lookups -> CompletableFuture.failedFuture(
                                                 new NotFound("no single concept is named " + label)),
                                         QueryService::instances))));
     }
 
     private CompletionStage<SemanticDiscoverResult> matches(
-            Question question, MatchQuery query, Optional<Locality> near, CallContext context) {
+            RecordedQuery recorded, MatchQuery query, Optional<Locality> near, CallContext context) {
         Permission permission = Permissions.readPattern(query.pattern())
-                .and(Permissions.selectByTags(question.selector().entries()));
+                .and(Permissions.selectByTags(recorded.selector().entries()));
         return guard.read(
                 context,
                 permission,
                 (deadlineNanos, gateway) -> gateway.lookUp(
-                        question,
-                        lookups -> match(query, question.selector(), near, lookups, deadlineNanos),
+                        recorded,
+                        lookups -> match(query, recorded.selector(), near, lookups, deadlineNanos),
                         QueryService::instances));
     }
 
@@ -124,7 +124,7 @@ public final class QueryService {
     }
 
     /** Only current ontologies can tell that a label means nothing. */
-    private Optional<MatchQuery> resolve(Question.DnsLabel label) {
+    private Optional<MatchQuery> resolve(RecordedQuery.DnsLabel label) {
         return guard.resolveNames(closure -> label.resolve(closure.concepts()))
                 .or(() -> label.resolve(guard.closure().concepts()));
     }

@@ -9,10 +9,10 @@ import io.tagbahn.model.TokenLimits;
 import io.tagbahn.model.Where;
 import io.tagbahn.semantics.Closure;
 import io.tagbahn.server.access.Principal;
-import io.tagbahn.server.callers.Asker;
-import io.tagbahn.server.callers.Question;
-import io.tagbahn.server.callers.QuestionText;
+import io.tagbahn.server.callers.Caller;
+import io.tagbahn.server.callers.QueryText;
 import io.tagbahn.server.callers.RecordedLookup;
+import io.tagbahn.server.callers.RecordedQuery;
 import io.tagbahn.server.callers.Replay;
 import io.tagbahn.server.inference.MeaningSince;
 import io.tagbahn.server.watch.OpenWatch;
@@ -33,14 +33,14 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Reports the open watches and the recorded lookups whose results change. */
-final class LookupImpact {
+final class CallerImpact {
     /**
      * Callers with equal keys get equal results.
      *
      * @param label the query of a watch, or the interface of a lookup
      */
     private record Key(
-            Question question,
+            RecordedQuery query,
             List<Namespace> namespaces,
             List<TokenLimits> limits,
             MeaningSince since,
@@ -51,8 +51,8 @@ final class LookupImpact {
 
     /** What a watch and its row in the record have in common. */
     private record Watched(Namespace namespace, Class<?> type, List<String> terms, Selector selector) {
-        Watched(Namespace namespace, Question question) {
-            this(namespace, question.getClass(), question.terms(), question.selector());
+        Watched(Namespace namespace, RecordedQuery query) {
+            this(namespace, query.getClass(), query.terms(), query.selector());
         }
     }
 
@@ -63,16 +63,16 @@ final class LookupImpact {
     private final Map<Key, Callers> lookups = new LinkedHashMap<>();
     private final List<OpenWatch> countedWatches = new ArrayList<>();
 
-    LookupImpact(List<OpenWatch> open, List<RecordedLookup> recorded, Reviewer reviewer) {
-        Map<Watched, List<Asker>> watchers = recorded.stream()
+    CallerImpact(List<OpenWatch> open, List<RecordedLookup> recorded, Reviewer reviewer) {
+        Map<Watched, List<Caller>> watchers = recorded.stream()
                 .filter(RecordedLookup::watching)
                 .collect(Collectors.groupingBy(
-                        lookup -> new Watched(lookup.asker().namespace(), lookup.question()),
-                        Collectors.mapping(RecordedLookup::asker, Collectors.toList())));
+                        lookup -> new Watched(lookup.caller().namespace(), lookup.query()),
+                        Collectors.mapping(RecordedLookup::caller, Collectors.toList())));
         Set<Watched> watched = new HashSet<>();
         for (OpenWatch watch : open) {
-            Question question = WatchText.question(watch.target());
-            Watched key = new Watched(watch.namespace(), question);
+            RecordedQuery query = WatchText.recorded(watch.target());
+            Watched key = new Watched(watch.namespace(), query);
             List<String> names = countedCallers(watch, watchers.getOrDefault(key, List.of()), reviewer);
             if (names.isEmpty()) {
                 continue;
@@ -85,7 +85,7 @@ final class LookupImpact {
                     .ifPresent(holder -> add(
                             watches,
                             new Comparison.Request(
-                                    question,
+                                    query,
                                     watch.namespaces(),
                                     holder.in(watch.namespace()),
                                     watch.target().since()),
@@ -93,34 +93,34 @@ final class LookupImpact {
                             names));
         }
         for (RecordedLookup lookup : recorded) {
-            Asker asker = lookup.asker();
+            Caller caller = lookup.caller();
             boolean isOpenWatch =
-                    lookup.watching() && watched.contains(new Watched(asker.namespace(), lookup.question()));
-            if (reviewer.rule().protects(asker)
-                    && !reviewer.ignores(asker.label(), asker.namespace())
+                    lookup.watching() && watched.contains(new Watched(caller.namespace(), lookup.query()));
+            if (reviewer.rule().protects(caller)
+                    && !reviewer.ignores(caller.label(), caller.namespace())
                     && !isOpenWatch
-                    && reviewer.fallbacks().containsKey(asker.namespace())) {
+                    && reviewer.fallbacks().containsKey(caller.namespace())) {
                 // A caller outlives its token, and nothing is known about the limits of the next one.
-                Principal holder = reviewer.holders().apply(asker.tokenId()).orElse(Principal.OPEN);
+                Principal holder = reviewer.holders().apply(caller.tokenId()).orElse(Principal.OPEN);
                 List<Namespace> namespaces =
-                        asker.fallback() ? reviewer.lookupOrder(asker.namespace()) : List.of(asker.namespace());
+                        caller.fallback() ? reviewer.lookupOrder(caller.namespace()) : List.of(caller.namespace());
                 add(
                         lookups,
                         new Comparison.Request(
-                                lookup.question(), namespaces, holder.in(asker.namespace()), MeaningSince.NOW),
-                        asker.api().toString(),
-                        List.of(asker.label()));
+                                lookup.query(), namespaces, holder.in(caller.namespace()), MeaningSince.NOW),
+                        caller.api().toString(),
+                        List.of(caller.label()));
             }
         }
     }
 
     /** Only the record knows the callers of event streams, and which callers are people or monitors. It also has the names that waive them. */
-    private static List<String> countedCallers(OpenWatch watch, List<Asker> recorded, Reviewer reviewer) {
+    private static List<String> countedCallers(OpenWatch watch, List<Caller> recorded, Reviewer reviewer) {
         Stream<String> names = watch.callers().stream().flatMap(name -> {
-            List<Asker> askers = askersBehind(name, recorded);
-            return askers.isEmpty()
+            List<Caller> callers = askersBehind(name, recorded);
+            return callers.isEmpty()
                     ? Stream.of(name)
-                    : askers.stream().filter(reviewer.rule()::protects).map(Asker::label);
+                    : callers.stream().filter(reviewer.rule()::protects).map(Caller::label);
         });
         return names.filter(name -> !reviewer.ignores(name, watch.namespace()))
                 .distinct()
@@ -128,15 +128,15 @@ final class LookupImpact {
     }
 
     /** A watch knows a caller by its name, by its address and port, or not at all. */
-    private static List<Asker> askersBehind(String name, List<Asker> recorded) {
+    private static List<Caller> askersBehind(String name, List<Caller> recorded) {
         if (name.equals(Watcher.UNKNOWN.name())) {
             return recorded;
         }
-        List<Asker> named =
-                recorded.stream().filter(asker -> asker.name().equals(name)).toList();
+        List<Caller> named =
+                recorded.stream().filter(caller -> caller.name().equals(name)).toList();
         return named.isEmpty()
                 ? recorded.stream()
-                        .filter(asker -> asker.name().isEmpty() || asker.isInferred())
+                        .filter(caller -> caller.name().isEmpty() || caller.isInferred())
                         .toList()
                 : named;
     }
@@ -148,15 +148,15 @@ final class LookupImpact {
 
     private static void add(Map<Key, Callers> all, Comparison.Request request, String label, List<String> names) {
         Key key = new Key(
-                request.question(), request.namespaces(), request.holder().limits(Scope.READ), request.since(), label);
+                request.query(), request.namespaces(), request.holder().limits(Scope.READ), request.since(), label);
         all.computeIfAbsent(key, first -> new Callers(request, new ArrayList<>(1)))
                 .names()
                 .addAll(names);
     }
 
-    List<Question> questions() {
+    List<RecordedQuery> queries() {
         return Stream.concat(watches.keySet().stream(), lookups.keySet().stream())
-                .map(Key::question)
+                .map(Key::query)
                 .toList();
     }
 
@@ -187,7 +187,7 @@ final class LookupImpact {
         }
         List<String> outcomes = new ArrayList<>();
         difference.failure().ifPresent(reason -> outcomes.add("fails, because " + reason));
-        Where where = callers.request().question().selector().where();
+        Where where = callers.request().query().selector().where();
         Function<BitSet, Optional<String>> instances = groups -> groups.isEmpty()
                 ? Optional.empty()
                 : Optional.of(Plural.of(
@@ -224,7 +224,7 @@ final class LookupImpact {
         Comparison.Request request = callers.request();
         Difference difference = comparison.compare(request);
         Map<String, Set<String>> dropped =
-                request.question() instanceof Question.Everything listing && listing.withConcepts()
+                request.query() instanceof RecordedQuery.Everything listing && listing.withConcepts()
                         ? namesDropped(request, comparison)
                         : Map.of();
         Set<String> admitted = comparison.services(difference.admitted());
@@ -247,14 +247,14 @@ final class LookupImpact {
             return Optional.empty();
         }
         if (breaking) {
-            List<String> terms = Stream.concat(request.question().terms().stream(), dropped.keySet().stream())
+            List<String> terms = Stream.concat(request.query().terms().stream(), dropped.keySet().stream())
                     .toList();
             broken.add(new Broken(request.namespaces().get(0), terms, callers.names()));
         }
         String remedy = dropped.isEmpty()
                 ? "Change the callers first, and wait until 'tagbahn callers' no longer lists the lookup."
                 : "The registry cannot see which names the reader of a listing uses. Check each caller yourself, and then pass its name to --ignore-caller.";
-        String query = new QuestionText(comparison.before().concepts()).of(request.question());
+        String query = new QueryText(comparison.before().concepts()).of(request.query());
         return Optional.of(change(
                 Change.LOOKUP_CHANGED,
                 callers,

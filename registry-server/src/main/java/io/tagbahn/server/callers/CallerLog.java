@@ -27,7 +27,7 @@ import java.util.stream.Stream;
  * This node's part of the record. Thread-safe. Requests take no lock of its own: a known caller costs one read of a hash table, and
  * expiry and eviction are left to {@link #sweep}, which one background thread runs.
  */
-public final class LookupLog {
+public final class CallerLog {
 
     public static final Duration RETENTION = Duration.ofDays(35);
 
@@ -37,10 +37,10 @@ public final class LookupLog {
     private static final long BYTES_MAX = 32 << 20;
     private static final int HEAP_SHARE = 16;
 
-    /** The most services that a question remembers having found. */
+    /** The most services that a query remembers having found. */
     private static final int FOUND_MAX = 8;
 
-    /** The services of a question's results are extracted at most this often, because a result may be large. */
+    /** The services of a query's results are extracted at most this often, because a result may be large. */
     private static final long FOUND_INTERVAL_MILLIS = 1_000;
 
     private static final int ROWS_PER_PAGE = 4_000;
@@ -77,7 +77,7 @@ public final class LookupLog {
     private volatile Runnable onFull = () -> {};
 
     /** @param clock in milliseconds since the epoch */
-    public LookupLog(LongSupplier clock, long heapBytes) {
+    public CallerLog(LongSupplier clock, long heapBytes) {
         this.clock = clock;
         this.bytesMax = Math.min(BYTES_MAX, heapBytes / HEAP_SHARE);
         this.fullBytes = bytesMax / 16 * 15;
@@ -104,12 +104,12 @@ public final class LookupLog {
      * @param network see {@link RecordedLookup#network}
      * @param result returns the instances that it has found; called only now and then
      */
-    public void lookedUp(Asker asker, Question question, int network, Supplier<Stream<Instance>> result) {
+    public void lookedUp(Caller caller, RecordedQuery query, int network, Supplier<Stream<Instance>> result) {
         long nowMillis = nowMillis();
-        Row key = key(asker, question, network, nowMillis);
+        Row key = key(caller, query, network, nowMillis);
         Row row = rows.get(key);
         if (row == null) {
-            key.topic.found(services(question, result));
+            key.topic.found(services(query, result));
             key.topic.foundMillis = nowMillis;
             key.answered(!key.topic.found().isEmpty());
             add(key, nowMillis, key.isMiss(nowMillis));
@@ -123,12 +123,12 @@ public final class LookupLog {
     }
 
     /**
-     * Records a question whose result is shared, and is reported to {@link #found} when it changes.
+     * Records a query whose result is shared, and is reported to {@link #found} when it changes.
      *
      * @return to be run once the caller has got the result
      */
-    public Runnable asked(Asker asker, Question question, int network) {
-        Row row = row(asker, question, network, LookupOutcome.NOTHING);
+    public Runnable asked(Caller caller, RecordedQuery query, int network) {
+        Row row = row(caller, query, network, LookupOutcome.NOTHING);
         return () -> row.answered(row.topic.hasSharedInstances);
     }
 
@@ -137,8 +137,8 @@ public final class LookupLog {
      *
      * @param isFirst whether the request begins a watch, rather than continues one
      */
-    public OpenPoll watching(Asker asker, Question question, int network, boolean isFirst) {
-        Row row = row(asker, question, network, isFirst ? LookupOutcome.NOTHING : LookupOutcome.UNKNOWN);
+    public OpenPoll watching(Caller caller, RecordedQuery query, int network, boolean isFirst) {
+        Row row = row(caller, query, network, isFirst ? LookupOutcome.NOTHING : LookupOutcome.UNKNOWN);
         row.pollStarted();
         return new OpenPoll(row, isFirst);
     }
@@ -153,7 +153,7 @@ public final class LookupLog {
             this.isFirst = isFirst;
         }
 
-        /** Notes a response. Only the first one answers a question, so a later one without instances shows no demand. */
+        /** Notes a response. Only the first one answers a query, so a later one without instances shows no demand. */
         public void answered(Supplier<Stream<Instance>> result) {
             long nowMillis = nowMillis();
             if (isFirst || row.outcome() != LookupOutcome.FOUND || isDue(row.topic, nowMillis)) {
@@ -169,16 +169,16 @@ public final class LookupLog {
         }
     }
 
-    /** Notes the result of a recorded question, which any number of callers may share. */
-    public void found(Namespace namespace, boolean fallback, Question question, Supplier<Stream<Instance>> result) {
-        if (parts.get(new Topic(namespace, fallback, question)) instanceof Topic topic) {
+    /** Notes the result of a recorded query, which any number of callers may share. */
+    public void found(Namespace namespace, boolean fallback, RecordedQuery query, Supplier<Stream<Instance>> result) {
+        if (parts.get(new Topic(namespace, fallback, query)) instanceof Topic topic) {
             topic.hasSharedInstances = examine(topic, result, nowMillis());
         }
     }
 
-    private Row row(Asker asker, Question question, int network, LookupOutcome ifNew) {
+    private Row row(Caller caller, RecordedQuery query, int network, LookupOutcome ifNew) {
         long nowMillis = nowMillis();
-        Row key = key(asker, question, network, nowMillis);
+        Row key = key(caller, query, network, nowMillis);
         Row row = rows.get(key);
         if (row == null) {
             key.outcome(ifNew);
@@ -188,24 +188,24 @@ public final class LookupLog {
         return row;
     }
 
-    private Row key(Asker asker, Question question, int network, long nowMillis) {
+    private Row key(Caller caller, RecordedQuery query, int network, long nowMillis) {
         return new Row(
-                named(asker, nowMillis), new Topic(asker.namespace(), asker.fallback(), question), network, nowMillis);
+                named(caller, nowMillis), new Topic(caller.namespace(), caller.fallback(), query), network, nowMillis);
     }
 
-    private Asker named(Asker asker, long nowMillis) {
-        InetAddress address = asker.address();
+    private Caller named(Caller caller, long nowMillis) {
+        InetAddress address = caller.address();
         if (address == null) {
-            return asker;
+            return caller;
         }
-        if (!withNameless.contains(asker.namespace())) {
-            withNameless.add(asker.namespace());
+        if (!withNameless.contains(caller.namespace())) {
+            withNameless.add(caller.namespace());
         }
-        Names known = names.get(asker.namespace());
+        Names known = names.get(caller.namespace());
         String service = known == null || nowMillis > known.validUntilMillis()
                 ? null
                 : known.byAddress().get(address);
-        return service == null ? asker : asker.as(service);
+        return service == null ? caller : caller.as(service);
     }
 
     private void seen(Row row, long nowMillis) {
@@ -222,16 +222,16 @@ public final class LookupLog {
     /** Returns true if a result has an instance to call, and notes its services if that is due. */
     private boolean examine(Topic topic, Supplier<Stream<Instance>> result, long nowMillis) {
         if (!isDue(topic, nowMillis)) {
-            return callable(topic.question, result).findAny().isPresent();
+            return callable(topic.query, result).findAny().isPresent();
         }
-        List<String> services = services(topic.question, result);
+        List<String> services = services(topic.query, result);
         found(topic, services, nowMillis);
         return !services.isEmpty();
     }
 
-    private static Stream<Instance> callable(Question question, Supplier<Stream<Instance>> result) {
-        Where where = question.selector().where();
-        return result.get().filter(instance -> where.accepts(instance) && question.canCall(instance));
+    private static Stream<Instance> callable(RecordedQuery query, Supplier<Stream<Instance>> result) {
+        Where where = query.selector().where();
+        return result.get().filter(instance -> where.accepts(instance) && query.canCall(instance));
     }
 
     private void found(Topic topic, List<String> services, long atMillis) {
@@ -245,12 +245,12 @@ public final class LookupLog {
         }
     }
 
-    private static List<String> services(Question question, Supplier<Stream<Instance>> result) {
-        if (question instanceof Question.Everything) {
+    private static List<String> services(RecordedQuery query, Supplier<Stream<Instance>> result) {
+        if (query instanceof RecordedQuery.Everything) {
             return List.of();
         }
         TreeSet<String> services = new TreeSet<>();
-        callable(question, result).forEach(instance -> {
+        callable(query, result).forEach(instance -> {
             if (services.add(instance.serviceName().value()) && services.size() > FOUND_MAX) {
                 services.pollLast();
             }
@@ -272,14 +272,14 @@ public final class LookupLog {
             return key;
         }
         Topic topic = shared(
-                new Topic(namespace, key.topic.fallback, key.topic.question),
+                new Topic(namespace, key.topic.fallback, key.topic.query),
                 namespace,
-                () -> Footprint.of(key.topic.question));
+                () -> Footprint.of(key.topic.query));
         if (topic.found().isEmpty() || key.topic.foundMillis > topic.foundMillis) {
             found(topic, key.topic.found(), key.topic.foundMillis);
         }
         Row added = new Row(
-                shared(key.asker, namespace, () -> Footprint.of(key.asker)), topic, key.network, key.firstSeenMillis);
+                shared(key.caller, namespace, () -> Footprint.of(key.caller)), topic, key.network, key.firstSeenMillis);
         added.seen(lastSeenMillis);
         added.outcome(key.outcome());
         Row earlier = rows.putIfAbsent(added, added);
@@ -336,11 +336,11 @@ public final class LookupLog {
             if (isFull()) {
                 sweep(namespace -> true);
             }
-            Asker asker = lookup.asker();
-            Topic topic = new Topic(asker.namespace(), asker.fallback(), lookup.question());
+            Caller caller = lookup.caller();
+            Topic topic = new Topic(caller.namespace(), caller.fallback(), lookup.query());
             topic.found(lookup.lastFound());
             topic.foundMillis = lookup.lastSeenMillis();
-            Row key = new Row(asker, topic, lookup.network(), lookup.firstSeenMillis());
+            Row key = new Row(caller, topic, lookup.network(), lookup.firstSeenMillis());
             key.outcome(lookup.outcome());
             add(key, lookup.lastSeenMillis(), key.isMiss(nowMillis()));
         }
@@ -358,7 +358,7 @@ public final class LookupLog {
                 .removeIf(row -> nowMillis - row.lastSeenMillis(nowMillis) > RETENTION.toMillis()
                         || !exists.test(row.topic.namespace));
         names.values().removeIf(known -> known.validUntilMillis() < nowMillis - ADDRESS_TRUST.toMillis());
-        long namesBytes = names.values().stream().mapToLong(LookupLog::bytesOf).sum();
+        long namesBytes = names.values().stream().mapToLong(CallerLog::bytesOf).sum();
         Eviction eviction = Eviction.of(List.copyOf(rows.keySet()), fullBytes - namesBytes, nowMillis);
         for (Row row : eviction.lost) {
             dropped(row.topic.namespace, row.lastSeenMillis(nowMillis));
@@ -402,13 +402,13 @@ public final class LookupLog {
                 .keySet()
                 .forEach(address -> services.at(address).ifPresent(service -> byAddress.put(address, service)));
         for (Row row : List.copyOf(rows.keySet())) {
-            InetAddress address = row.asker.address();
+            InetAddress address = row.caller.address();
             if (address == null || !row.topic.namespace.equals(namespace)) {
                 continue;
             }
             RecordedLookup lookup = services.named(row.snapshot(nowMillis), nowMillis);
-            if (lookup.asker().isInferred()) {
-                byAddress.put(address, lookup.asker().name());
+            if (lookup.caller().isInferred()) {
+                byAddress.put(address, lookup.caller().name());
                 if (!lookup.watching()) {
                     merge(List.of(lookup));
                     rows.remove(row);
@@ -417,7 +417,7 @@ public final class LookupLog {
         }
         index.retain(this::contains);
         Names after = new Names(byAddress, nowMillis + validity.toMillis());
-        long others = names.values().stream().mapToLong(LookupLog::bytesOf).sum() - bytesOf(before);
+        long others = names.values().stream().mapToLong(CallerLog::bytesOf).sum() - bytesOf(before);
         if (others + bytesOf(after) > bytesMax / 4) {
             after = new Names(Map.of(), 0); // the next call moves the rows again
         }
@@ -468,15 +468,15 @@ public final class LookupLog {
     /**
      * Returns a page of the selected rows, in the order of their hash codes. A row that exists throughout is on exactly one page.
      *
-     * @param after the {@link LookupPage#next} of the previous page
+     * @param after the {@link CallerLogPage#next} of the previous page
      */
-    public LookupPage page(LookupSelection selection, OptionalLong after, Ledger ledger) {
+    public CallerLogPage page(RowSelection selection, OptionalLong after, Ledger ledger) {
         record Hashed(int hash, Row row) {}
         long nowMillis = nowMillis();
         long from = after.orElse(Long.MIN_VALUE);
         List<Hashed> selected = new ArrayList<>();
         for (Row row : index.select(selection, nowMillis)) {
-            // Another row may stand for the question on the next page.
+            // Another row may stand for the query on the next page.
             int hash = selection.samples() ? row.topic.hashCode() : row.hashCode();
             if (hash > from) {
                 selected.add(new Hashed(hash, row));
@@ -488,12 +488,12 @@ public final class LookupLog {
         for (int i = 0; i < selected.size(); i++) {
             if (size > 2 * PAGE_BYTES
                     && selected.get(i).hash() != selected.get(i - 1).hash()) {
-                return new LookupPage(
+                return new CallerLogPage(
                         page, ledger, OptionalLong.of(selected.get(i - 1).hash()));
             }
             page.add(selected.get(i).row().snapshot(nowMillis));
             size += Footprint.of(page.get(i));
         }
-        return new LookupPage(page, ledger, OptionalLong.empty());
+        return new CallerLogPage(page, ledger, OptionalLong.empty());
     }
 }

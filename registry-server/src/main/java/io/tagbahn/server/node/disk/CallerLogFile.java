@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.node.disk;
 
-import io.tagbahn.server.callers.LookupPage;
-import io.tagbahn.server.callers.cluster.LookupStore;
-import io.tagbahn.server.edge.peer.WireLookups;
+import io.tagbahn.server.callers.CallerLogPage;
+import io.tagbahn.server.callers.cluster.CallerLogStore;
+import io.tagbahn.server.edge.peer.WireCallerLog;
 import io.tagbahn.text.Causes;
 import io.tagbahn.text.DurableFiles;
 import java.io.BufferedInputStream;
@@ -22,12 +22,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps this node's part of the record of lookups in the file {@code callers}: a sequence of pages, each with its length and checksum. Unlike a
+ * Keeps this node's part of the record of callers in the file {@code callers}: a sequence of pages, each with its length and checksum. Unlike a
  * {@link StoredFile}, it is not kept in memory a second time, and its loss does not stop the node.
  */
-public final class LookupFile implements LookupStore {
+public final class CallerLogFile implements CallerLogStore {
 
-    private static final Logger log = LoggerFactory.getLogger(LookupFile.class);
+    private static final Logger log = LoggerFactory.getLogger(CallerLogFile.class);
 
     private static final String NAME = "callers";
     private static final int PAGE_BYTES_MAX = 16 << 20;
@@ -35,15 +35,15 @@ public final class LookupFile implements LookupStore {
     private final DataDirectory directory;
     private final Path path;
 
-    public LookupFile(DataDirectory directory) {
+    public CallerLogFile(DataDirectory directory) {
         this.directory = directory;
         this.path = directory.file(NAME);
     }
 
     @Override
-    public Contents load(Consumer<LookupPage> visitor) {
+    public Contents load(Consumer<CallerLogPage> visitor) {
         try (DataInputStream in = new DataInputStream(new BufferedInputStream(Files.newInputStream(path)))) {
-            LookupPage page;
+            CallerLogPage page;
             do {
                 page = read(in);
                 visitor.accept(page);
@@ -53,32 +53,32 @@ public final class LookupFile implements LookupStore {
             return directory.lastUse().isEmpty() ? Contents.NEW : Contents.PARTIAL;
         } catch (IOException e) {
             log.warn(
-                    "cannot read {}: {}; the record of lookups is incomplete",
+                    "cannot read {}: {}; the record of callers is incomplete",
                     path,
                     e instanceof EOFException ? "it ends early" : Causes.reason(e));
             return Contents.PARTIAL;
         }
     }
 
-    private static LookupPage read(DataInputStream in) throws IOException {
+    private static CallerLogPage read(DataInputStream in) throws IOException {
         int length = in.readInt();
         int checksum = in.readInt();
         if (length > 0 && length <= PAGE_BYTES_MAX) {
             byte[] bytes = in.readNBytes(length);
             if (bytes.length == length && checksum(bytes) == checksum) {
-                return WireLookups.fromBytes(bytes);
+                return WireCallerLog.fromBytes(bytes);
             }
         }
         throw new IOException("it is damaged");
     }
 
     @Override
-    public boolean save(Supplier<Iterator<LookupPage>> pages) {
+    public boolean save(Supplier<Iterator<CallerLogPage>> pages) {
         return directory.writer().writeOrRetry(DiskWriter.Content.CALLERS, path, () -> {
             directory.prepareFor(NAME);
             DurableFiles.replace(path, channel -> {
-                for (Iterator<LookupPage> each = pages.get(); each.hasNext(); ) {
-                    byte[] bytes = WireLookups.toBytes(each.next());
+                for (Iterator<CallerLogPage> each = pages.get(); each.hasNext(); ) {
+                    byte[] bytes = WireCallerLog.toBytes(each.next());
                     DurableFiles.Content.of(ByteBuffer.allocate(2 * Integer.BYTES)
                                     .putInt(bytes.length)
                                     .putInt(checksum(bytes))

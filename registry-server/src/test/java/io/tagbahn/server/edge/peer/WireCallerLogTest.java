@@ -11,13 +11,13 @@ import io.tagbahn.model.Selector;
 import io.tagbahn.model.Tag;
 import io.tagbahn.model.Where;
 import io.tagbahn.semantics.MatchQuery;
-import io.tagbahn.server.callers.Asker;
+import io.tagbahn.server.callers.Caller;
+import io.tagbahn.server.callers.CallerLogPage;
 import io.tagbahn.server.callers.ConsulFilter;
 import io.tagbahn.server.callers.Ledger;
 import io.tagbahn.server.callers.LookupOutcome;
-import io.tagbahn.server.callers.LookupPage;
-import io.tagbahn.server.callers.Question;
 import io.tagbahn.server.callers.RecordedLookup;
+import io.tagbahn.server.callers.RecordedQuery;
 import io.tagbahn.server.inference.MeaningSince;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -29,14 +29,14 @@ import java.util.Random;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-final class WireLookupsTest {
+final class WireCallerLogTest {
 
-    private static LookupPage page() {
+    private static CallerLogPage page() {
         Where where = new Where(Map.of("zone", "eu-1"));
         Selector selector = new Selector(where, List.of(Tag.parse("tls")));
-        Asker named = new Asker(
+        Caller named = new Caller(
                 "café", true, null, "open", Origin.Api.CONSUL, new Namespace("prod"), false, true, new MeaningSince(5));
-        Asker nameless = new Asker(
+        Caller nameless = new Caller(
                 "",
                 false,
                 InetAddress.getLoopbackAddress(),
@@ -46,29 +46,29 @@ final class WireLookupsTest {
                 true,
                 false,
                 MeaningSince.EVER);
-        List<RecordedLookup> rows = Stream.<Question>of(
-                        Question.Everything.INSTANCES,
-                        Question.Everything.WITH_CONCEPTS,
-                        new Question.Entries(List.of("cards", "tls"), where),
-                        new Question.Service("Cards", false, selector),
-                        new Question.Service("cards", true, Selector.NONE),
-                        new Question.Semantic(
+        List<RecordedLookup> rows = Stream.<RecordedQuery>of(
+                        RecordedQuery.Everything.INSTANCES,
+                        RecordedQuery.Everything.WITH_CONCEPTS,
+                        new RecordedQuery.Entries(List.of("cards", "tls"), where),
+                        new RecordedQuery.Service("Cards", false, selector),
+                        new RecordedQuery.Service("cards", true, Selector.NONE),
+                        new RecordedQuery.Semantic(
                                 MatchQuery.parse("payment")
                                         .inMode(MatchMode.COVER)
                                         .withSubjects()
                                         .limitedTo(3),
                                 selector),
-                        new Question.Semantic(MatchQuery.parse("https://shop.example/ns#payment"), Selector.NONE),
-                        new Question.Query(InstanceQuery.builder()
+                        new RecordedQuery.Semantic(MatchQuery.parse("https://shop.example/ns#payment"), Selector.NONE),
+                        new RecordedQuery.Compound(InstanceQuery.builder()
                                 .all("payment")
                                 .not("cards")
                                 .where("zone", "eu-1")
                                 .substitutes(true)
                                 .build()),
-                        new Question.DnsLabel("payment"),
-                        new Question.ConsulName("cards", List.of("any <text"), Optional.of(ConsulFilter.NONE)),
-                        new Question.ConsulName("cards", List.of(), Optional.empty()),
-                        new Question.ConsulName(
+                        new RecordedQuery.DnsLabel("payment"),
+                        new RecordedQuery.ConsulName("cards", List.of("any <text"), Optional.of(ConsulFilter.NONE)),
+                        new RecordedQuery.ConsulName("cards", List.of(), Optional.empty()),
+                        new RecordedQuery.ConsulName(
                                 "cards",
                                 List.of(),
                                 Optional.of(new ConsulFilter(
@@ -76,45 +76,45 @@ final class WireLookupsTest {
                                         "ServicePort == 80",
                                         List.of("zone:eu-1"),
                                         true))),
-                        new Question.AtPort(new Question.DnsLabel("payment"), "grpc"),
-                        new Question.EurekaVip("cards", Question.EurekaVip.Kind.SECURE),
-                        new Question.EurekaVip("cards", Question.EurekaVip.Kind.EITHER))
-                .flatMap(question -> Stream.of(named, nameless)
-                        .map(asker -> new RecordedLookup(
-                                asker,
-                                question,
+                        new RecordedQuery.AtPort(new RecordedQuery.DnsLabel("payment"), "grpc"),
+                        new RecordedQuery.EurekaVip("cards", RecordedQuery.EurekaVip.Kind.SECURE),
+                        new RecordedQuery.EurekaVip("cards", RecordedQuery.EurekaVip.Kind.EITHER))
+                .flatMap(query -> Stream.of(named, nameless)
+                        .map(caller -> new RecordedLookup(
+                                caller,
+                                query,
                                 7,
                                 1,
                                 2,
                                 true,
                                 List.of("cards"),
-                                asker.isInferred() ? LookupOutcome.LOST : LookupOutcome.UNKNOWN)))
+                                caller.isInferred() ? LookupOutcome.LOST : LookupOutcome.UNKNOWN)))
                 .toList();
         Ledger ledger =
                 new Ledger(1, List.of(new Ledger.Part("a", 1, Ledger.State.CRASHED, 2)), Map.of(Namespace.DEFAULT, 3L));
-        return new LookupPage(rows, ledger, OptionalLong.of(-4));
+        return new CallerLogPage(rows, ledger, OptionalLong.of(-4));
     }
 
     @Test
     void everyKindOfQuestionSurvivesEncoding() throws IOException {
-        assertThat(WireLookups.fromBytes(WireLookups.toBytes(page()))).isEqualTo(page());
+        assertThat(WireCallerLog.fromBytes(WireCallerLog.toBytes(page()))).isEqualTo(page());
     }
 
     @Test
     void damagedBytesAreRejectedOrDecodeToAValidPage() throws IOException {
         long seed = Long.getLong("fuzz.seed", 1);
         Random random = new Random(seed);
-        byte[] whole = WireLookups.toBytes(page());
+        byte[] whole = WireCallerLog.toBytes(page());
         for (int round = 0; round < 2_000; round++) {
             byte[] damaged = whole.clone();
             damaged[random.nextInt(damaged.length)] = (byte) random.nextInt();
-            LookupPage read;
+            CallerLogPage read;
             try {
-                read = WireLookups.fromBytes(damaged);
+                read = WireCallerLog.fromBytes(damaged);
             } catch (IOException e) {
                 continue;
             }
-            assertThat(WireLookups.fromBytes(WireLookups.toBytes(read)))
+            assertThat(WireCallerLog.fromBytes(WireCallerLog.toBytes(read)))
                     .as("seed %d, round %d", seed, round)
                     .isEqualTo(read);
         }

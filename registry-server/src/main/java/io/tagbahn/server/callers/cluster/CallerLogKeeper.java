@@ -5,13 +5,13 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.tagbahn.concurrent.Scheduler;
 import io.tagbahn.model.Namespace;
 import io.tagbahn.model.NotReady;
+import io.tagbahn.server.callers.CallerLog;
+import io.tagbahn.server.callers.CallerLogPage;
 import io.tagbahn.server.callers.Ledger;
 import io.tagbahn.server.callers.Ledger.Part;
 import io.tagbahn.server.callers.Ledger.State;
-import io.tagbahn.server.callers.LookupLog;
-import io.tagbahn.server.callers.LookupPage;
-import io.tagbahn.server.callers.LookupSelection;
 import io.tagbahn.server.callers.RecordedLookup;
+import io.tagbahn.server.callers.RowSelection;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -32,9 +32,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Looks after this node's part of the record: loads, sweeps and saves it, and keeps the {@link Ledger}. Thread-safe. */
-public final class LookupKeeper implements LookupPeer, AutoCloseable {
+public final class CallerLogKeeper implements CallerLogPeer, AutoCloseable {
 
-    private static final Logger log = LoggerFactory.getLogger(LookupKeeper.class);
+    private static final Logger log = LoggerFactory.getLogger(CallerLogKeeper.class);
 
     private static final Duration TICK = Duration.ofSeconds(1);
     private static final Duration SWEEP_INTERVAL = Duration.ofHours(1);
@@ -46,8 +46,8 @@ public final class LookupKeeper implements LookupPeer, AutoCloseable {
     private static final Duration SAVE_TIMES = Duration.ofMinutes(5);
 
     private final String node;
-    private final LookupLog lookups;
-    private final LookupStore store;
+    private final CallerLog lookups;
+    private final CallerLogStore store;
     private final Scheduler thread;
     private final LongSupplier ticker;
     private final long run;
@@ -78,14 +78,15 @@ public final class LookupKeeper implements LookupPeer, AutoCloseable {
      *
      * @param thread may block
      */
-    public LookupKeeper(String node, LookupLog lookups, LookupStore store, Scheduler thread, LongSupplier ticker) {
+    public CallerLogKeeper(
+            String node, CallerLog lookups, CallerLogStore store, Scheduler thread, LongSupplier ticker) {
         this.node = node;
         this.lookups = lookups;
         this.store = store;
         this.thread = thread;
         this.ticker = ticker;
         long nowMillis = lookups.nowMillis();
-        LookupStore.Contents contents = store.load(page -> {
+        CallerLogStore.Contents contents = store.load(page -> {
             lookups.merge(page.lookups());
             ledger.updateAndGet(known -> known.merge(page.ledger(), nowMillis));
         });
@@ -97,7 +98,7 @@ public final class LookupKeeper implements LookupPeer, AutoCloseable {
         own.stream()
                 .filter(part -> part.state() == State.RUNNING)
                 .forEach(part -> changed.add(part.in(State.CRASHED, nowMillis)));
-        if (contents == LookupStore.Contents.PARTIAL) {
+        if (contents == CallerLogStore.Contents.PARTIAL) {
             changed.add(new Part(node, Ledger.UNRECORDED, State.MISSING, nowMillis));
         }
         ledger.updateAndGet(known -> known.merge(new Ledger(nowMillis, changed, Map.of()), nowMillis));
@@ -135,9 +136,9 @@ public final class LookupKeeper implements LookupPeer, AutoCloseable {
         if (nowNanos - sweptNanos > SWEEP_INTERVAL.toNanos()) {
             sweep();
         }
-        LookupLog.Change change = ledger().equals(saved) ? lookups.change() : LookupLog.Change.ROWS;
-        Duration interval = change == LookupLog.Change.ROWS ? SAVE_ROWS : SAVE_TIMES;
-        if (change != LookupLog.Change.NONE && nowNanos - savedNanos >= Math.max(interval.toNanos(), restNanos)) {
+        CallerLog.Change change = ledger().equals(saved) ? lookups.change() : CallerLog.Change.ROWS;
+        Duration interval = change == CallerLog.Change.ROWS ? SAVE_ROWS : SAVE_TIMES;
+        if (change != CallerLog.Change.NONE && nowNanos - savedNanos >= Math.max(interval.toNanos(), restNanos)) {
             save();
         }
     }
@@ -155,7 +156,7 @@ public final class LookupKeeper implements LookupPeer, AutoCloseable {
         return isSaved;
     }
 
-    private Iterator<LookupPage> pages() {
+    private Iterator<CallerLogPage> pages() {
         Iterator<List<RecordedLookup>> batches = lookups.batches();
         return Stream.iterate(
                         Optional.of(nextPage(batches)),
@@ -165,10 +166,10 @@ public final class LookupKeeper implements LookupPeer, AutoCloseable {
                 .iterator();
     }
 
-    private LookupPage nextPage(Iterator<List<RecordedLookup>> batches) {
+    private CallerLogPage nextPage(Iterator<List<RecordedLookup>> batches) {
         return batches.hasNext()
-                ? new LookupPage(batches.next(), Ledger.EMPTY, OptionalLong.of(0))
-                : new LookupPage(List.of(), ledger(), OptionalLong.empty());
+                ? new CallerLogPage(batches.next(), Ledger.EMPTY, OptionalLong.of(0))
+                : new CallerLogPage(List.of(), ledger(), OptionalLong.empty());
     }
 
     // ------------------------------------------------------------ the ledger
@@ -209,26 +210,26 @@ public final class LookupKeeper implements LookupPeer, AutoCloseable {
     // ------------------------------------------------------------ other nodes
 
     @Override
-    public CompletionStage<LookupPage> lookups(LookupSelection selection, OptionalLong after, long deadlineNanos) {
+    public CompletionStage<CallerLogPage> lookups(RowSelection selection, OptionalLong after, long deadlineNanos) {
         // Not on the keeper's thread, which may be waiting for the disk.
         return CompletableFuture.supplyAsync(() -> lookups.page(selection, after, ledger()), ForkJoinPool.commonPool());
     }
 
     @Override
-    public CompletionStage<Ledger> store(LookupPage page, boolean durably, long deadlineNanos) {
+    public CompletionStage<Ledger> store(CallerLogPage page, boolean durably, long deadlineNanos) {
         if (page.lookups().isEmpty() && !durably) {
             return CompletableFuture.completedFuture(merge(page.ledger()));
         }
         return CompletableFuture.supplyAsync(() -> take(page, durably), thread);
     }
 
-    private synchronized Ledger take(LookupPage page, boolean durably) {
+    private synchronized Ledger take(CallerLogPage page, boolean durably) {
         if (isLeaving) {
             throw new NotReady("node " + node + " is stopping", Optional.empty());
         }
         lookups.merge(page.lookups());
         if (durably && !save()) {
-            throw new NotReady("node " + node + " cannot save the record of lookups", Optional.empty());
+            throw new NotReady("node " + node + " cannot save the record of callers", Optional.empty());
         }
         return merge(page.ledger());
     }
@@ -245,7 +246,7 @@ public final class LookupKeeper implements LookupPeer, AutoCloseable {
             isLeaving = true;
             ledger.set(finalLedger());
             if (!save()) {
-                log.warn("the next start will report that the record of lookups is incomplete");
+                log.warn("the next start will report that the record of callers is incomplete");
             }
             isClosed = true;
         }

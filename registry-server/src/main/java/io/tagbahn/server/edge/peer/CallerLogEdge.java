@@ -2,28 +2,28 @@
 package io.tagbahn.server.edge.peer;
 
 import io.tagbahn.rpc.RpcService;
+import io.tagbahn.server.callers.CallerLogPage;
 import io.tagbahn.server.callers.Ledger;
-import io.tagbahn.server.callers.LookupPage;
-import io.tagbahn.server.callers.LookupSelection;
-import io.tagbahn.server.callers.cluster.LookupPeer;
+import io.tagbahn.server.callers.RowSelection;
+import io.tagbahn.server.callers.cluster.CallerLogPeer;
 import io.tagbahn.server.edge.ThriftMethods;
 import io.tagbahn.thrift.peer.Lookups;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletionStage;
 import java.util.function.LongSupplier;
 
-/** The calls between nodes about the record of lookups: the service of this node, and the client of another's. */
-public final class LookupsEdge implements LookupPeer {
+/** The calls between nodes about the record of callers: the service of this node, and the client of another's. */
+public final class CallerLogEdge implements CallerLogPeer {
 
     private final PeerClient client;
 
     /** Creates a client whose calls share a node's connection. */
-    public LookupsEdge(PeerClient client) {
+    public CallerLogEdge(PeerClient client) {
         this.client = client;
     }
 
     /** @param cluster the cluster name; calls from other clusters are rejected */
-    public static RpcService serviceOf(LookupPeer local, String cluster, String id, LongSupplier ticker) {
+    public static RpcService serviceOf(CallerLogPeer local, String cluster, String id, LongSupplier ticker) {
         PeerCaller here = new PeerCaller(cluster, id);
         return new ThriftMethods()
                 .method(
@@ -34,14 +34,14 @@ public final class LookupsEdge implements LookupPeer {
                         (arguments, call) -> {
                             here.check(arguments.getCaller(), call);
                             return local.lookups(
-                                            WireLookups.fromWire(arguments.getFilter()),
+                                            WireCallerLog.fromWire(arguments.getFilter()),
                                             arguments.getFilter().isSetAfter()
                                                     ? OptionalLong.of(arguments
                                                             .getFilter()
                                                             .getAfter())
                                                     : OptionalLong.empty(),
                                             PeerCaller.deadlineNanos(arguments.getCaller(), ticker))
-                                    .thenApply(WireLookups::toWire);
+                                    .thenApply(WireCallerLog::toWire);
                         })
                 .method(
                         "storeLookups",
@@ -51,31 +51,31 @@ public final class LookupsEdge implements LookupPeer {
                         (arguments, call) -> {
                             here.check(arguments.getCaller(), call);
                             return local.store(
-                                            WireLookups.fromWire(arguments.getRows()),
+                                            WireCallerLog.fromWire(arguments.getRows()),
                                             arguments.isDurably(),
                                             PeerCaller.deadlineNanos(arguments.getCaller(), ticker))
-                                    .thenApply(WireLookups::toWire);
+                                    .thenApply(WireCallerLog::toWire);
                         })
                 .build();
     }
 
     @Override
-    public CompletionStage<LookupPage> lookups(LookupSelection selection, OptionalLong after, long deadlineNanos) {
+    public CompletionStage<CallerLogPage> lookups(RowSelection selection, OptionalLong after, long deadlineNanos) {
         return client.call(
                 "recordedLookups",
                 deadlineNanos,
-                from -> new Lookups.recordedLookups_args(from, WireLookups.toWire(selection, after)),
+                from -> new Lookups.recordedLookups_args(from, WireCallerLog.toWire(selection, after)),
                 Lookups.recordedLookups_result::new,
-                result -> WireLookups.fromWire(result.getSuccess()));
+                result -> WireCallerLog.fromWire(result.getSuccess()));
     }
 
     @Override
-    public CompletionStage<Ledger> store(LookupPage page, boolean durably, long deadlineNanos) {
+    public CompletionStage<Ledger> store(CallerLogPage page, boolean durably, long deadlineNanos) {
         return client.call(
                 "storeLookups",
                 deadlineNanos,
-                from -> new Lookups.storeLookups_args(from, WireLookups.toWire(page), durably),
+                from -> new Lookups.storeLookups_args(from, WireCallerLog.toWire(page), durably),
                 Lookups.storeLookups_result::new,
-                result -> WireLookups.fromWire(result.getSuccess()));
+                result -> WireCallerLog.fromWire(result.getSuccess()));
     }
 }

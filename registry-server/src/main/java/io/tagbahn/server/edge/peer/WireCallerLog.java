@@ -7,14 +7,14 @@ import io.tagbahn.model.Origin;
 import io.tagbahn.model.Selector;
 import io.tagbahn.model.Tag;
 import io.tagbahn.model.Where;
-import io.tagbahn.server.callers.Asker;
+import io.tagbahn.server.callers.Caller;
+import io.tagbahn.server.callers.CallerLogPage;
 import io.tagbahn.server.callers.ConsulFilter;
 import io.tagbahn.server.callers.Ledger;
 import io.tagbahn.server.callers.LookupOutcome;
-import io.tagbahn.server.callers.LookupPage;
-import io.tagbahn.server.callers.LookupSelection;
-import io.tagbahn.server.callers.Question;
 import io.tagbahn.server.callers.RecordedLookup;
+import io.tagbahn.server.callers.RecordedQuery;
+import io.tagbahn.server.callers.RowSelection;
 import io.tagbahn.server.inference.MeaningSince;
 import io.tagbahn.thrift.peer.LookupConsulFilter;
 import io.tagbahn.thrift.peer.LookupFilter;
@@ -42,8 +42,8 @@ import org.apache.thrift.TSerializer;
 import org.apache.thrift.protocol.TCompactProtocol;
 import org.jspecify.annotations.Nullable;
 
-/** Maps the record of lookups to and from its Thrift types. */
-public final class WireLookups {
+/** Maps the record of callers to and from its Thrift types. */
+public final class WireCallerLog {
 
     private static final String EVERYTHING = "everything";
     private static final String CONCEPTS = "concepts";
@@ -57,10 +57,10 @@ public final class WireLookups {
     private static final String FILTERED_CONSUL_NAME = "filtered-consul-name";
     private static final String EUREKA_VIP = "eureka-vip";
 
-    private WireLookups() {}
+    private WireCallerLog() {}
 
     /** Encodes a page for the data directory. */
-    public static byte[] toBytes(LookupPage page) throws IOException {
+    public static byte[] toBytes(CallerLogPage page) throws IOException {
         try {
             return new TSerializer(new TCompactProtocol.Factory()).serialize(toWire(page));
         } catch (TException e) {
@@ -69,7 +69,7 @@ public final class WireLookups {
     }
 
     /** @throws IOException if the bytes are not a result of {@link #toBytes} */
-    public static LookupPage fromBytes(byte[] bytes) throws IOException {
+    public static CallerLogPage fromBytes(byte[] bytes) throws IOException {
         try {
             LookupRows wire = new LookupRows();
             // No list or string can be longer than the input.
@@ -80,7 +80,7 @@ public final class WireLookups {
         }
     }
 
-    static LookupFilter toWire(LookupSelection selection, OptionalLong after) {
+    static LookupFilter toWire(RowSelection selection, OptionalLong after) {
         LookupFilter wire = new LookupFilter(
                 selection.namespaces().stream().map(Namespace::name).toList());
         selection.sinceMillis().ifPresent(wire::setSinceMillis);
@@ -92,25 +92,25 @@ public final class WireLookups {
         return wire;
     }
 
-    static LookupSelection fromWire(LookupFilter wire) {
-        return new LookupSelection(
+    static RowSelection fromWire(LookupFilter wire) {
+        return new RowSelection(
                 wire.getNamespaces().stream().map(Namespace::new).collect(Collectors.toSet()),
                 wire.isSetSinceMillis() ? OptionalLong.of(wire.getSinceMillis()) : OptionalLong.empty(),
                 Optional.ofNullable(wire.getDigests()).map(HashSet::new),
                 wire.isSamples());
     }
 
-    static LookupRows toWire(LookupPage page) {
-        LookupRows wire =
-                new LookupRows(page.lookups().stream().map(WireLookups::toWire).toList(), toWire(page.ledger()));
+    static LookupRows toWire(CallerLogPage page) {
+        LookupRows wire = new LookupRows(
+                page.lookups().stream().map(WireCallerLog::toWire).toList(), toWire(page.ledger()));
         page.next().ifPresent(wire::setNext);
         return wire;
     }
 
-    static LookupPage fromWire(LookupRows wire) {
+    static CallerLogPage fromWire(LookupRows wire) {
         // The rows are kept for a long time, and most of them have the same namespace and token.
         Map<String, Namespace> namespaces = new HashMap<>();
-        return new LookupPage(
+        return new CallerLogPage(
                 wire.getRows().stream()
                         .map(row -> fromWire(row, namespaces.computeIfAbsent(row.getNs(), Namespace::new)))
                         .toList(),
@@ -146,19 +146,19 @@ public final class WireLookups {
     }
 
     private static LookupRow toWire(RecordedLookup lookup) {
-        Asker asker = lookup.asker();
-        InetAddress address = asker.address();
+        Caller caller = lookup.caller();
+        InetAddress address = caller.address();
         return new LookupRow()
-                .setName(asker.name())
-                .setInferred(asker.isInferred())
+                .setName(caller.name())
+                .setInferred(caller.isInferred())
                 .setAddress(address == null ? new byte[0] : address.getAddress())
-                .setTokenId(asker.tokenId())
-                .setApi(asker.api().name())
-                .setNs(asker.namespace().name())
-                .setFallback(asker.fallback())
-                .setInteractive(asker.interactive())
-                .setMeaningSince(asker.since().version())
-                .setQuestion(toWire(lookup.question()))
+                .setTokenId(caller.tokenId())
+                .setApi(caller.api().name())
+                .setNs(caller.namespace().name())
+                .setFallback(caller.fallback())
+                .setInteractive(caller.interactive())
+                .setMeaningSince(caller.since().version())
+                .setQuestion(toWire(lookup.query()))
                 .setNetwork(lookup.network())
                 .setFirstSeenMillis(lookup.firstSeenMillis())
                 .setLastSeenMillis(lookup.lastSeenMillis())
@@ -171,7 +171,7 @@ public final class WireLookups {
     }
 
     private static RecordedLookup fromWire(LookupRow wire, Namespace namespace) {
-        Asker asker = new Asker(
+        Caller caller = new Caller(
                 wire.getName().isEmpty() ? "" : wire.getName(),
                 wire.isInferred(),
                 address(wire.getAddress()),
@@ -182,7 +182,7 @@ public final class WireLookups {
                 wire.isInteractive(),
                 wire.getMeaningSince() == 0 ? MeaningSince.EVER : new MeaningSince(wire.getMeaningSince()));
         return new RecordedLookup(
-                asker,
+                caller,
                 fromWire(wire.getQuestion()),
                 wire.getNetwork(),
                 wire.getFirstSeenMillis(),
@@ -210,25 +210,26 @@ public final class WireLookups {
         }
     }
 
-    private static LookupQuestion toWire(Question question) {
-        if (question instanceof Question.AtPort named) {
+    private static LookupQuestion toWire(RecordedQuery query) {
+        if (query instanceof RecordedQuery.AtPort named) {
             return toWire(named.base()).setPort(named.port());
         }
-        if (question instanceof Question.Query query) {
-            return new LookupQuestion(QUERY, List.of(), Map.of(), List.of()).setQuery(WireQuery.toWire(query.query()));
+        if (query instanceof RecordedQuery.Compound compound) {
+            return new LookupQuestion(QUERY, List.of(), Map.of(), List.of())
+                    .setQuery(WireQuery.toWire(compound.query()));
         }
-        Selector selector = question.selector();
+        Selector selector = query.selector();
         LookupQuestion wire = new LookupQuestion()
-                .setNames(question.terms())
+                .setNames(query.terms())
                 .setConditions(selector.where().conditions())
                 .setTags(selector.tags().stream().map(Tag::spelling).toList());
-        if (question instanceof Question.Everything listing) {
+        if (query instanceof RecordedQuery.Everything listing) {
             return wire.setKind(listing.withConcepts() ? CONCEPTS : EVERYTHING);
-        } else if (question instanceof Question.Service service) {
+        } else if (query instanceof RecordedQuery.Service service) {
             return wire.setKind(service.anyCase() ? FOLDED_SERVICE : SERVICE);
-        } else if (question instanceof Question.Semantic semantic) {
+        } else if (query instanceof RecordedQuery.Semantic semantic) {
             return wire.setKind(SEMANTIC).setNames(List.of()).setSemantic(WireSemantics.toWire(semantic.query()));
-        } else if (question instanceof Question.ConsulName consul) {
+        } else if (query instanceof RecordedQuery.ConsulName consul) {
             consul.filter()
                     .filter(filter -> !filter.equals(ConsulFilter.NONE))
                     .ifPresent(filter -> wire.setConsulFilter(new LookupConsulFilter(
@@ -238,45 +239,46 @@ public final class WireLookups {
                                     ? FILTERED_CONSUL_NAME
                                     : CONSUL_NAME)
                     .setTags(consul.tags());
-        } else if (question instanceof Question.DnsLabel) {
+        } else if (query instanceof RecordedQuery.DnsLabel) {
             return wire.setKind(DNS_LABEL);
-        } else if (question instanceof Question.EurekaVip vip) {
+        } else if (query instanceof RecordedQuery.EurekaVip vip) {
             return wire.setKind(EUREKA_VIP)
                     .setVipKind(
-                            vip.kind() == Question.EurekaVip.Kind.EITHER
+                            vip.kind() == RecordedQuery.EurekaVip.Kind.EITHER
                                     ? null
                                     : vip.kind().name());
         }
         return wire.setKind(ENTRIES);
     }
 
-    private static Question fromWire(LookupQuestion wire) {
-        return wire.isSetPort() ? new Question.AtPort(base(wire), wire.getPort()) : base(wire);
+    private static RecordedQuery fromWire(LookupQuestion wire) {
+        return wire.isSetPort() ? new RecordedQuery.AtPort(base(wire), wire.getPort()) : base(wire);
     }
 
-    private static Question base(LookupQuestion wire) {
+    private static RecordedQuery base(LookupQuestion wire) {
         String kind = wire.getKind();
         if (kind.equals(QUERY) && wire.isSetQuery()) {
-            return new Question.Query(WireQuery.fromWire(wire.getQuery()));
+            return new RecordedQuery.Compound(WireQuery.fromWire(wire.getQuery()));
         }
         if (kind.equals(SEMANTIC) && wire.isSetSemantic()) {
-            return new Question.Semantic(WireSemantics.fromWire(wire.getSemantic()), selector(wire));
+            return new RecordedQuery.Semantic(WireSemantics.fromWire(wire.getSemantic()), selector(wire));
         }
         return switch (kind) {
-            case EVERYTHING -> Question.Everything.INSTANCES;
-            case CONCEPTS -> Question.Everything.WITH_CONCEPTS;
-            case ENTRIES -> new Question.Entries(wire.getNames(), selector(wire).where());
+            case EVERYTHING -> RecordedQuery.Everything.INSTANCES;
+            case CONCEPTS -> RecordedQuery.Everything.WITH_CONCEPTS;
+            case ENTRIES ->
+                new RecordedQuery.Entries(wire.getNames(), selector(wire).where());
             case SERVICE, FOLDED_SERVICE ->
-                new Question.Service(name(wire), kind.equals(FOLDED_SERVICE), selector(wire));
-            case DNS_LABEL -> new Question.DnsLabel(name(wire));
+                new RecordedQuery.Service(name(wire), kind.equals(FOLDED_SERVICE), selector(wire));
+            case DNS_LABEL -> new RecordedQuery.DnsLabel(name(wire));
             case CONSUL_NAME, FILTERED_CONSUL_NAME ->
-                new Question.ConsulName(name(wire), wire.getTags(), consulFilter(wire));
+                new RecordedQuery.ConsulName(name(wire), wire.getTags(), consulFilter(wire));
             case EUREKA_VIP ->
-                new Question.EurekaVip(
+                new RecordedQuery.EurekaVip(
                         name(wire),
                         wire.isSetVipKind()
-                                ? constant(Question.EurekaVip.Kind.class, "vipKind", wire.getVipKind())
-                                : Question.EurekaVip.Kind.EITHER);
+                                ? constant(RecordedQuery.EurekaVip.Kind.class, "vipKind", wire.getVipKind())
+                                : RecordedQuery.EurekaVip.Kind.EITHER);
             default -> throw new InvalidArgument("kind", "is unknown, or lacks its query: " + kind);
         };
     }

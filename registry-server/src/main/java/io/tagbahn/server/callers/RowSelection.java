@@ -14,33 +14,33 @@ import java.util.Set;
  *
  * @param namespaces empty for all
  * @param sinceMillis if present, only the rows that were seen since then
- * @param digests if present, only the questions whose {@link #digest} is among these
- * @param samples whether one row stands for all rows of its question. The digests then leave out only the questions for a single
+ * @param digests if present, only the queries whose {@link #digest} is among these
+ * @param samples whether one row stands for all rows of its query. The digests then leave out only the queries for a single
  *     name, because only a replay tells what the others find
  */
-public record LookupSelection(
+public record RowSelection(
         Set<Namespace> namespaces, OptionalLong sinceMillis, Optional<Set<Integer>> digests, boolean samples) {
 
-    /** Beyond this number of digests, all questions are selected. */
+    /** Beyond this number of digests, all queries are selected. */
     static final int DIGESTS_MAX = 50_000;
 
-    public LookupSelection {
+    public RowSelection {
         namespaces = Set.copyOf(namespaces);
         // Not Set.copyOf, whose linear probing is slow for the close hash codes of numbered names.
         digests = digests.filter(all -> all.size() <= DIGESTS_MAX)
                 .map(all -> Collections.unmodifiableSet(new HashSet<>(all)));
     }
 
-    public LookupSelection(Set<Namespace> namespaces, OptionalLong sinceMillis) {
+    public RowSelection(Set<Namespace> namespaces, OptionalLong sinceMillis) {
         this(namespaces, sinceMillis, Optional.empty(), false);
     }
 
-    /** Returns a hash of a question's terms that is the same on every node. A collision only selects more rows. */
-    public static int digest(Question question) {
-        return digest(String.join(" ", question.terms()));
+    /** Returns a hash of a query's terms that is the same on every node. A collision only selects more rows. */
+    public static int digest(RecordedQuery query) {
+        return digest(String.join(" ", query.terms()));
     }
 
-    /** Returns the digest of the questions for one name, in any case. */
+    /** Returns the digest of the queries for one name, in any case. */
     public static int digest(String name) {
         return name.toLowerCase(Locale.ROOT).hashCode();
     }
@@ -52,6 +52,6 @@ public record LookupSelection(
     boolean accepts(Namespace namespace, long lastSeenMillis, long nowMillis) {
         return covers(namespace)
                 && lastSeenMillis >= sinceMillis.orElse(0)
-                && nowMillis - lastSeenMillis <= LookupLog.RETENTION.toMillis();
+                && nowMillis - lastSeenMillis <= CallerLog.RETENTION.toMillis();
     }
 }

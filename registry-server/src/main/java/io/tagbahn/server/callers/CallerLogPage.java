@@ -9,9 +9,9 @@ import java.util.OptionalLong;
  *
  * @param next present if more rows follow
  */
-public record LookupPage(List<RecordedLookup> lookups, Ledger ledger, OptionalLong next) {
+public record CallerLogPage(List<RecordedLookup> lookups, Ledger ledger, OptionalLong next) {
 
-    public LookupPage {
+    public CallerLogPage {
         lookups = List.copyOf(lookups);
     }
 }

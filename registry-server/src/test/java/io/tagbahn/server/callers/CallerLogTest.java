@@ -28,25 +28,26 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-final class LookupLogTest {
+final class CallerLogTest {
 
     private static final long MIB = 1 << 20;
     private static final Namespace PROD = new Namespace("prod");
     private static final Namespace TEST = new Namespace("test");
 
     private long nowMillis = 1_800_000_000_000L;
-    private LookupLog log = new LookupLog(() -> nowMillis, 16 * MIB);
+    private CallerLog log = new CallerLog(() -> nowMillis, 16 * MIB);
 
-    private static Asker asker(String name, Namespace namespace) {
-        return new Asker(name, false, null, "open", Origin.Api.HTTP, namespace, true, false, MeaningSince.EVER);
+    private static Caller caller(String name, Namespace namespace) {
+        return new Caller(name, false, null, "open", Origin.Api.HTTP, namespace, true, false, MeaningSince.EVER);
     }
 
     private static Instance instance(String service) {
         return Instance.of(new ServiceName(service), HostPort.parse("127.0.0.7:80"));
     }
 
-    private void find(Asker asker, String service, int network) {
-        log.lookedUp(asker, Question.of(List.of(service), Where.NONE), network, () -> Stream.of(instance(service)));
+    private void find(Caller caller, String service, int network) {
+        log.lookedUp(
+                caller, RecordedQuery.of(List.of(service), Where.NONE), network, () -> Stream.of(instance(service)));
         sweepIfFull();
     }
 
@@ -60,7 +61,7 @@ final class LookupLogTest {
         List<RecordedLookup> rows = new ArrayList<>();
         OptionalLong after = OptionalLong.empty();
         do {
-            LookupPage page = log.page(new LookupSelection(Set.of(), OptionalLong.empty()), after, Ledger.EMPTY);
+            CallerLogPage page = log.page(new RowSelection(Set.of(), OptionalLong.empty()), after, Ledger.EMPTY);
             rows.addAll(page.lookups());
             after = page.next();
         } while (after.isPresent());
@@ -68,14 +69,14 @@ final class LookupLogTest {
     }
 
     private List<String> callers() {
-        return rows().stream().map(row -> row.asker().label()).toList();
+        return rows().stream().map(row -> row.caller().label()).toList();
     }
 
     private List<String> realCallers(Namespace namespace, int count) {
         List<String> names = IntStream.range(0, count)
                 .mapToObj(i -> namespace + "-real-" + i)
                 .toList();
-        names.forEach(name -> find(asker(name, namespace), "cards", 1));
+        names.forEach(name -> find(caller(name, namespace), "cards", 1));
         nowMillis++;
         return names;
     }
@@ -84,10 +85,10 @@ final class LookupLogTest {
     void aFloodOfUnknownNamesPushesOutNoCallerAndLosesNothingThatMatters() {
         List<String> real = realCallers(PROD, 2_000);
         for (int i = 0; i < 20_000; i++) {
-            log.lookedUp(asker("flood", PROD), Question.of(List.of("name-" + i), Where.NONE), 1, Stream::empty);
+            log.lookedUp(caller("flood", PROD), RecordedQuery.of(List.of("name-" + i), Where.NONE), 1, Stream::empty);
             sweepIfFull();
         }
-        find(asker("late", PROD), "cards", 1);
+        find(caller("late", PROD), "cards", 1);
 
         assertThat(Set.copyOf(callers()).containsAll(real)).isTrue();
         assertThat(callers()).contains("late").hasSizeLessThan(6_000);
@@ -100,7 +101,7 @@ final class LookupLogTest {
         List<String> real = new ArrayList<>(realCallers(PROD, 100));
         for (int i = 0; i < 20_000; i++) {
             nowMillis++;
-            find(asker("flood-" + i, PROD), "cards", 1 + i % networks);
+            find(caller("flood-" + i, PROD), "cards", 1 + i % networks);
             if (i == 10_000) {
                 real.addAll(realCallers(TEST, 900));
             }
@@ -113,9 +114,9 @@ final class LookupLogTest {
     @Test
     void aFloodIsRefusedWhileTheSweepIsLateButAnotherNamespaceIsNot() {
         for (int i = 0; i < 20_000; i++) {
-            log.asked(asker("flood-" + i, PROD), Question.Everything.INSTANCES, 1);
+            log.asked(caller("flood-" + i, PROD), RecordedQuery.Everything.INSTANCES, 1);
         }
-        log.asked(asker("real", TEST), Question.Everything.INSTANCES, 1);
+        log.asked(caller("real", TEST), RecordedQuery.Everything.INSTANCES, 1);
 
         assertThat(callers()).contains("real").hasSizeLessThan(5_000);
         assertThat(log.droppedUntilMillis()).containsOnlyKeys(PROD);
@@ -124,7 +125,7 @@ final class LookupLogTest {
     @Test
     void aFullRecordEvictsTheUnnamedAndLeastRecentlySeenFirst() {
         for (int i = 0; i < 10_000; i++) {
-            Asker pod = new Asker(
+            Caller pod = new Caller(
                     "",
                     false,
                     Host.parse("127.1." + i / 250 + "." + i % 250).address().orElseThrow(),
@@ -138,7 +139,7 @@ final class LookupLogTest {
             nowMillis += 2_000;
             find(pod, "cards", i);
             if (i == 6_000) {
-                find(asker("nightly", PROD), "cards", -1);
+                find(caller("nightly", PROD), "cards", -1);
             }
         }
 
@@ -148,11 +149,11 @@ final class LookupLogTest {
     @Test
     void aReadGetsOneRowOfEachQuestionOrTheRowsOfSomeQuestions() {
         realCallers(PROD, 100);
-        find(asker("gifts", PROD), "wallet", 1);
-        log.asked(asker("proxy", PROD), new Question.DnsLabel("payment"), 1);
-        Optional<Set<Integer>> wallet = Optional.of(Set.of(LookupSelection.digest("WALLET")));
+        find(caller("gifts", PROD), "wallet", 1);
+        log.asked(caller("proxy", PROD), new RecordedQuery.DnsLabel("payment"), 1);
+        Optional<Set<Integer>> wallet = Optional.of(Set.of(RowSelection.digest("WALLET")));
         Optional<Set<Integer>> tooMany = Optional.of(
-                IntStream.rangeClosed(0, LookupSelection.DIGESTS_MAX).boxed().collect(Collectors.toSet()));
+                IntStream.rangeClosed(0, RowSelection.DIGESTS_MAX).boxed().collect(Collectors.toSet()));
 
         assertThat(terms(Optional.empty(), true)).containsExactlyInAnyOrder("cards", "wallet", "payment");
         assertThat(terms(wallet, true)).containsExactlyInAnyOrder("wallet", "payment");
@@ -163,19 +164,19 @@ final class LookupLogTest {
     private List<String> terms(Optional<Set<Integer>> digests, boolean samples) {
         return log
                 .page(
-                        new LookupSelection(Set.of(), OptionalLong.empty(), digests, samples),
+                        new RowSelection(Set.of(), OptionalLong.empty(), digests, samples),
                         OptionalLong.empty(),
                         Ledger.EMPTY)
                 .lookups()
                 .stream()
-                .map(row -> row.question().terms().get(0))
+                .map(row -> row.query().terms().get(0))
                 .toList();
     }
 
     @Test
     void rowsLastFor35DaysUnlessTheyAreWatching() {
-        find(asker("monthly", PROD), "cards", 1);
-        LookupLog.OpenPoll poll = log.watching(asker("stream", PROD), Question.Everything.INSTANCES, 1, true);
+        find(caller("monthly", PROD), "cards", 1);
+        CallerLog.OpenPoll poll = log.watching(caller("stream", PROD), RecordedQuery.Everything.INSTANCES, 1, true);
         nowMillis += Duration.ofDays(35).toMillis();
         log.sweep(namespace -> true);
         assertThat(callers()).containsExactlyInAnyOrder("monthly", "stream");
@@ -190,19 +191,19 @@ final class LookupLogTest {
 
     @Test
     void nothingIsLeftToSaveUntilSomebodyAsks() {
-        find(asker("checkout", PROD), "cards", 1);
-        assertThat(log.change()).isEqualTo(LookupLog.Change.ROWS);
+        find(caller("checkout", PROD), "cards", 1);
+        assertThat(log.change()).isEqualTo(CallerLog.Change.ROWS);
         log.markSaved();
         nowMillis += 60_000;
         log.sweep(namespace -> true);
-        assertThat(log.change()).isEqualTo(LookupLog.Change.NONE);
-        find(asker("checkout", PROD), "cards", 1);
-        assertThat(log.change()).isEqualTo(LookupLog.Change.TIMES);
+        assertThat(log.change()).isEqualTo(CallerLog.Change.NONE);
+        find(caller("checkout", PROD), "cards", 1);
+        assertThat(log.change()).isEqualTo(CallerLog.Change.TIMES);
     }
 
     @Test
     void aCallerKeepsTheNameOfItsServiceWhenItsAddressChangesHands() {
-        Asker nameless = new Asker(
+        Caller nameless = new Caller(
                 "",
                 false,
                 instance("any").host().address().orElseThrow(),
@@ -223,7 +224,7 @@ final class LookupLogTest {
         find(nameless, "ledger", 1);
         log.name(PROD, at("billing"), Duration.ofSeconds(20));
         assertThat(rows())
-                .extracting(row -> row.asker().label() + " " + row.lastFound())
+                .extracting(row -> row.caller().label() + " " + row.lastFound())
                 .containsExactlyInAnyOrder("checkout [cards]", "billing [ledger]");
     }
 
@@ -237,10 +238,10 @@ final class LookupLogTest {
     @ValueSource(ints = {1_000, 100_000})
     @Tag("slow")
     void aHundredThousandRowsFitInto32MiB(int callers) {
-        log = new LookupLog(() -> nowMillis, 1_024 * MIB);
+        log = new CallerLog(() -> nowMillis, 1_024 * MIB);
         for (int i = 0; i < 100_000; i++) {
             find(
-                    asker("checkout-service-" + i % callers, PROD),
+                    caller("checkout-service-" + i % callers, PROD),
                     "payment-service-" + (callers > 1_000 ? i % 500 : i / callers),
                     i % callers);
         }
@@ -251,7 +252,7 @@ final class LookupLogTest {
 
     @Test
     void aSmallHeapGivesTheRecordASixteenth() {
-        log = new LookupLog(() -> nowMillis, 128 * MIB);
+        log = new CallerLog(() -> nowMillis, 128 * MIB);
         for (int i = 0; i < 30_000; i++) {
             InstanceQuery query = InstanceQuery.builder()
                     .all("payment-" + i)
@@ -259,10 +260,10 @@ final class LookupLogTest {
                     .where("zone", "eu-" + i)
                     .build();
             log.asked(
-                    asker("caller-" + i, PROD),
+                    caller("caller-" + i, PROD),
                     i % 2 == 0
-                            ? new Question.Query(query)
-                            : new Question.Semantic(
+                            ? new RecordedQuery.Compound(query)
+                            : new RecordedQuery.Semantic(
                                     MatchQuery.parse("https://shop.example/ns#payment-" + i), Selector.NONE),
                     i);
         }
@@ -273,7 +274,7 @@ final class LookupLogTest {
     /** Returns what dropping the log frees. */
     private long heapOfLog() {
         long with = usedHeap();
-        log = new LookupLog(() -> nowMillis, MIB);
+        log = new CallerLog(() -> nowMillis, MIB);
         long bytes = with - usedHeap();
         System.out.printf("the record took %.1f MiB%n", (double) bytes / MIB);
         return bytes;
@@ -288,15 +289,15 @@ final class LookupLogTest {
 
     @Test
     void namesWithOneHashCodeStayApart() {
-        log = new LookupLog(() -> nowMillis, 1_024 * MIB);
+        log = new CallerLog(() -> nowMillis, 1_024 * MIB);
         List<String> names = IntStream.range(1 << 10, 1 << 11)
                 .mapToObj(
                         bits -> Integer.toBinaryString(bits).replace("0", "Aa").replace("1", "BB"))
                 .toList();
 
         for (int round = 0; round < 2; round++) {
-            names.forEach(name -> find(asker(name, PROD), "cards", 1));
-            names.forEach(name -> log.asked(asker("checkout", PROD), Question.of(List.of(name), Where.NONE), 1));
+            names.forEach(name -> find(caller(name, PROD), "cards", 1));
+            names.forEach(name -> log.asked(caller("checkout", PROD), RecordedQuery.of(List.of(name), Where.NONE), 1));
         }
 
         assertThat(names.stream().map(String::hashCode).distinct()).hasSize(1);

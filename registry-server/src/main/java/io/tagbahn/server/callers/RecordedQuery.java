@@ -20,13 +20,13 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** What a lookup or a watch asks for, with enough detail to ask it again. */
-public sealed interface Question {
+public sealed interface RecordedQuery {
 
     /** Returns the names, tags, concepts and statements that select instances. Filters are not among them. */
     List<String> terms();
 
-    /** Returns the question that selects the instances, whichever port the caller wants. */
-    default Question base() {
+    /** Returns the query that selects the instances, whichever port the caller wants. */
+    default RecordedQuery base() {
         return this;
     }
 
@@ -35,12 +35,12 @@ public sealed interface Question {
         return Selector.NONE;
     }
 
-    /** Returns true if the caller may get only some of the instances that this question finds. */
+    /** Returns true if the caller may get only some of the instances that this query finds. */
     default boolean hasUnrecordedFilter() {
         return false;
     }
 
-    /** Returns true if the caller can call an instance that the question has found. */
+    /** Returns true if the caller can call an instance that the query has found. */
     default boolean canCall(Instance instance) {
         return instance.weight() > 0
                 && (!(this instanceof AtPort named)
@@ -52,8 +52,8 @@ public sealed interface Question {
         return Permissions.READ;
     }
 
-    /** Returns the question of an exact lookup. Whoever reads more tags at once than a query may have is copying the registry. */
-    static Question of(List<String> entries, Where where) {
+    /** Returns the query of an exact lookup. Whoever reads more tags at once than a query may have is copying the registry. */
+    static RecordedQuery of(List<String> entries, Where where) {
         return entries.size() > InstanceQuery.TERMS_MAX ? Everything.INSTANCES : new Entries(entries, where);
     }
 
@@ -62,7 +62,7 @@ public sealed interface Question {
      *
      * @param withConcepts whether the reader also learns or infers the concepts of what is listed
      */
-    record Everything(boolean withConcepts) implements Question {
+    record Everything(boolean withConcepts) implements RecordedQuery {
         public static final Everything INSTANCES = new Everything(false);
         public static final Everything WITH_CONCEPTS = new Everything(true);
 
@@ -77,7 +77,7 @@ public sealed interface Question {
      *
      * @param entries in canonical spelling
      */
-    record Entries(List<String> entries, Where where) implements Question {
+    record Entries(List<String> entries, Where where) implements RecordedQuery {
         public Entries {
             entries = List.copyOf(entries);
         }
@@ -87,7 +87,7 @@ public sealed interface Question {
             return other instanceof Entries that && entries.equals(that.entries) && Objects.equals(where, that.where);
         }
 
-        /** This is the most frequent question, and it rarely has conditions, whose hash code takes an iterator. */
+        /** This is the most frequent query, and it rarely has conditions, whose hash code takes an iterator. */
         @Override
         public int hashCode() {
             return entries.hashCode() + (where.conditions().isEmpty() ? 0 : where.hashCode());
@@ -110,7 +110,7 @@ public sealed interface Question {
     }
 
     /** The instances of a service. With {@code anyCase}, as in DNS and Eureka's API, the name is in lower case. */
-    record Service(String name, boolean anyCase, Selector selector) implements Question {
+    record Service(String name, boolean anyCase, Selector selector) implements RecordedQuery {
         @Override
         public List<String> terms() {
             return List.of(name);
@@ -118,7 +118,7 @@ public sealed interface Question {
     }
 
     /** A semantic query. */
-    record Semantic(MatchQuery query, Selector selector) implements Question {
+    record Semantic(MatchQuery query, Selector selector) implements RecordedQuery {
         @Override
         public List<String> terms() {
             return List.of(query.pattern().spelling());
@@ -131,7 +131,7 @@ public sealed interface Question {
     }
 
     /** A query over several terms. */
-    record Query(InstanceQuery query) implements Question {
+    record Compound(InstanceQuery query) implements RecordedQuery {
         @Override
         public List<String> terms() {
             return Stream.of(query.all(), query.any(), query.not(), query.prefer())
@@ -151,7 +151,7 @@ public sealed interface Question {
     }
 
     /** The instances of the one concept that a DNS label, in lower case, stands for. */
-    record DnsLabel(String label) implements Question {
+    record DnsLabel(String label) implements RecordedQuery {
         @Override
         public List<String> terms() {
             return List.of(label);
@@ -172,7 +172,7 @@ public sealed interface Question {
      * @param tags Consul's tags, which are any text and match in any case
      * @param filter empty if the request had a filter that an earlier release did not record
      */
-    record ConsulName(String name, List<String> tags, Optional<ConsulFilter> filter) implements Question {
+    record ConsulName(String name, List<String> tags, Optional<ConsulFilter> filter) implements RecordedQuery {
         public ConsulName {
             tags = List.copyOf(tags);
         }
@@ -189,7 +189,7 @@ public sealed interface Question {
     }
 
     /** The instances behind a virtual address, in lower case: those of the service or else the concept, and those with the tag. */
-    record EurekaVip(String name, Kind kind) implements Question {
+    record EurekaVip(String name, Kind kind) implements RecordedQuery {
 
         /** The constants are stored by name. */
         public enum Kind {
@@ -205,8 +205,8 @@ public sealed interface Question {
         }
     }
 
-    /** A DNS question for a named port, in lower case. */
-    record AtPort(Question base, String port) implements Question {
+    /** A DNS query for a named port, in lower case. */
+    record AtPort(RecordedQuery base, String port) implements RecordedQuery {
 
         /** Returns the port that a name in lower case stands for. */
         public static OptionalInt numberOf(Instance instance, String port) {

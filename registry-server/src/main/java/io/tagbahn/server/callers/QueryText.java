@@ -12,42 +12,42 @@ import java.util.StringJoiner;
 import java.util.function.Predicate;
 
 /**
- * Writes a question as the arguments of {@code tagbahn discover}. A single name or concept stands alone.
+ * Writes a query as the arguments of {@code tagbahn discover}. A single name or concept stands alone.
  *
  * @param isShown whether the reader may see a term; the others appear as an ellipsis
  */
-public record QuestionText(Concepts concepts, Predicate<String> isShown) {
+public record QueryText(Concepts concepts, Predicate<String> isShown) {
 
     private static final int CHARS_MAX = 1_000;
     private static final String ELLIPSIS = "…";
 
     /** Creates a writer for a reader who may see every term. */
-    public QuestionText(Concepts concepts) {
+    public QueryText(Concepts concepts) {
         this(concepts, term -> true);
     }
 
-    public String of(Question question) {
-        if (question instanceof Question.AtPort named) {
+    public String of(RecordedQuery query) {
+        if (query instanceof RecordedQuery.AtPort named) {
             return of(named.base());
         }
-        if (question instanceof Question.Everything) {
+        if (query instanceof RecordedQuery.Everything) {
             return CallerRow.EVERYTHING;
         }
         StringJoiner text = new StringJoiner(" ");
-        if (question instanceof Question.Query query) {
-            addQuery(text, query.query(), query.terms());
-        } else if (question instanceof Question.Semantic semantic) {
+        if (query instanceof RecordedQuery.Compound compound) {
+            addQuery(text, compound.query(), query.terms());
+        } else if (query instanceof RecordedQuery.Semantic semantic) {
             text.add(term(semantic.query().pattern().spelling()));
             addMode(text, semantic.query().mode());
             if (semantic.query().subjects()) {
                 text.add("--subjects");
             }
-        } else if (question.terms().size() == 1) {
-            text.add(exact(question.terms().get(0)));
+        } else if (query.terms().size() == 1) {
+            text.add(exact(query.terms().get(0)));
         } else {
-            question.terms().forEach(entry -> text.add("--tag " + exact(entry)));
+            query.terms().forEach(entry -> text.add("--tag " + exact(entry)));
         }
-        addFilters(text, question);
+        addFilters(text, query);
         String whole = text.toString();
         return whole.codePointCount(0, whole.length()) <= CHARS_MAX
                 ? whole
@@ -75,14 +75,14 @@ public record QuestionText(Concepts concepts, Predicate<String> isShown) {
         }
     }
 
-    private void addFilters(StringJoiner text, Question question) {
-        question.selector()
+    private void addFilters(StringJoiner text, RecordedQuery query) {
+        query.selector()
                 .where()
                 .conditions()
                 .forEach((key, value) -> text.add("--where " + key + "="
                         + (key.equals("tag") || key.equals("service") ? exact(value) : quoted(value))));
-        question.selector().tags().forEach(tag -> text.add("--where tag=" + exact(tag.spelling())));
-        if (question instanceof Question.ConsulName consul) {
+        query.selector().tags().forEach(tag -> text.add("--where tag=" + exact(tag.spelling())));
+        if (query instanceof RecordedQuery.ConsulName consul) {
             consul.tags().forEach(tag -> text.add("--where tag=" + exact(tag)));
         }
     }

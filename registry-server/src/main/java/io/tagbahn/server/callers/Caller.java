@@ -11,7 +11,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who has asked a question, and under which conditions. All of it is a claim, except the token.
+ * Who has asked a query, and under which conditions. All of it is a claim, except the token.
  *
  * @param name empty for a caller that is known only by its {@code address}
  * @param isInferred whether the name is that of the one service at the caller's address
@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param interactive whether a person asked
  * @param since the changes of the ontologies that its terms outlive while it watches
  */
-public record Asker(
+public record Caller(
         String name,
         boolean isInferred,
         @Nullable InetAddress address,
@@ -30,14 +30,14 @@ public record Asker(
         boolean fallback,
         boolean interactive,
         MeaningSince since)
-        implements Comparable<Asker> {
+        implements Comparable<Caller> {
 
     /** The ids of the callers that have no token of their own. */
     private static final Set<String> SHARED_IDS = Set.of("open", Access.ANONYMOUS, Access.DNS);
 
     /** Returns this caller as the service that is registered at its address. */
-    public Asker as(String service) {
-        return new Asker(service, true, null, tokenId, api, namespace, fallback, interactive, since);
+    public Caller as(String service) {
+        return new Caller(service, true, null, tokenId, api, namespace, fallback, interactive, since);
     }
 
     /** Returns the name, or else the token, or else the address. */
@@ -55,7 +55,7 @@ public record Asker(
 
     /** Orders by the name alone; see {@link Row#compareTo}. */
     @Override
-    public int compareTo(Asker other) {
+    public int compareTo(Caller other) {
         return name.compareTo(other.name);
     }
 }

@@ -6,10 +6,10 @@ import io.tagbahn.model.InvalidServiceName;
 import io.tagbahn.model.Namespace;
 import io.tagbahn.model.NotReady;
 import io.tagbahn.semantics.Closure;
-import io.tagbahn.server.callers.LookupSelection;
-import io.tagbahn.server.callers.Question;
 import io.tagbahn.server.callers.RecordedLookup;
+import io.tagbahn.server.callers.RecordedQuery;
 import io.tagbahn.server.callers.Replay;
+import io.tagbahn.server.callers.RowSelection;
 import io.tagbahn.server.inference.MeaningSince;
 import java.util.HashSet;
 import java.util.List;
@@ -18,8 +18,8 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Tells which questions may find some given instances, whatever else is registered and whoever asks. It errs towards yes. */
-final class ConcernedQuestions {
+/** Tells which queries may find some given instances, whatever else is registered and whoever asks. It errs towards yes. */
+final class ConcernedQueries {
 
     private final List<RegistrationView> instances;
     private final Set<Integer> serviceDigests;
@@ -27,16 +27,16 @@ final class ConcernedQuestions {
     private final Closure closure;
 
     /** @param services those whose callers count even if no instance is left */
-    ConcernedQuestions(List<RegistrationView> instances, List<String> services, Closure closure) {
+    ConcernedQueries(List<RegistrationView> instances, List<String> services, Closure closure) {
         this.instances = instances;
         this.closure = closure;
-        this.serviceDigests = services.stream().map(LookupSelection::digest).collect(Collectors.toSet());
+        this.serviceDigests = services.stream().map(RowSelection::digest).collect(Collectors.toSet());
         this.nameDigests = new HashSet<>(serviceDigests);
         for (RegistrationView each : instances) {
             String service = each.instance().serviceName().value();
             Stream.of(List.of(service), each.tags(), closure.concepts().shortNamesOffered(service, each.tags()))
                     .flatMap(List::stream)
-                    .forEach(name -> nameDigests.add(LookupSelection.digest(name)));
+                    .forEach(name -> nameDigests.add(RowSelection.digest(name)));
         }
     }
 
@@ -46,8 +46,7 @@ final class ConcernedQuestions {
     }
 
     List<RecordedLookup> among(List<RecordedLookup> samples, Function<RegistrationView, Replay.ForeignView> foreign) {
-        Replay replay =
-                new Replay(samples.stream().map(RecordedLookup::question).toList());
+        Replay replay = new Replay(samples.stream().map(RecordedLookup::query).toList());
         instances.forEach(
                 each -> replay.add(each.effective(), each.tags(), Replay.Standing.AVAILABLE, foreign.apply(each)));
         Set<Namespace> namespaces =
@@ -56,25 +55,25 @@ final class ConcernedQuestions {
                 .filter(row -> isPlainlyConcerned(row)
                         || namespaces.stream()
                                 .anyMatch(namespace -> finds(replay, row, MeaningSince.NOW, namespace)
-                                        || finds(replay, row, row.asker().since(), namespace)))
+                                        || finds(replay, row, row.caller().since(), namespace)))
                 .toList();
     }
 
     /** Substitutes depend on the other instances, and exclusions on the tags that a token sees. */
     private boolean isPlainlyConcerned(RecordedLookup row) {
-        Question question = row.question();
-        return question instanceof Question.Everything
-                || (question instanceof Question.Query several
+        RecordedQuery query = row.query();
+        return query instanceof RecordedQuery.Everything
+                || (query instanceof RecordedQuery.Compound several
                         && (several.query().substitutes()
                                 || !several.query().not().isEmpty()))
-                || question.terms().stream().map(LookupSelection::digest).anyMatch(nameDigests::contains)
-                || row.lastFound().stream().map(LookupSelection::digest).anyMatch(serviceDigests::contains);
+                || query.terms().stream().map(RowSelection::digest).anyMatch(nameDigests::contains)
+                || row.lastFound().stream().map(RowSelection::digest).anyMatch(serviceDigests::contains);
     }
 
     private boolean finds(Replay replay, RecordedLookup row, MeaningSince since, Namespace namespace) {
         try {
             return !replay.matches(
-                            row.question(),
+                            row.query(),
                             since,
                             namespace,
                             closure,
