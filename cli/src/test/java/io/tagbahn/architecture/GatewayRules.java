@@ -26,6 +26,8 @@ import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import io.tagbahn.model.CallContext;
 import io.tagbahn.model.StoreKeys;
+import io.tagbahn.server.callers.report.CallerRecord;
+import io.tagbahn.server.census.ConceptCensus;
 import io.tagbahn.server.cluster.Cluster;
 import io.tagbahn.server.cluster.read.LookupResult;
 import io.tagbahn.server.cluster.read.ReadGap;
@@ -38,6 +40,8 @@ import io.tagbahn.server.inference.InferenceEngine;
 import io.tagbahn.server.inference.QueryLookupResult;
 import io.tagbahn.server.inference.SemanticLookupResult;
 import io.tagbahn.server.inference.explain.Outcome;
+import io.tagbahn.server.listing.CatalogPages;
+import io.tagbahn.server.listing.RegistrationReader;
 import io.tagbahn.server.namespace.WriteGate;
 import io.tagbahn.server.ontology.cluster.OntologyReplicator;
 import io.tagbahn.server.store.InstanceView;
@@ -76,7 +80,13 @@ final class GatewayRules {
 
     private static final DescribedPredicate<JavaClass> NODE_DATA = resideInAnyPackage(
                     STORE, CLUSTER, CACHE, INFERENCE, "io.tagbahn.server.watch..", "io.tagbahn.server.health.cluster..")
-            .or(belongToAnyOf(StoreKeys.class, WriteGate.class))
+            .or(belongToAnyOf(
+                    StoreKeys.class,
+                    WriteGate.class,
+                    CallerRecord.class,
+                    RegistrationReader.class,
+                    CatalogPages.class,
+                    ConceptCensus.class))
             .and(not(RESULTS))
             .as("hold the data of all namespaces");
 

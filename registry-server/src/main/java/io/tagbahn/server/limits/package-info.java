@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** How a node divides its memory among caches and responses, and its capacity among namespaces. */
+/** The limits of a request, and how a node divides its memory among caches and responses, and its capacity among namespaces. */
 @NullMarked
 package io.tagbahn.server.limits;
 

@@ -5,6 +5,7 @@ import io.tagbahn.concurrent.ThreadScheduler;
 import io.tagbahn.rpc.RpcService;
 import io.tagbahn.server.callers.cluster.CallerLogKeeper;
 import io.tagbahn.server.callers.cluster.ClusterRecord;
+import io.tagbahn.server.callers.report.CallerRecord;
 import io.tagbahn.server.cluster.ownership.ClusterContext;
 import io.tagbahn.server.cluster.replica.PeerConnections;
 import io.tagbahn.server.edge.consul.ConsulRules;
@@ -13,7 +14,6 @@ import io.tagbahn.server.edge.peer.CallerLogEdge;
 import io.tagbahn.server.edge.peer.PeerClient;
 import io.tagbahn.server.namespace.Namespaces;
 import io.tagbahn.server.node.disk.CallerLogFile;
-import io.tagbahn.server.service.gateway.CallerRecord;
 import io.tagbahn.server.service.gateway.ForeignApis;
 import io.tagbahn.server.service.gateway.RequestGuard;
 import java.util.Optional;
@@ -32,7 +32,8 @@ final class CallerParts implements AutoCloseable {
         this.record = guard.callers();
         // Rows come from other nodes too, so this node replays those of an API that it does not serve.
         record.configure(
-                new ForeignApis(new ConsulRules(resources.config().compat().consulDatacenter()), new EurekaRules()),
+                new ForeignApis(new ConsulRules(resources.config().compat().consulDatacenter()), new EurekaRules())
+                        ::view,
                 resources.config().monitors());
         this.keeper = new CallerLogKeeper(
                 resources.id(),

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.node;
 
+import io.tagbahn.server.limits.ServiceLimits;
 import io.tagbahn.server.node.config.LimitSettings;
 import io.tagbahn.server.node.config.RpcSettings;
 import io.tagbahn.server.node.config.Settings;
-import io.tagbahn.server.service.gateway.ServiceLimits;
 import io.tagbahn.server.store.StoreLimits;
 
 /**

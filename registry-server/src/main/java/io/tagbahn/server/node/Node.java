@@ -53,7 +53,7 @@ import io.tagbahn.server.service.gateway.Audit;
 import io.tagbahn.server.service.gateway.NodeData;
 import io.tagbahn.server.service.gateway.Phase;
 import io.tagbahn.server.service.gateway.RequestGuard;
-import io.tagbahn.server.service.gateway.ServiceLimits;
+import io.tagbahn.server.limits.ServiceLimits;
 import io.tagbahn.server.service.lookup.CallersService;
 import io.tagbahn.server.service.lookup.DiscoveryService;
 import io.tagbahn.server.service.lookup.QueryService;

@@ -4,7 +4,7 @@ package io.tagbahn.server.edge.consul;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.ServiceName;
 import io.tagbahn.model.Tag;
-import io.tagbahn.server.service.gateway.RegistrationView;
+import io.tagbahn.server.listing.RegistrationView;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;

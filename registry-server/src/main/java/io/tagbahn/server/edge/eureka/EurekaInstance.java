@@ -3,8 +3,8 @@ package io.tagbahn.server.edge.eureka;
 
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceStatus;
+import io.tagbahn.server.listing.RegistrationView;
 import io.tagbahn.server.service.gateway.MirroredInstance;
-import io.tagbahn.server.service.gateway.RegistrationView;
 import io.tagbahn.server.service.gateway.RegistryMirror;
 import java.util.List;
 import java.util.Optional;

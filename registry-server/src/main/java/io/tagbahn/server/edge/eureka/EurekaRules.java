@@ -2,9 +2,9 @@
 package io.tagbahn.server.edge.eureka;
 
 import io.tagbahn.server.callers.RecordedQuery;
+import io.tagbahn.server.listing.RegistrationView;
 import io.tagbahn.server.service.gateway.ForeignApis;
 import io.tagbahn.server.service.gateway.MirroredInstance;
-import io.tagbahn.server.service.gateway.RegistrationView;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.stream.Stream;

@@ -8,7 +8,7 @@ import io.tagbahn.model.Namespace;
 import io.tagbahn.model.NotFound;
 import io.tagbahn.model.Overloaded;
 import io.tagbahn.model.Signal;
-import io.tagbahn.server.service.gateway.ServiceInventory;
+import io.tagbahn.server.census.ServiceInventory;
 import io.tagbahn.server.service.lookup.CallersService;
 import io.tagbahn.server.service.lookup.RegistrationsService;
 import java.nio.ByteBuffer;

@@ -7,7 +7,7 @@ import io.tagbahn.model.InstanceCounts;
 import io.tagbahn.model.Iri;
 import io.tagbahn.model.Namespace;
 import io.tagbahn.model.ServiceSummary;
-import io.tagbahn.server.service.gateway.ServiceInventory;
+import io.tagbahn.server.census.ServiceInventory;
 import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.HashSet;

@@ -12,7 +12,7 @@ import io.tagbahn.model.Tag;
 import io.tagbahn.model.Where;
 import io.tagbahn.server.edge.http.Problems;
 import io.tagbahn.server.limits.ResponseMemory;
-import io.tagbahn.server.service.gateway.RegistrationView;
+import io.tagbahn.server.listing.RegistrationView;
 import io.tagbahn.server.service.lookup.DiscoverResult;
 import io.tagbahn.server.service.lookup.DiscoveryService;
 import io.tagbahn.server.service.lookup.PeersByTag;

@@ -12,7 +12,7 @@ import io.tagbahn.model.ServiceName;
 import io.tagbahn.model.Statement;
 import io.tagbahn.model.Tag;
 import io.tagbahn.model.Term;
-import io.tagbahn.server.service.gateway.RegistrationView;
+import io.tagbahn.server.listing.RegistrationView;
 import java.math.BigDecimal;
 import java.time.Duration;
 import java.time.Instant;

@@ -7,7 +7,7 @@ import io.tagbahn.model.Iri;
 import io.tagbahn.model.Member;
 import io.tagbahn.model.OntologyInfo;
 import io.tagbahn.semantics.Closure;
-import io.tagbahn.server.service.gateway.RegistrationView;
+import io.tagbahn.server.listing.RegistrationView;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;

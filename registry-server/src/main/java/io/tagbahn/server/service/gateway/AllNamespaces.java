@@ -15,6 +15,7 @@ import io.tagbahn.server.callers.ClusterLookups;
 import io.tagbahn.server.impact.ImpactAnalysis;
 import io.tagbahn.server.impact.Reviewer;
 import io.tagbahn.server.impact.SafetyRule;
+import io.tagbahn.server.listing.RegistrationReader;
 import io.tagbahn.server.watch.ClusterWatches;
 import io.tagbahn.text.Causes;
 import java.time.Duration;

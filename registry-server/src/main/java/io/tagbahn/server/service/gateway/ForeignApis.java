@@ -7,6 +7,7 @@ import io.tagbahn.semantics.Closure;
 import io.tagbahn.server.access.Principal;
 import io.tagbahn.server.callers.RecordedQuery;
 import io.tagbahn.server.callers.Replay;
+import io.tagbahn.server.listing.RegistrationView;
 import java.util.List;
 import java.util.function.Predicate;
 
@@ -45,7 +46,7 @@ public final class ForeignApis {
         this.eureka = eureka;
     }
 
-    Replay.ForeignView view(RegistrationView registration) {
+    public Replay.ForeignView view(RegistrationView registration) {
         return new Replay.ForeignView() {
             @Override
             public boolean answers(RecordedQuery query, Closure closure, Principal caller) {

@@ -9,6 +9,7 @@ import io.tagbahn.model.StoreKeys;
 import io.tagbahn.server.access.Permissions;
 import io.tagbahn.server.access.Principal;
 import io.tagbahn.server.callers.RecordedQuery;
+import io.tagbahn.server.callers.report.Callers;
 import io.tagbahn.server.namespace.WriteGate;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
@@ -75,7 +76,7 @@ public final class Gateway {
 
     /** Returns the reads of the record of callers. */
     public Callers callers() {
-        return new Callers(guard, caller);
+        return new Callers(guard.callers(), caller, guard.visibility(caller));
     }
 
     /** Returns the check of what a change does to callers. The token also needs the read scope. */

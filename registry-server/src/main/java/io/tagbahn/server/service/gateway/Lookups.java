@@ -23,6 +23,8 @@ import io.tagbahn.server.inference.QueryLookupResult;
 import io.tagbahn.server.inference.QueryPlan;
 import io.tagbahn.server.inference.SemanticLookupResult;
 import io.tagbahn.server.inference.Visibility;
+import io.tagbahn.server.listing.NamesCursor;
+import io.tagbahn.server.listing.PageBuilder;
 import io.tagbahn.server.protocol.RestoredLeases;
 import io.tagbahn.server.store.InstanceView;
 import java.util.ArrayList;

@@ -18,8 +18,16 @@ import io.tagbahn.semantics.Closure;
 import io.tagbahn.server.access.Permissions;
 import io.tagbahn.server.access.Principal;
 import io.tagbahn.server.callers.RecordedQuery;
+import io.tagbahn.server.census.ConceptCensus;
+import io.tagbahn.server.census.LostInstance;
+import io.tagbahn.server.census.ServiceInventory;
+import io.tagbahn.server.census.ServiceList;
 import io.tagbahn.server.cluster.Cluster;
 import io.tagbahn.server.cluster.read.ServiceCensus;
+import io.tagbahn.server.listing.RegistrationReader;
+import io.tagbahn.server.listing.RegistrationView;
+import io.tagbahn.server.listing.RegistrationsCursor;
+import io.tagbahn.server.listing.RegistrationsPage;
 import io.tagbahn.server.protocol.Change;
 import io.tagbahn.server.protocol.ScanCursor;
 import java.time.Duration;
@@ -60,13 +68,6 @@ public final class Records {
                 name -> new ConceptInfo.FormerName(name, List.of()),
                 DegradedReason.NONE);
     }
-
-    /**
-     * The services of a namespace, in no particular order.
-     *
-     * @param lost the result of {@link #lost}
-     */
-    public record ServiceList(List<ServiceSummary> services, List<LostInstance> lost, DegradedReason degradedReason) {}
 
     private final RequestGuard guard;
     private final Principal caller;

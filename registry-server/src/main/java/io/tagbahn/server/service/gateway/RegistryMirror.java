@@ -20,6 +20,7 @@ import io.tagbahn.server.access.Principal;
 import io.tagbahn.server.callers.RecordedQuery;
 import io.tagbahn.server.cluster.read.RecordMirror;
 import io.tagbahn.server.inference.MeaningSince;
+import io.tagbahn.server.listing.RegistrationView;
 import io.tagbahn.server.protocol.Change;
 import io.tagbahn.server.protocol.MirrorLag;
 import java.time.Duration;

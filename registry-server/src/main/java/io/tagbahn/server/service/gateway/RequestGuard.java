@@ -22,9 +22,12 @@ import io.tagbahn.server.access.AccessMode;
 import io.tagbahn.server.access.Permission;
 import io.tagbahn.server.access.Permissions;
 import io.tagbahn.server.access.Principal;
+import io.tagbahn.server.callers.report.CallerRecord;
+import io.tagbahn.server.census.ConceptCensus;
 import io.tagbahn.server.cluster.Cluster;
 import io.tagbahn.server.inference.Fallback;
 import io.tagbahn.server.inference.Visibility;
+import io.tagbahn.server.listing.RegistrationView;
 import io.tagbahn.server.namespace.Namespaces;
 import io.tagbahn.server.ontology.cluster.OntologyReplicator;
 import io.tagbahn.server.protocol.PersistentCopy;
@@ -86,7 +89,8 @@ public final class RequestGuard {
         this.closure = new CurrentOntologies(data);
         this.node = node;
         this.ticker = ticker;
-        this.callers = new CallerRecord(access::epochMillis, ticker, data);
+        this.callers = new CallerRecord(new CallerRecord.Sources(
+                access, namespaces, data::cluster, this::closure, ticker, this::checkDeadline));
         namespaces.onChange(polls::endDenied);
         namespaces.onChange(() -> data.store().leaseEvents().retain(namespaces::exists));
         this.limitedRenewals = new LimitedRenewals(this, data::cluster, ticker);

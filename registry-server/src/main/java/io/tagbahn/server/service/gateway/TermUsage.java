@@ -6,6 +6,7 @@ import io.tagbahn.semantics.TermsInUse;
 import io.tagbahn.server.access.Access;
 import io.tagbahn.server.cluster.Cluster;
 import io.tagbahn.server.cluster.replica.PeerLookup;
+import io.tagbahn.server.listing.RegistrationReader;
 import io.tagbahn.server.watch.ClusterWatches;
 import io.tagbahn.server.watch.WatchPeer;
 import io.tagbahn.text.Causes;

@@ -11,6 +11,8 @@ import io.tagbahn.semantics.Closure;
 import io.tagbahn.server.access.Permissions;
 import io.tagbahn.server.access.Principal;
 import io.tagbahn.server.inference.Visibility;
+import io.tagbahn.server.listing.RegistrationFilter;
+import io.tagbahn.server.listing.RegistrationView;
 import io.tagbahn.server.store.InstanceView;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -27,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * <p>An instance is visible if its service name or one of its tags is. Its other tags are treated as absent, and so is the
  * metadata that repeats them. Tokens with equal limits see the same.
  */
-final class TokenVisibility implements Visibility {
+final class TokenVisibility implements Visibility, RegistrationFilter {
 
     /** The metadata in which the APIs of other registries keep the original spelling of all of an instance's tags. */
     private static final List<String> TAG_LISTS =
@@ -100,7 +102,8 @@ final class TokenVisibility implements Visibility {
     }
 
     /** Returns a registration as the token may see it, or empty if it may not see it. */
-    Optional<RegistrationView> visible(RegistrationView view) {
+    @Override
+    public Optional<RegistrationView> visible(RegistrationView view) {
         return visible(view, key -> false);
     }
 

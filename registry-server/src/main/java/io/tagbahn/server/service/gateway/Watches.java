@@ -15,6 +15,8 @@ import io.tagbahn.server.access.Principal;
 import io.tagbahn.server.callers.RecordedQuery;
 import io.tagbahn.server.inference.MeaningSince;
 import io.tagbahn.server.inference.Visibility;
+import io.tagbahn.server.limits.ServiceLimits;
+import io.tagbahn.server.listing.CatalogPages;
 import io.tagbahn.server.namespace.Namespaces;
 import io.tagbahn.server.watch.DeltaRequest;
 import io.tagbahn.server.watch.MeaningTokens;

@@ -14,6 +14,9 @@ import io.tagbahn.model.Unauthorized;
 import io.tagbahn.server.access.Permissions;
 import io.tagbahn.server.access.Principal;
 import io.tagbahn.server.callers.ClusterLookups;
+import io.tagbahn.server.callers.report.Withdrawal;
+import io.tagbahn.server.listing.RegistrationReader;
+import io.tagbahn.server.listing.RegistrationView;
 import io.tagbahn.server.protocol.Change;
 import java.time.Duration;
 import java.util.HashMap;
@@ -95,7 +98,7 @@ public final class WithdrawalCheck {
         return callersOf(leaving)
                 .thenComposeAsync(
                         recorded -> {
-                            Withdrawal withdrawal = new Withdrawal(guard, reader, change, leaving, recorded);
+                            Withdrawal withdrawal = new Withdrawal(guard.callers(), reader, change, leaving, recorded);
                             CompletionStage<?> scans = CompletableFuture.completedFuture(null);
                             for (Namespace namespace : withdrawal.namespaces()) {
                                 if (!namespace.equals(writer.namespace())) {

@@ -25,6 +25,7 @@ import io.tagbahn.server.cluster.read.LostInstances;
 import io.tagbahn.server.cluster.write.WriteCoordinator;
 import io.tagbahn.server.cluster.write.WriteResult;
 import io.tagbahn.server.health.CheckKey;
+import io.tagbahn.server.listing.OverrideReasons;
 import io.tagbahn.server.namespace.WriteGate;
 import io.tagbahn.server.protocol.Change;
 import io.tagbahn.server.protocol.CheckResult;

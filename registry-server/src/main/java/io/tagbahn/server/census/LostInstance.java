@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.tagbahn.server.service.gateway;
+package io.tagbahn.server.census;
 
 import io.tagbahn.model.Loss;
+import io.tagbahn.server.listing.RegistrationView;
 
 /**
  * An instance whose lease expired recently.

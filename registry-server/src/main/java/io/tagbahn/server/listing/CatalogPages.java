@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.tagbahn.server.service.gateway;
+package io.tagbahn.server.listing;
 
 import io.tagbahn.model.CatalogPage;
 import io.tagbahn.model.Namespace;
@@ -8,6 +8,7 @@ import io.tagbahn.model.Tag;
 import io.tagbahn.server.cluster.Cluster;
 import io.tagbahn.server.cluster.read.CatalogReader;
 import io.tagbahn.server.cluster.read.ReadGap;
+import io.tagbahn.server.limits.ServiceLimits;
 import io.tagbahn.server.store.Utf8;
 import io.tagbahn.server.watch.WatchHub;
 import java.time.Duration;
@@ -25,7 +26,7 @@ import java.util.function.LongSupplier;
  * @param guarded may fail a wait, to end the poll
  * @param scope the namespace whose entries are read; if empty, the pages hold the store keys of all namespaces
  */
-record CatalogPages(
+public record CatalogPages(
         Cluster cluster,
         WatchHub hub,
         Function<CompletableFuture<Boolean>, CompletionStage<Boolean>> guarded,
@@ -38,7 +39,7 @@ record CatalogPages(
     private static final int CHANGES_PER_PAGE = 10_000;
 
     /** @param token the token of the previous page; an unknown token restarts the snapshot */
-    CompletionStage<CatalogPage> next(Optional<String> token, int limit, Duration wait) {
+    public CompletionStage<CatalogPage> next(Optional<String> token, int limit, Duration wait) {
         Optional<CatalogToken> known = token.flatMap(CatalogToken::parse);
         if (known.isEmpty()) {
             return begin(limit);

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.tagbahn.server.service.gateway;
+package io.tagbahn.server.callers.report;
 
 import io.tagbahn.model.CallerList;
 import io.tagbahn.model.CallerRow;
@@ -27,9 +27,11 @@ import io.tagbahn.server.callers.RecordedQuery;
 import io.tagbahn.server.callers.Replay;
 import io.tagbahn.server.callers.Replay.Group;
 import io.tagbahn.server.callers.Replay.Standing;
+import io.tagbahn.server.callers.report.CallerReplay.Asked;
+import io.tagbahn.server.callers.report.CallerReplay.Topic;
 import io.tagbahn.server.inference.MeaningSince;
-import io.tagbahn.server.service.gateway.CallerReplay.Asked;
-import io.tagbahn.server.service.gateway.CallerReplay.Topic;
+import io.tagbahn.server.listing.RegistrationFilter;
+import io.tagbahn.server.listing.RegistrationView;
 import io.tagbahn.server.store.Utf8;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -95,8 +97,9 @@ final class CallerReport {
         }
     }
 
-    private final RequestGuard guard;
+    private final CallerRecord record;
     private final Principal reader;
+    private final RegistrationFilter visibility;
     private final CallersQuery selection;
     private final long bytesMax;
     private final Closure closure;
@@ -111,13 +114,19 @@ final class CallerReport {
     private CallerReplay replay;
 
     /** @throws InvalidArgument if the query's concept is ambiguous, or is neither known nor removed */
-    CallerReport(RequestGuard guard, Principal reader, CallersQuery selection, long bytesMax) {
-        this.guard = guard;
+    CallerReport(
+            CallerRecord record,
+            Principal reader,
+            RegistrationFilter visibility,
+            CallersQuery selection,
+            long bytesMax) {
+        this.record = record;
         this.reader = reader;
+        this.visibility = visibility;
         this.selection = selection;
         this.bytesMax = bytesMax;
-        this.closure = guard.closure();
-        this.replay = new CallerReplay(guard, List.of());
+        this.closure = record.sources().closure().get();
+        this.replay = new CallerReplay(record, List.of());
         this.without = Set.copyOf(selection.without());
         try {
             this.concept = selection
@@ -131,7 +140,7 @@ final class CallerReport {
 
     /** Takes the rows, and returns the namespaces whose registrations it needs. */
     Set<Namespace> begin(ClusterLookups lookups) {
-        replay = new CallerReplay(guard, lookups.lookups());
+        replay = new CallerReplay(record, lookups.lookups());
         take(lookups);
         return replay.namespaces();
     }
@@ -175,7 +184,7 @@ final class CallerReport {
         if (registration.status() == InstanceStatus.UP) {
             boolean isLeaving = without.contains(instance.id())
                     && instance.namespace().equals(reader.namespace())
-                    && guard.visibility(reader).visible(registration).isPresent();
+                    && visibility.visible(registration).isPresent();
             standing = isLeaving ? Standing.LEAVING : Standing.AVAILABLE;
         }
         replay.add(registration, standing);
@@ -229,21 +238,10 @@ final class CallerReport {
         Principal there = reader.in(caller.namespace());
         if (!there.has(Scope.READ)) {
             return new RowKey(
-                    HIDDEN,
-                    text,
-                    caller.api(),
-                    reader.namespace(),
-                    caller.interactive(),
-                    guard.callers().isMonitor(caller));
+                    HIDDEN, text, caller.api(), reader.namespace(), caller.interactive(), record.isMonitor(caller));
         }
         String name = caller.isInferred() && !showsService(there, caller.name()) ? HIDDEN : caller.label();
-        return new RowKey(
-                name,
-                text,
-                caller.api(),
-                caller.namespace(),
-                caller.interactive(),
-                guard.callers().isMonitor(caller));
+        return new RowKey(name, text, caller.api(), caller.namespace(), caller.interactive(), record.isMonitor(caller));
     }
 
     /** The oldest rows that concern a service go first, so that a flood does not push them beyond the limit. */

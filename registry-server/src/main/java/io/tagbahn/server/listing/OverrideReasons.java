@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.tagbahn.server.service.gateway;
+package io.tagbahn.server.listing;
 
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.InvalidArgument;
@@ -21,7 +21,7 @@ public final class OverrideReasons {
     private OverrideReasons() {}
 
     /** Returns the reason to store when a limited token overrides the status of an instance. */
-    static String ofLimitedToken(String reason, Instance instance) {
+    public static String ofLimitedToken(String reason, Instance instance) {
         String id = instance.id().value();
         String service = instance.serviceName().value();
         boolean mayBeAnothers = (id.contains("@") && !id.startsWith(service + "@"))

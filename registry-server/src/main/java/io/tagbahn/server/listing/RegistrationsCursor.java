@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.tagbahn.server.service.gateway;
+package io.tagbahn.server.listing;
 
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InvalidArgument;
@@ -14,13 +14,13 @@ import java.util.Base64;
 import java.util.Optional;
 
 /** The cursor of a registration listing. It is self-contained, so any node can resume the listing. */
-record RegistrationsCursor(ScanCursor position) {
+public record RegistrationsCursor(ScanCursor position) {
 
     private static final String VERSION_PREFIX = "1.";
     private static final int CHARS_MAX = VERSION_PREFIX.length() + (InstanceId.BYTES_MAX + 16) * 4 / 3;
 
     /** @throws InvalidArgument for field {@code cursor} if the text is malformed */
-    static RegistrationsCursor parse(Namespace namespace, String text) {
+    public static RegistrationsCursor parse(Namespace namespace, String text) {
         if (!text.startsWith(VERSION_PREFIX) || text.length() > CHARS_MAX) {
             throw malformed();
         }

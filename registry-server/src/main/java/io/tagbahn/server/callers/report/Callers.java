@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.tagbahn.server.service.gateway;
+package io.tagbahn.server.callers.report;
 
 import io.tagbahn.model.CallerList;
 import io.tagbahn.model.CallerRow;
@@ -17,6 +17,9 @@ import io.tagbahn.server.access.Principal;
 import io.tagbahn.server.callers.ClusterLookups;
 import io.tagbahn.server.callers.RecordedLookup;
 import io.tagbahn.server.callers.RowSelection;
+import io.tagbahn.server.listing.RegistrationFilter;
+import io.tagbahn.server.listing.RegistrationReader;
+import io.tagbahn.server.listing.RegistrationView;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -32,7 +35,7 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 
-/** The part of a {@link Gateway} that reads the record of callers. */
+/** Lists callers for one authorized request. */
 public final class Callers {
 
     /** A caller that has not asked for this long, and does not watch, is no longer harmed. */
@@ -43,12 +46,14 @@ public final class Callers {
 
     private static final Duration SCRAPE_PATIENCE = Duration.ofSeconds(2);
 
-    private final RequestGuard guard;
-    private final Principal caller;
+    private final CallerRecord record;
+    private final Principal reader;
+    private final RegistrationFilter visibility;
 
-    Callers(RequestGuard guard, Principal caller) {
-        this.guard = guard;
-        this.caller = caller;
+    public Callers(CallerRecord record, Principal reader, RegistrationFilter visibility) {
+        this.record = record;
+        this.reader = reader;
+        this.visibility = visibility;
     }
 
     /**
@@ -57,26 +62,26 @@ public final class Callers {
      * @param bytesMax the size limit of the rows together
      */
     public CompletionStage<CallerList> list(CallersQuery query, long bytesMax, long deadlineNanos) {
-        guard.namespaces().checkCaughtUp();
-        Set<Namespace> asking = guard.namespaces().all().stream()
+        record.sources().namespaces().checkCaughtUp();
+        Set<Namespace> asking = record.sources().namespaces().all().stream()
                 .map(NamespaceInfo::name)
-                .filter(other -> guard.namespaces().fallback(other).contains(caller.namespace()))
+                .filter(other -> record.sources().namespaces().fallback(other).contains(reader.namespace()))
                 .collect(Collectors.toCollection(HashSet::new));
-        asking.add(caller.namespace());
-        CallerReport report = new CallerReport(guard, caller, query, bytesMax);
-        return guard.callers()
-                .limited(() -> read(asking, query, report, ForkJoinPool.commonPool(), LISTING_PATIENCE, deadlineNanos));
+        asking.add(reader.namespace());
+        CallerReport report = new CallerReport(record, reader, visibility, query, bytesMax);
+        return record.limited(
+                () -> read(asking, query, report, ForkJoinPool.commonPool(), LISTING_PATIENCE, deadlineNanos));
     }
 
     /** Returns the rows of the programs in the caller's namespace that want something and no longer get it. */
     public CompletionStage<List<CallerRow>> unmet(Executor executor, long deadlineNanos) {
-        OptionalLong since = OptionalLong.of(guard.epochMillis() - HARM_WINDOW.toMillis());
+        OptionalLong since = OptionalLong.of(record.local().nowMillis() - HARM_WINDOW.toMillis());
         CallersQuery query =
                 new CallersQuery(Optional.empty(), Optional.empty(), since, true, List.of(), CallersQuery.LIMIT_MAX);
         return read(
-                        Set.of(caller.namespace()),
+                        Set.of(reader.namespace()),
                         query,
-                        new CallerReport(guard, caller, query, Long.MAX_VALUE),
+                        new CallerReport(record, reader, visibility, query, Long.MAX_VALUE),
                         executor,
                         SCRAPE_PATIENCE,
                         deadlineNanos)
@@ -92,13 +97,16 @@ public final class Callers {
             Executor executor,
             Duration patience,
             long deadlineNanos) {
-        if (caller.id().equals(Access.ANONYMOUS)) {
+        if (reader.id().equals(Access.ANONYMOUS)) {
             return CompletableFuture.completedFuture(new CallerList(
-                    List.of(), 0, guard.epochMillis(), List.of("Callers are listed only to requests with a token.")));
+                    List.of(),
+                    0,
+                    record.local().nowMillis(),
+                    List.of("Callers are listed only to requests with a token.")));
         }
-        Runnable checkDeadline = () -> guard.checkDeadline(deadlineNanos);
+        Runnable checkDeadline = () -> record.sources().deadlineCheck().accept(deadlineNanos);
         LongSupplier rowsDeadline = () -> {
-            long nowNanos = guard.nanoTime();
+            long nowNanos = record.sources().ticker().getAsLong();
             return nowNanos + Math.min(patience.toNanos(), (deadlineNanos - nowNanos) / 2);
         };
         Scans scans = new Scans(executor, deadlineNanos);
@@ -117,14 +125,14 @@ public final class Callers {
     /** Reads the rows that a query may select. For unmet callers, one row of each query tells which others are needed. */
     private CompletionStage<ClusterLookups> firstRows(
             Set<Namespace> asking, CallersQuery query, Scans scans, LongSupplier deadlineNanos) {
-        CallerRecord record = guard.callers();
+
         if (query.unmet() || (query.service().isEmpty() && query.without().isEmpty())) {
             return record.collect(
                     new RowSelection(asking, query.sinceMillis(), Optional.empty(), query.unmet()),
                     deadlineNanos.getAsLong());
         }
-        Set<Namespace> answering = new HashSet<>(guard.namespaces().fallback(caller.namespace()));
-        answering.add(caller.namespace());
+        Set<Namespace> answering = new HashSet<>(record.sources().namespaces().fallback(reader.namespace()));
+        answering.add(reader.namespace());
         Set<InstanceId> without = new HashSet<>(query.without());
         List<RegistrationView> instances = new ArrayList<>();
         Consumer<RegistrationView> select = each -> {
@@ -140,7 +148,9 @@ public final class Callers {
                                 asking,
                                 query.sinceMillis(),
                                 new ConcernedQueries(
-                                        instances, query.service().stream().toList(), guard.closure()),
+                                        instances,
+                                        query.service().stream().toList(),
+                                        record.sources().closure().get()),
                                 deadlineNanos.getAsLong()),
                         scans.executor);
     }
@@ -161,8 +171,7 @@ public final class Callers {
             List<RecordedLookup> samples, Set<Namespace> asking, LongSupplier deadlineNanos) {
         return samples.isEmpty()
                 ? CompletableFuture.completedFuture(List.of())
-                : guard.callers()
-                        .rowsLike(samples, asking, OptionalLong.empty(), deadlineNanos.getAsLong())
+                : record.rowsLike(samples, asking, OptionalLong.empty(), deadlineNanos.getAsLong())
                         .thenApply(ClusterLookups::lookups);
     }
 
@@ -181,8 +190,9 @@ public final class Callers {
                 Set<Namespace> namespaces, InstanceSelector selector, Consumer<RegistrationView> visitor) {
             CompletionStage<Void> all = CompletableFuture.completedFuture(null);
             for (Namespace namespace : namespaces) {
-                all = all.thenCompose(before -> RegistrationReader.of(guard.data()::cluster, namespace, selector)
-                                .forEach(visitor, executor, deadlineNanos))
+                all = all.thenCompose(
+                                before -> RegistrationReader.of(record.sources().cluster(), namespace, selector)
+                                        .forEach(visitor, executor, deadlineNanos))
                         .thenAccept(scanned -> reason = reason.worst(scanned));
             }
             return all;

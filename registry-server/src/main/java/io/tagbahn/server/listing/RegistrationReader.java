@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.tagbahn.server.service.gateway;
+package io.tagbahn.server.listing;
 
 import io.tagbahn.model.DegradedReason;
 import io.tagbahn.model.Instance;
@@ -21,12 +21,12 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /** Reads the selected registrations of one namespace, whatever their status: a page for a client, or all of them. */
-record RegistrationReader(Source source) {
+public record RegistrationReader(Source source) {
 
-    static final int PAGE_MAX = 1_000;
+    public static final int PAGE_MAX = 1_000;
 
     /** The default timeout for reading all pages. */
-    static final Duration ALL_PAGES_TIMEOUT = Duration.ofSeconds(30);
+    public static final Duration ALL_PAGES_TIMEOUT = Duration.ofSeconds(30);
 
     /** The factor by which the batch grows if a limited token may see none of the previous batch. */
     private static final int READ_GROWTH = 4;
@@ -35,23 +35,24 @@ record RegistrationReader(Source source) {
     private static final int SCAN_RECORDS = 100_000;
 
     /** Reads a batch of records from their homes. */
-    interface Source {
+    public interface Source {
         CompletionStage<RecordList> read(ScanCursor from, int limit, long deadlineNanos);
     }
 
-    static RegistrationReader of(Supplier<Cluster> cluster, Namespace namespace, InstanceSelector selector) {
+    public static RegistrationReader of(Supplier<Cluster> cluster, Namespace namespace, InstanceSelector selector) {
         return new RegistrationReader(
                 (from, limit, deadlineNanos) -> cluster.get().select(namespace, selector, from, limit, deadlineNanos));
     }
 
     /** Returns a reader of all namespaces, for {@link #forEach}. */
-    static RegistrationReader ofAll(Cluster cluster) {
+    public static RegistrationReader ofAll(Cluster cluster) {
         return new RegistrationReader(
                 (from, limit, deadlineNanos) -> cluster.records(from, SCAN_RECORDS, deadlineNanos));
     }
 
     /** Passes every registration to a visitor, one at a time. The visitor can end the scan by throwing. */
-    CompletionStage<DegradedReason> forEach(Consumer<RegistrationView> visitor, Executor executor, long deadlineNanos) {
+    public CompletionStage<DegradedReason> forEach(
+            Consumer<RegistrationView> visitor, Executor executor, long deadlineNanos) {
         return forEach(ScanCursor.START, visitor, executor, deadlineNanos);
     }
 
@@ -70,12 +71,13 @@ record RegistrationReader(Source source) {
     }
 
     /** Builds a page. Callers can decode a cursor, so it never names an instance that the caller may not see. */
-    CompletionStage<RegistrationsPage> page(TokenVisibility visibility, ScanCursor from, int size, long deadlineNanos) {
+    public CompletionStage<RegistrationsPage> page(
+            RegistrationFilter visibility, ScanCursor from, int size, long deadlineNanos) {
         return page(visibility, from, size, size, DegradedReason.NONE, deadlineNanos);
     }
 
     private CompletionStage<RegistrationsPage> page(
-            TokenVisibility visibility,
+            RegistrationFilter visibility,
             ScanCursor from,
             int pageSize,
             int batchSize,

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.tagbahn.server.service.gateway;
+package io.tagbahn.server.listing;
 
 import io.tagbahn.server.cluster.read.CatalogReader;
 import io.tagbahn.server.protocol.LogPosition;

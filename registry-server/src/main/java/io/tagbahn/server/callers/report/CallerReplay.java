@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.tagbahn.server.service.gateway;
+package io.tagbahn.server.callers.report;
 
 import io.tagbahn.model.ImportMetadata;
 import io.tagbahn.model.Instance;
@@ -19,6 +19,7 @@ import io.tagbahn.server.callers.Replay.Group;
 import io.tagbahn.server.callers.Replay.Standing;
 import io.tagbahn.server.callers.ServicesByAddress;
 import io.tagbahn.server.inference.MeaningSince;
+import io.tagbahn.server.listing.RegistrationView;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashMap;
@@ -57,7 +58,7 @@ final class CallerReplay {
 
     private record Result(List<Group> returned, List<Group> called) {}
 
-    private final RequestGuard guard;
+    private final CallerRecord record;
     private final Closure closure;
     private final Replay replay;
     private final Set<Namespace> namespaces = new HashSet<>();
@@ -65,9 +66,9 @@ final class CallerReplay {
     private final Map<Request, Result> results = new HashMap<>();
 
     /** @param rows at least one for each query that will be asked */
-    CallerReplay(RequestGuard guard, List<RecordedLookup> rows) {
-        this.guard = guard;
-        this.closure = guard.closure();
+    CallerReplay(CallerRecord record, List<RecordedLookup> rows) {
+        this.record = record;
+        this.closure = record.sources().closure().get();
         this.replay = new Replay(rows.stream().map(RecordedLookup::query).toList());
         rows.forEach(row -> namespaces.addAll(topic(row).namespaces()));
     }
@@ -81,20 +82,20 @@ final class CallerReplay {
         addresses
                 .computeIfAbsent(instance.namespace(), first -> new ServicesByAddress())
                 .add(instance);
-        replay.add(instance, registration.tags(), standing, guard.callers().foreignView(registration));
+        replay.add(instance, registration.tags(), standing, record.foreignView(registration));
     }
 
     /** Returns a row's caller. One without a name gets that of the service at its address. */
     Caller caller(RecordedLookup row) {
         ServicesByAddress services = addresses.get(row.caller().namespace());
-        return (services == null ? row : services.named(row, guard.epochMillis())).caller();
+        return (services == null ? row : services.named(row, record.local().nowMillis())).caller();
     }
 
     Topic topic(RecordedLookup row) {
         Caller caller = row.caller();
         List<Namespace> order = new ArrayList<>(List.of(caller.namespace()));
         if (caller.fallback() && !(row.query() instanceof RecordedQuery.Everything)) {
-            order.addAll(guard.namespaces().fallback(caller.namespace()));
+            order.addAll(record.sources().namespaces().fallback(caller.namespace()));
         }
         return new Topic(row.query(), order);
     }
@@ -182,7 +183,7 @@ final class CallerReplay {
     /** The rows of a token that has ended still say what its holder depends on. */
     private Principal holder(Asked asked, Namespace namespace) {
         return asked.tokenId()
-                .flatMap(guard.access()::byId)
+                .flatMap(record.sources().access()::byId)
                 .orElse(UNLIMITED)
                 .in(asked.topic().namespaces().get(0))
                 .inFallback(namespace);

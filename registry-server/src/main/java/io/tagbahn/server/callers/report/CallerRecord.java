@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.tagbahn.server.service.gateway;
+package io.tagbahn.server.callers.report;
 
 import io.tagbahn.concurrent.Scheduler;
 import io.tagbahn.model.CallContext;
@@ -14,6 +14,7 @@ import io.tagbahn.model.Overloaded;
 import io.tagbahn.model.RegistryException;
 import io.tagbahn.model.Signal;
 import io.tagbahn.semantics.Closure;
+import io.tagbahn.server.access.Access;
 import io.tagbahn.server.access.Principal;
 import io.tagbahn.server.callers.Caller;
 import io.tagbahn.server.callers.CallerLog;
@@ -24,7 +25,11 @@ import io.tagbahn.server.callers.Replay;
 import io.tagbahn.server.callers.RowSelection;
 import io.tagbahn.server.callers.ServicesByAddress;
 import io.tagbahn.server.callers.cluster.ClusterRecord;
+import io.tagbahn.server.cluster.Cluster;
 import io.tagbahn.server.inference.MeaningSince;
+import io.tagbahn.server.listing.RegistrationReader;
+import io.tagbahn.server.listing.RegistrationView;
+import io.tagbahn.server.namespace.Namespaces;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -36,6 +41,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.Semaphore;
 import java.util.function.Function;
+import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -45,7 +51,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The record of callers. Every read of instances through a {@link Gateway} or the {@link RegistryMirror} passes it, including those
+ * The record of callers. Every read of instances through a gateway or the mirror passes it, including those
  * that a cache answers. A request without an {@link Origin} is the node's own, and is not recorded. Thread-safe.
  */
 public final class CallerRecord {
@@ -61,18 +67,32 @@ public final class CallerRecord {
     /** The most listings of callers at once, because each merges the record in memory. */
     private static final int LISTINGS_MAX = 4;
 
+    /** What reports read besides the record. */
+    public record Sources(
+            Access access,
+            Namespaces namespaces,
+            Supplier<Cluster> cluster,
+            Supplier<Closure> closure,
+            LongSupplier ticker,
+            LongConsumer deadlineCheck) {}
+
     private final CallerLog lookups;
-    private final NodeData data;
+    private final Sources sources;
     private final LongSupplier ticker;
     private final Semaphore listings = new Semaphore(LISTINGS_MAX);
     private volatile @Nullable ClusterRecord cluster;
-    private volatile Optional<ForeignApis> foreignApis = Optional.empty();
+    private volatile Function<RegistrationView, Replay.ForeignView> foreignViews = any -> Replay.ForeignView.ANY;
     private volatile Set<String> monitors = Set.of();
 
-    CallerRecord(LongSupplier clock, LongSupplier ticker, NodeData data) {
-        this.ticker = ticker;
-        this.lookups = new CallerLog(clock, Runtime.getRuntime().maxMemory());
-        this.data = data;
+    public CallerRecord(Sources sources) {
+        this.sources = sources;
+        this.ticker = sources.ticker();
+        this.lookups = new CallerLog(
+                sources.access()::epochMillis, Runtime.getRuntime().maxMemory());
+    }
+
+    Sources sources() {
+        return sources;
     }
 
     /** Returns this node's part, for the composition root. */
@@ -81,18 +101,18 @@ public final class CallerRecord {
     }
 
     /** Sets how rows are interpreted. Call it before the node serves requests. */
-    public void configure(ForeignApis apis, List<String> monitorNames) {
-        foreignApis = Optional.of(apis);
+    public void configure(Function<RegistrationView, Replay.ForeignView> views, List<String> monitorNames) {
+        foreignViews = views;
         monitors = Set.copyOf(monitorNames);
     }
 
     /** Returns true if a caller only observes instances, so that it blocks no change and raises no alert. */
-    boolean isMonitor(Caller caller) {
+    public boolean isMonitor(Caller caller) {
         return caller.name().equals(CallerRow.PROMETHEUS) || (!monitors.isEmpty() && monitors.contains(caller.label()));
     }
 
-    Replay.ForeignView foreignView(RegistrationView registration) {
-        return foreignApis.map(apis -> apis.view(registration)).orElse(Replay.ForeignView.ANY);
+    public Replay.ForeignView foreignView(RegistrationView registration) {
+        return foreignViews.apply(registration);
     }
 
     /**
@@ -108,7 +128,7 @@ public final class CallerRecord {
     // ------------------------------------------------------------ recording
 
     /** Runs and records a lookup, whether or not it succeeds. */
-    <T> CompletionStage<T> lookUp(
+    public <T> CompletionStage<T> lookUp(
             Principal principal,
             CallContext context,
             RecordedQuery base,
@@ -137,7 +157,7 @@ public final class CallerRecord {
     }
 
     /** Runs and records a long poll. One without an origin serves event streams, whose callers were recorded when they opened them. */
-    <T> CompletionStage<T> watch(
+    public <T> CompletionStage<T> watch(
             Principal principal,
             CallContext context,
             RecordedQuery query,
@@ -172,14 +192,14 @@ public final class CallerRecord {
     }
 
     /** Records a query whose result is either irrelevant or passed to {@link #found}. See {@link CallerLog#asked}. */
-    Runnable asked(Principal principal, CallContext context, RecordedQuery query) {
+    public Runnable asked(Principal principal, CallContext context, RecordedQuery query) {
         return context.origin()
                 .map(origin ->
                         lookups.asked(caller(principal, context, origin, MeaningSince.EVER), query, network(origin)))
                 .orElse(() -> {});
     }
 
-    void found(Principal principal, CallContext context, RecordedQuery query, Supplier<Stream<Instance>> found) {
+    public void found(Principal principal, CallContext context, RecordedQuery query, Supplier<Stream<Instance>> found) {
         lookups.found(principal.namespace(), context.fallback(), query, found);
     }
 
@@ -208,7 +228,7 @@ public final class CallerRecord {
         CompletionStage<Void> all = CompletableFuture.completedFuture(null);
         for (Namespace namespace : lookups.takeNamespacesToName()) {
             ServicesByAddress services = new ServicesByAddress();
-            all = all.thenCompose(before -> RegistrationReader.of(data::cluster, namespace, InstanceSelector.ALL)
+            all = all.thenCompose(before -> RegistrationReader.of(sources.cluster(), namespace, InstanceSelector.ALL)
                             .forEach(
                                     each -> services.add(each.instance()),
                                     thread,
@@ -238,12 +258,13 @@ public final class CallerRecord {
      *
      * @param namespaces empty for all
      */
-    CompletionStage<ClusterLookups> collect(Set<Namespace> namespaces, OptionalLong sinceMillis, long deadlineNanos) {
+    public CompletionStage<ClusterLookups> collect(
+            Set<Namespace> namespaces, OptionalLong sinceMillis, long deadlineNanos) {
         return collect(new RowSelection(namespaces, sinceMillis), deadlineNanos);
     }
 
     /** Returns at least the rows that may find one of the instances, and those of whole listings. Never fails. */
-    CompletionStage<ClusterLookups> concerning(
+    public CompletionStage<ClusterLookups> concerning(
             Set<Namespace> namespaces,
             OptionalLong sinceMillis,
             List<RegistrationView> instances,
@@ -296,7 +317,7 @@ public final class CallerRecord {
     }
 
     /** @throws Overloaded if too many listings are in progress */
-    <T> CompletionStage<T> limited(Supplier<CompletionStage<T>> listing) {
+    public <T> CompletionStage<T> limited(Supplier<CompletionStage<T>> listing) {
         if (!listings.tryAcquire()) {
             throw new Overloaded(
                     "too many concurrent listings of callers (limit " + LISTINGS_MAX + ")",
@@ -309,7 +330,7 @@ public final class CallerRecord {
     }
 
     /** See {@link ClusterRecord#noteRestore}. */
-    void noteRestore() {
+    public void noteRestore() {
         Optional.ofNullable(cluster).ifPresent(ClusterRecord::noteRestore);
     }
 }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 @NullMarked
-package io.tagbahn.server.service.gateway;
+package io.tagbahn.server.census;
 
 import org.jspecify.annotations.NullMarked;

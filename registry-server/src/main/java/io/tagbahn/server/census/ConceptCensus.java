@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.tagbahn.server.service.gateway;
+package io.tagbahn.server.census;
 
 import com.github.benmanes.caffeine.cache.Caffeine;
 import com.github.benmanes.caffeine.cache.LoadingCache;
@@ -14,6 +14,8 @@ import io.tagbahn.model.Iri;
 import io.tagbahn.model.Namespace;
 import io.tagbahn.semantics.Concepts;
 import io.tagbahn.server.cluster.Cluster;
+import io.tagbahn.server.listing.RegistrationReader;
+import io.tagbahn.server.listing.RegistrationView;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -37,7 +39,7 @@ import org.jspecify.annotations.Nullable;
  * (stale-while-revalidate), so that scanning takes at most a fifth of the time, however many consoles are open. If a
  * scan takes a second, counts are at most ten seconds old.
  */
-final class ConceptCensus {
+public final class ConceptCensus {
 
     static final int UNCACHED_INSTANCES_MAX = 2_000;
 
@@ -55,7 +57,7 @@ final class ConceptCensus {
      * @param scanned the number of registrations, whatever they offer
      * @param dueNanos when cached counts should be refreshed
      */
-    record Counts(
+    public record Counts(
             Concepts concepts,
             Map<Iri, Integer> byConcept,
             Map<String, Set<String>> termsByService,
@@ -83,7 +85,7 @@ final class ConceptCensus {
     }
 
     /** Returns the census of each namespace. One is created on first use. */
-    static Function<Namespace, ConceptCensus> byNamespace(Supplier<Cluster> cluster, LongSupplier ticker) {
+    public static Function<Namespace, ConceptCensus> byNamespace(Supplier<Cluster> cluster, LongSupplier ticker) {
         LoadingCache<Namespace, ConceptCensus> censuses = Caffeine.newBuilder()
                 .executor(Runnable::run)
                 .ticker(ticker::getAsLong)
@@ -94,7 +96,7 @@ final class ConceptCensus {
     }
 
     /** @param executor does the counting, which must not run on the thread that completes a page */
-    CompletionStage<Counts> counts(Concepts concepts, Executor executor) {
+    public CompletionStage<Counts> counts(Concepts concepts, Executor executor) {
         Scan scan = new Scan(concepts, executor);
         CompletionStage<Counts> result = scan.done;
         synchronized (this) {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.tagbahn.server.service.gateway;
+package io.tagbahn.server.callers.report;
 
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.InvalidServiceName;
@@ -11,6 +11,7 @@ import io.tagbahn.server.callers.RecordedQuery;
 import io.tagbahn.server.callers.Replay;
 import io.tagbahn.server.callers.RowSelection;
 import io.tagbahn.server.inference.MeaningSince;
+import io.tagbahn.server.listing.RegistrationView;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.tagbahn.server.service.gateway;
+package io.tagbahn.server.callers.report;
 
 import io.tagbahn.model.CallerRow;
 import io.tagbahn.model.ChangeVerdict;
@@ -23,6 +23,7 @@ import io.tagbahn.server.callers.RecordedQuery;
 import io.tagbahn.server.callers.Replay.Group;
 import io.tagbahn.server.callers.Replay.Standing;
 import io.tagbahn.server.impact.SafetyRule;
+import io.tagbahn.server.listing.RegistrationView;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -41,7 +42,7 @@ import java.util.stream.Stream;
  * Applies the {@link SafetyRule} to instances that stop getting calls. It asks every caller's query before and after the change. What leaves
  * counts in any status, and what remains counts only if it is available and confirmed.
  */
-final class Withdrawal {
+public final class Withdrawal {
     /** The most callers, and the most doubts about readers, in a verdict. */
     private static final int LISTED_MAX = 100;
 
@@ -50,7 +51,7 @@ final class Withdrawal {
     private static final Set<Standing> REMAINING = Set.of(Standing.AVAILABLE);
 
     /** @param reliesOn the store keys of the remaining instances without which the verdict may differ */
-    record Judgement(ChangeVerdict verdict, List<InstanceId> reliesOn) {}
+    public record Judgement(ChangeVerdict verdict, List<InstanceId> reliesOn) {}
 
     private record Service(Namespace namespace, String name) {
         static Service of(RegistrationView registration) {
@@ -77,7 +78,7 @@ final class Withdrawal {
         }
     }
 
-    private final RequestGuard guard;
+    private final CallerRecord record;
     private final Principal reader;
     private final Closure closure;
     private final SafetyRule rule;
@@ -87,16 +88,16 @@ final class Withdrawal {
     private final List<RecordedLookup> rows;
     private final List<String> gaps;
 
-    Withdrawal(
-            RequestGuard guard,
+    public Withdrawal(
+            CallerRecord record,
             Principal reader,
             InstanceChange change,
             List<RegistrationView> leaving,
             ClusterLookups recorded) {
-        this.guard = guard;
+        this.record = record;
         this.reader = reader;
-        this.closure = guard.closure();
-        this.rule = new SafetyRule(change.options(), guard.callers()::isMonitor);
+        this.closure = record.sources().closure().get();
+        this.rule = new SafetyRule(change.options(), record::isMonitor);
         this.action = change.action();
         this.targets = change.ids().stream()
                 .map(id -> StoreKeys.key(reader.namespace(), id))
@@ -124,12 +125,12 @@ final class Withdrawal {
     }
 
     /** Returns the namespaces whose registrations the callers can find. */
-    Set<Namespace> namespaces() {
-        return new CallerReplay(guard, rows).namespaces();
+    public Set<Namespace> namespaces() {
+        return new CallerReplay(record, rows).namespaces();
     }
 
     /** @param registrations by store key */
-    Judgement judge(Map<InstanceId, RegistrationView> registrations, Runnable checkDeadline) {
+    public Judgement judge(Map<InstanceId, RegistrationView> registrations, Runnable checkDeadline) {
         Trial trial = new Trial();
         registrations.forEach(trial::add);
         for (RecordedLookup row : rows) {
@@ -141,8 +142,8 @@ final class Withdrawal {
 
     /** The registrations before and after the change, and what the callers find in them. */
     private final class Trial {
-        private final CallerReplay before = new CallerReplay(guard, rows);
-        private final CallerReplay after = new CallerReplay(guard, rows);
+        private final CallerReplay before = new CallerReplay(record, rows);
+        private final CallerReplay after = new CallerReplay(record, rows);
         private final Map<InstanceId, Service> remaining = new HashMap<>();
         private final Set<Offer> lost =
                 leaving.stream().flatMap(Offer::allOf).collect(Collectors.toCollection(HashSet::new));
@@ -234,7 +235,7 @@ final class Withdrawal {
     private boolean isConfirmed(InstanceId key, RegistrationView registration) {
         return registration.persistent()
                 || (!registration.remaining().isZero()
-                        && !guard.data().cluster().isRestored(key));
+                        && !record.sources().cluster().get().isRestored(key));
     }
 
     // ------------------------------------------------------------ what the reader sees

@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.tagbahn.server.service.gateway;
+package io.tagbahn.server.listing;
 
 import io.tagbahn.model.DegradedReason;
 import io.tagbahn.model.NamesPage;
 import io.tagbahn.model.StoreKeys;
+import io.tagbahn.server.limits.ServiceLimits;
 import io.tagbahn.server.store.Utf8;
 import java.util.ArrayList;
 import java.util.List;
@@ -11,7 +12,7 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /** Collects the entries that the caller may read, until the page reaches its count or size limit. */
-final class PageBuilder implements Predicate<String> {
+public final class PageBuilder implements Predicate<String> {
     /** A page that is not empty ends after skipping this many entries that a limited token may not read. */
     private static final int HIDDEN_PER_PAGE_MAX = 10_000;
 
@@ -23,7 +24,7 @@ final class PageBuilder implements Predicate<String> {
     private Optional<String> last = Optional.empty();
     private boolean more;
 
-    PageBuilder(int limit, int bytesMax, Predicate<String> visible) {
+    public PageBuilder(int limit, int bytesMax, Predicate<String> visible) {
         this.limit = limit;
         this.bytesLeft = bytesMax;
         this.visible = visible;
@@ -47,11 +48,11 @@ final class PageBuilder implements Predicate<String> {
     }
 
     /** Returns true if all entries so far were hidden and the page accepts more. */
-    boolean needsFirstEntry() {
+    public boolean needsFirstEntry() {
         return names.isEmpty() && !more;
     }
 
-    NamesPage build(boolean moreElsewhere, DegradedReason reason) {
+    public NamesPage build(boolean moreElsewhere, DegradedReason reason) {
         Optional<String> next =
                 more || moreElsewhere ? last.map(entry -> new NamesCursor(entry).encode()) : Optional.empty();
         return new NamesPage(names, next, reason);

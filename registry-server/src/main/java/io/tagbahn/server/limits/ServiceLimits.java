@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.tagbahn.server.service.gateway;
+package io.tagbahn.server.limits;
 
 /**
  * Per-request limits. A request that exceeds one fails with an error that states the limit.

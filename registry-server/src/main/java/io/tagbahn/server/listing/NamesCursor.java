@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.tagbahn.server.service.gateway;
+package io.tagbahn.server.listing;
 
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Tag;
@@ -12,13 +12,13 @@ import java.util.Base64;
  * The cursor of an entry listing. It contains the last entry, so any node can resume the listing, even if that entry
  * has been removed.
  */
-record NamesCursor(String after) {
+public record NamesCursor(String after) {
 
     private static final String VERSION_PREFIX = "1.";
     private static final int CHARS_MAX = VERSION_PREFIX.length() + (Tag.BYTES_MAX + 2) / 3 * 4;
 
     /** @throws InvalidArgument for field {@code cursor} if the text is malformed */
-    static NamesCursor parse(String text) {
+    public static NamesCursor parse(String text) {
         if (text.startsWith(VERSION_PREFIX) && text.length() <= CHARS_MAX) {
             try {
                 byte[] bytes = Base64.getUrlDecoder().decode(text.substring(VERSION_PREFIX.length()));

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.tagbahn.server.service.gateway;
+package io.tagbahn.server.listing;
 
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceStatus;
@@ -73,7 +73,7 @@ public record RegistrationView(
     }
 
     /** Returns a record as its users know it, without store keys. */
-    static RegistrationView of(Change.RecordCopy record) {
+    public static RegistrationView of(Change.RecordCopy record) {
         Instance instance = StoreKeys.plain(record.instance());
         String name = instance.serviceName().value();
         WeightOverride weight = record.override().weight();
@@ -105,7 +105,7 @@ public record RegistrationView(
         return with(instance, equal);
     }
 
-    RegistrationView with(Instance newInstance, List<String> newTags) {
+    public RegistrationView with(Instance newInstance, List<String> newTags) {
         return new RegistrationView(
                 newInstance,
                 newTags,
@@ -121,7 +121,7 @@ public record RegistrationView(
     }
 
     /** Returns the registration as it would be if nothing kept calls from it. */
-    RegistrationView asIfAvailable() {
+    public RegistrationView asIfAvailable() {
         return new RegistrationView(
                 instance.withStatus(InstanceStatus.UP).withWeight(weight() > 0 ? weight() : Instance.WEIGHT_DEFAULT),
                 tags,
@@ -134,7 +134,7 @@ public record RegistrationView(
     }
 
     /** Returns the registration as it would be with another effective weight. */
-    RegistrationView withWeight(int newWeight) {
+    public RegistrationView withWeight(int newWeight) {
         return newWeight == weight()
                 ? this
                 : new RegistrationView(

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.tagbahn.server.service.gateway;
+package io.tagbahn.server.census;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -13,6 +13,7 @@ import io.tagbahn.semantics.Closure;
 import io.tagbahn.semantics.Concepts;
 import io.tagbahn.semantics.OntologyReader;
 import io.tagbahn.server.cluster.read.RecordList;
+import io.tagbahn.server.listing.RegistrationReader;
 import io.tagbahn.server.protocol.Change;
 import io.tagbahn.server.protocol.ScanCursor;
 import io.tagbahn.server.protocol.StatusOverride;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.tagbahn.server.service.gateway;
+package io.tagbahn.server.census;
 
 import io.tagbahn.model.DegradedReason;
 import io.tagbahn.model.Iri;
@@ -26,15 +26,15 @@ public final class ServiceInventory {
     private final Principal caller;
     private final Closure closure;
     private final DegradedReason ofClosure;
-    private final Records.ServiceList services;
+    private final ServiceList services;
     private final ConceptCensus.Counts counts;
     private final Map<String, Set<String>> lostTerms = new HashMap<>();
 
-    ServiceInventory(
+    public ServiceInventory(
             Principal caller,
             Closure closure,
             DegradedReason ofClosure,
-            Records.ServiceList services,
+            ServiceList services,
             ConceptCensus.Counts counts) {
         this.caller = caller;
         this.closure = closure;
